@@ -85,9 +85,6 @@ final class Call {
     @Nullable
     Call nextResolved;
 
-    /** Id of the next free slot, of the slots. */
-    int nextFree;
-
     // The outcome: of the loop, then of who ends the call.
     private Status status = Status.UNKNOWN;
     private Reason reason = Reason.CLOSED;

@@ -3,30 +3,36 @@ package io.balsa.call;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The slots of {@code balsa.limits.max-pending-calls} calls. Any thread takes and returns them. They are made in chunks as
- * they are first needed, and the one returned last is taken first, because it is still in the cache.
+ * they are first needed.
+ *
+ * <p>Slots are taken in the order of their ids. Thousands of open calls do not fit the processor's cache, but it fetches ahead what is read in
+ * order: the slots here, and what the leader keeps for each id. A stack would shuffle them. A few calls use the same slots again and again.
  */
 final class CallSlots {
     private static final int CHUNK = 256;
-    private static final int NONE = -1;
     /** For calls that the engine makes itself: others may wait for them, so they never wait for a slot that others have. */
     static final int RESERVED = 4;
 
     private final Call[][] chunks;
     private final int maxCalls;
-    // Id of the topmost free slot below, a number that rises with every change above: it tells a stack that came back
-    // to the
-    // same top from one that never changed.
-    private final AtomicLong top = new AtomicLong(pack(0, NONE));
+    /** A bit for each slot that is free. */
+    private final AtomicLongArray free;
+    /** Free slots that nobody searches for. A thread that lowers it finds one, so a refusal is exact and needs no search. */
+    private final AtomicInteger unclaimed = new AtomicInteger();
+
     private final ReentrantLock growing = new ReentrantLock();
     private final int firstGeneration;
     private final Queue<Call> reserved = new ConcurrentLinkedQueue<>();
     private volatile int made;
+    /** The word of {@link #free} where a search begins. Threads race for it: any value that it had will do. */
+    private int cursor;
 
     /**
      * @param firstGeneration of every slot; from chance, so that an answer meant for an earlier life of this node finds
@@ -35,6 +41,7 @@ final class CallSlots {
     CallSlots(int maxCalls, int firstGeneration) {
         this.maxCalls = maxCalls + RESERVED;
         this.chunks = new Call[(this.maxCalls + CHUNK - 1) / CHUNK][];
+        this.free = new AtomicLongArray(Math.ceilDiv(this.maxCalls, Long.SIZE));
         this.firstGeneration = firstGeneration;
         for (int i = 0; i < RESERVED; i++) {
             Call call = Objects.requireNonNull(take());
@@ -53,15 +60,24 @@ final class CallSlots {
     @Nullable
     Call take() {
         for (; ; ) {
-            long seen = top.get();
-            int id = idOf(seen);
-            if (id != NONE) {
-                Call call = get(id);
-                if (top.compareAndSet(seen, pack(changeOf(seen) + 1, call.nextFree))) {
-                    return call;
-                }
-            } else if (!grow()) {
+            int count = unclaimed.get();
+            if (count > 0 && unclaimed.compareAndSet(count, count - 1)) {
+                return search();
+            }
+            if (count == 0 && !grow()) {
                 return null;
+            }
+        }
+    }
+
+    private Call search() {
+        for (int word = cursor; ; ) {
+            long bits = free.get(word);
+            if (bits == 0) {
+                word = (word + 1) * Long.SIZE < made ? word + 1 : 0;
+                cursor = word;
+            } else if (free.compareAndSet(word, bits, bits & (bits - 1))) {
+                return get(word * Long.SIZE + Long.numberOfTrailingZeros(bits));
             }
         }
     }
@@ -72,7 +88,7 @@ final class CallSlots {
         if (call.isReserved) {
             reserved.add(call);
         } else {
-            push(call);
+            setFree(call.id);
         }
     }
 
@@ -86,46 +102,34 @@ final class CallSlots {
         return made;
     }
 
-    private void push(Call call) {
-        long seen;
-        do {
-            seen = top.get();
-            call.nextFree = idOf(seen);
-        } while (!top.compareAndSet(seen, pack(changeOf(seen) + 1, call.id)));
+    private void setFree(int id) {
+        free.accumulateAndGet(id / Long.SIZE, 1L << id, (bits, bit) -> bits | bit);
+        unclaimed.incrementAndGet();
     }
 
+    /** @return whether a slot is free now */
     private boolean grow() {
         growing.lock();
         try {
-            int from = made;
-            int to = Math.min(maxCalls, from + CHUNK);
-            if (from == to || idOf(top.get()) != NONE) {
-                return idOf(top.get()) != NONE;
+            if (unclaimed.get() > 0) {
+                return true;
             }
-            Call[] chunk = new Call[to - from];
+            int from = made;
+            if (from == maxCalls) {
+                return false;
+            }
+            Call[] chunk = new Call[Math.min(maxCalls - from, CHUNK)];
             for (int i = 0; i < chunk.length; i++) {
                 chunk[i] = new Call(from + i, firstGeneration);
             }
             chunks[from / CHUNK] = chunk;
-            made = to;
+            made = from + chunk.length;
             for (Call call : chunk) {
-                push(call);
+                setFree(call.id);
             }
             return true;
         } finally {
             growing.unlock();
         }
-    }
-
-    private static long pack(int change, int id) {
-        return ((long) change << 32) | (id & 0xffff_ffffL);
-    }
-
-    private static int idOf(long packed) {
-        return (int) packed;
-    }
-
-    private static int changeOf(long packed) {
-        return (int) (packed >>> 32);
     }
 }

@@ -22,7 +22,7 @@ public final class CallSlotsLincheckTest {
         slots.release(Objects.requireNonNull(slots.take()));
     }
 
-    /** Two at a time, and the first goes back first: the stack of free slots has its old top again, and another below it. */
+    /** Two at a time, and the first goes back first: another thread finds a slot free again that it saw free before. */
     @Operation
     public int holdersOfSlotsThatITook() {
         Call first = Objects.requireNonNull(slots.take());

@@ -2,10 +2,17 @@ package io.balsa.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CallSlotsTest {
@@ -25,6 +32,42 @@ class CallSlotsTest {
         slots.release(slots.get(5));
         assertThat(slots.take()).isSameAs(slots.get(5));
         assertThat(slots.made()).isEqualTo(600 + CallSlots.RESERVED);
+    }
+
+    @Test
+    void slotsAreTakenInOrderHoweverTheyCameBack() {
+        CallSlots slots = new CallSlots(1000, 0);
+        List<Call> taken =
+                new ArrayList<>(Stream.generate(slots::take).limit(1000).toList());
+        Collections.shuffle(taken, new Random(1));
+        taken.forEach(slots::release);
+
+        List<Integer> ids = new ArrayList<>();
+        for (Call call = slots.take(); call != null; call = slots.take()) {
+            ids.add(call.id);
+        }
+
+        Collections.rotate(ids, -ids.indexOf(CallSlots.RESERVED));
+        assertThat(ids).hasSize(1000).doesNotHaveDuplicates().isSorted();
+    }
+
+    @Test
+    void callersThatKeepTheLimitAreNeverRefused() {
+        int threads = 4;
+        int each = 100;
+        CallSlots slots = new CallSlots(threads * each, 0);
+
+        IntStream.range(0, threads).parallel().forEach(seed -> {
+            Random random = new Random(seed);
+            Call[] held = Stream.generate(slots::take).limit(each).toArray(Call[]::new);
+            for (int i = 0; i < 100_000; i++) {
+                int at = random.nextInt(each);
+                slots.release(held[at]);
+                held[at] = Objects.requireNonNull(slots.take(), "a free slot");
+            }
+        });
+
+        assertThat(slots.take()).isNull();
     }
 
     @Test
