@@ -113,6 +113,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
         long electionNs = welcome.electionTimeoutNs();
         addresses.learn(welcome, frame, members, membersLength);
         connection.version(received.version());
+        connection.onIncarnation(received.senderIncarnation());
         connection.onWelcome(received.sender(), leaderId, term, electionNs, nowNs);
         desk.withoutLeader(Reason.NO_LEADER);
         return true;

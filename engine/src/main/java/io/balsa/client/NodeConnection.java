@@ -48,6 +48,7 @@ final class NodeConnection implements RequestOutcomes.Sender {
     private long drivenNs;
     private long helloNs;
     private long pausedUntilNs;
+    private long incarnation;
     private int version;
     private int failures;
     private int uselessTries;
@@ -137,6 +138,17 @@ final class NodeConnection implements RequestOutcomes.Sender {
     /** Whether that answers a hello said on this connection. */
     boolean isEcho(long nonce) {
         return greeting.isEcho(nonce);
+    }
+
+    /**
+     * Before {@link #onWelcome}: the life in which the node answers. A link may outlast a restart of its node, as when this process stood still
+     * meanwhile. The new life knows nothing of what the one before was asked.
+     */
+    void onIncarnation(long answering) {
+        if (state == State.OPEN && answering != incarnation) {
+            requests.loseSentBefore(Long.MAX_VALUE);
+        }
+        incarnation = answering;
     }
 
     /** The node answered a hello of this connection. */

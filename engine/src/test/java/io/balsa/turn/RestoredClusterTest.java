@@ -8,10 +8,7 @@ import io.balsa.call.CallDesk;
 import io.balsa.call.CallEvents;
 import io.balsa.call.CallForms;
 import io.balsa.client.ClientLoop;
-import io.balsa.client.ClientSettings;
-import io.balsa.config.LoopConfig;
 import io.balsa.config.SnapshotConfig;
-import io.balsa.testing.MemoryNetwork;
 import io.balsa.testing.MemorySnapshotStore;
 import io.balsa.turn.TurnedCluster.Node;
 import java.time.Duration;
@@ -22,22 +19,10 @@ import org.junit.jupiter.api.Test;
 
 /** A client of the cluster before outlives a restore from a backup. */
 class RestoredClusterTest {
-    private static final long MS = 1_000_000;
 
     private final TurnedCluster cluster = new TurnedCluster(3);
     private final CallDesk desk = new CallDesk(TestConfigs.limits(), cluster.clock::nowNs, -5, CallEvents.logged());
-    private final ClientLoop client = new ClientLoop(
-            new ClientSettings(
-                    "test",
-                    0,
-                    List.of(MemoryNetwork.address(1), MemoryNetwork.address(2)),
-                    TestConfigs.limits(),
-                    LoopConfig.builder().build(),
-                    new ClientSettings.Times(100 * MS, 50 * MS, 200 * MS)),
-            cluster.network.client(),
-            desk,
-            cluster.clock::nowNs,
-            4711);
+    private final ClientLoop client = cluster.client(desk);
 
     private Outcome add(long number) {
         CompletableFuture<Outcome> outcome =

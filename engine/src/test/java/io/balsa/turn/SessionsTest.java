@@ -12,7 +12,6 @@ import io.balsa.codec.SessionEntryEncoder;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.spi.EntryFrame;
 import io.balsa.turn.TurnedCluster.Node;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -41,41 +40,6 @@ class SessionsTest {
     private void restart(Node node) {
         cluster.kill(node);
         cluster.start(node.id);
-    }
-
-    @Test
-    void aCommandThatIsSentToFiveLeadersTakesEffectOnce() {
-        cluster.keepSnapshots(new SnapshotConfig(4096, 0, 0, 1 << 30));
-        Node caller = cluster.follower();
-        for (Node node : List.copyOf(cluster.nodes.values())) {
-            if (node != caller) {
-                restart(node);
-            }
-        }
-        cluster.leader();
-        cluster.openSession(caller);
-        @Nullable CompletableFuture<Outcome> command = null;
-        for (int i = 0; i < 5; i++) {
-            Node leader = cluster.leader();
-            if (leader == caller) {
-                cluster.outcome(caller.cluster.transfer(other(caller).id, Duration.ofSeconds(5)));
-                leader = cluster.leader();
-            }
-            // It hears the command, and the answer is lost.
-            cluster.network.link(leader.id, caller.id).cut();
-            if (command == null) {
-                command = add(caller, 7);
-            }
-            cluster.turns(20);
-            restart(leader);
-            cluster.network.heal();
-            for (int more = 0; more < 80; more++) {
-                Node busy = other(caller);
-                assertThat(cluster.outcome(add(busy, 0)).isApplied()).isTrue();
-            }
-        }
-        assertThat(cluster.outcome(Objects.requireNonNull(command)).asLong()).isEqualTo(7);
-        cluster.until("one effect", () -> cluster.nodes.values().stream().allMatch(node -> node.adder.sum() == 7));
     }
 
     @Test

@@ -8,8 +8,12 @@ import io.balsa.api.Outcome;
 import io.balsa.api.RaftListener;
 import io.balsa.api.RemovedException;
 import io.balsa.api.RoleName;
+import io.balsa.call.CallDesk;
 import io.balsa.call.CallForms;
+import io.balsa.client.ClientLoop;
+import io.balsa.client.ClientSettings;
 import io.balsa.config.LimitsConfig;
+import io.balsa.config.LoopConfig;
 import io.balsa.config.RaftConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.node.Counter;
@@ -35,6 +39,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +52,9 @@ final class TurnedCluster {
     final ManualClock clock = new ManualClock();
     final MemoryNetwork network = new MemoryNetwork();
     final Map<Integer, Node> nodes = new TreeMap<>();
+    /** Wraps the transport of each node that starts from now on. */
+    UnaryOperator<Transport> aroundTransports = UnaryOperator.identity();
+
     private final Map<Integer, MemoryDisk> disks = new TreeMap<>();
     private final RaftConfig raft;
     private final LimitsConfig limits;
@@ -74,7 +82,7 @@ final class TurnedCluster {
         Node(int id, Membership initial) {
             this.id = id;
             this.journal = new MemoryJournal(disks.computeIfAbsent(id, unused -> new MemoryDisk()));
-            this.transport = network.transport(id);
+            this.transport = aroundTransports.apply(network.transport(id));
             Service service = Service.of(adder);
             this.loop = new NodeLoop(new LoopSetup(
                     new NodeIdentity("test", 0, id),
@@ -183,6 +191,22 @@ final class TurnedCluster {
     Node join(int id) {
         disks.computeIfAbsent(id, unused -> new MemoryDisk()).keepNotes();
         return start(id, new Membership(List.of(), List.of(), List.of(member(id))));
+    }
+
+    /** A remote client, which the test turns. */
+    ClientLoop client(CallDesk desk) {
+        return new ClientLoop(
+                new ClientSettings(
+                        "test",
+                        0,
+                        List.of(MemoryNetwork.address(1), MemoryNetwork.address(2)),
+                        TestConfigs.limits(),
+                        LoopConfig.builder().build(),
+                        new ClientSettings.Times(100 * STEP_NS, 50 * STEP_NS, 200 * STEP_NS)),
+                network.client(),
+                desk,
+                clock::nowNs,
+                4711);
     }
 
     static Member member(int id) {
