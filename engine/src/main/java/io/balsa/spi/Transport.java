@@ -49,6 +49,15 @@ public interface Transport extends Arrivals, AutoCloseable {
     /** Pushes out what this turn sent. Called once, at the end of every turn. */
     int flush();
 
+    /**
+     * May push out what this turn sent so far. A leader calls it before it writes new entries, so that the followers write at the same time.
+     *
+     * @return how much there was to do
+     */
+    default int flushEarly() {
+        return 0;
+    }
+
     /** Longest frame that {@code send} and {@code reply} take, in bytes. */
     int maxFrameLength();
 

@@ -69,8 +69,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         work += parts.forwards.send();
         parts.queries.ask();
         parts.clusterTime.poll(parts.applier.appliedIndex());
-        raft.replicate();
-        parts.stages.afterReplicating(nowNs);
+        upkeep += replicate(nowNs);
         work += raft.persist();
         upkeep += journal.poll(this);
         raft.acknowledge();
@@ -96,6 +95,13 @@ public final class NodeLoop implements Loop, JournalEvents {
         parts.stages.afterAnswering(parts.applier.appliedIndex());
         upkeep += transport.flush();
         return endTurn(nowNs, work, upkeep);
+    }
+
+    /** New entries leave at once, so that the followers write them while the leader does. */
+    private int replicate(long nowNs) {
+        raft.replicate();
+        parts.stages.afterReplicating(nowNs);
+        return raft.writtenIndex() < raft.lastIndex() && parts.context.isLeader() ? transport.flushEarly() : 0;
     }
 
     @Override

@@ -245,6 +245,11 @@ public final class AeronTransport implements Transport {
     }
 
     @Override
+    public int flushEarly() {
+        return flush();
+    }
+
+    @Override
     public int maxFrameLength() {
         return config.links().maxFrameLength();
     }
