@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.jspecify.annotations.Nullable;
 
 /** Reads of entries that left memory, each a task of its own, handed back to the loop. */
 final class ColdReads {
@@ -19,8 +19,8 @@ final class ColdReads {
     private volatile Runnable listener = () -> {};
     /** Started and not delivered; a few. */
     private final List<ColdRead> underWay = new ArrayList<>();
-    /** Its memory serves another, as long as one follows the other. */
-    private @Nullable ColdRead delivered;
+    /** Their memory serves the next reads: to make it anew costs more than to read. One for the state machine and one for a member. */
+    private final Queue<ColdRead> delivered = new ArrayBlockingQueue<>(2);
 
     ColdReads(RecordStore store, JournalThreads threads) {
         this.store = store;
@@ -35,9 +35,9 @@ final class ColdReads {
     /** Starts a read. Loop thread. */
     void start(ColdRead read) {
         underWay.add(read);
-        if (delivered != null) {
-            read.reuse(delivered);
-            delivered = null;
+        ColdRead earlier = delivered.poll();
+        if (earlier != null) {
+            read.reuse(earlier);
         }
         threads.execute(() -> run(read));
     }
@@ -74,7 +74,7 @@ final class ColdReads {
             underWay.remove(read);
             count++;
             read.deliver(events, view);
-            delivered = underWay.isEmpty() ? null : read;
+            delivered.offer(read);
         }
         return count;
     }
