@@ -1,6 +1,7 @@
 package io.balsa.journal;
 
 import io.balsa.codec.RecordHeaderDecoder;
+import java.util.Arrays;
 import org.agrona.DirectBuffer;
 
 /**
@@ -15,6 +16,9 @@ final class TailCheck {
     /** Bytes that are looked through at a time. */
     private static final int PART = 4096;
 
+    private static final byte[] ZEROS = new byte[PART];
+
+    private final byte[] part = new byte[PART];
     private final RecordView candidate = new RecordView();
     private final RecordHeaderDecoder header = new RecordHeaderDecoder();
 
@@ -38,13 +42,15 @@ final class TailCheck {
     }
 
     /** Where a record may begin, at or after {@code from}; beyond {@code last} when none does. */
-    private static int nextMagic(SegmentBytes bytes, int from, int last) {
+    private int nextMagic(SegmentBytes bytes, int from, int last) {
         int at = from;
         while (at <= last) {
             int length = Math.min(PART, last - at + Integer.BYTES);
             int start = bytes.load(at, length);
             DirectBuffer buffer = bytes.buffer();
-            for (int done = 0; done <= length - Integer.BYTES; done += Integer.BYTES) {
+            for (int done = zerosAt(buffer, start, length) & ~3;
+                    done <= length - Integer.BYTES;
+                    done += Integer.BYTES) {
                 if (buffer.getInt(start + done) == RecordView.MAGIC) {
                     return at + done;
                 }
@@ -52,6 +58,13 @@ final class TailCheck {
             at += length & ~3;
         }
         return at;
+    }
+
+    /** How many of these bytes are zeros before the first other one. Files that were made ahead hold nothing else. */
+    private int zerosAt(DirectBuffer buffer, int start, int length) {
+        buffer.getBytes(start, part, 0, length);
+        int other = Arrays.mismatch(part, 0, length, ZEROS, 0, length);
+        return other < 0 ? length : other;
     }
 
     /** Whether what lies at {@code offset} may be left when a power cut takes the end of the stream, or is there since before it was written. */
