@@ -58,7 +58,8 @@ class ReusedFilesTest {
                 write(journal, BIG);
                 purge(journal);
             }
-            assertThat(pooled(config).isEmpty()).isEqualTo(!reuses(config));
+            // The folder is made for the first file, which the helper may have taken already.
+            assertThat(config.directory().resolve("pool").toFile().exists()).isEqualTo(reuses(config));
             Awaitility.await().until(() -> {
                 write(journal, BIG);
                 return pooled(config).isEmpty();

@@ -9,7 +9,6 @@ import io.balsa.journal.WriteMode;
 import io.balsa.journal.snapshot.SpareRoom;
 import io.balsa.spi.JournalException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -179,10 +178,7 @@ public final class ChronicleRecordStore implements RecordStore {
         Path life = files.lifeOf(segment);
         try {
             pool.trim();
-            Files.createDirectories(life);
-            Files.write(life.resolve("metadata.cq4t"), metadata(segment));
-            files.syncFolder(life);
-            files.syncFolder(config.directory());
+            files.beginLife(life, metadata(segment));
         } catch (IOException failure) {
             throw new JournalException(
                     "the journal cannot begin in " + life + " (" + failure.getMessage() + "); "

@@ -90,8 +90,9 @@ final class FilePool {
     }
 
     /** How many files may be here: no more than the limit, nor than the disk has room for beside them, because others need it too. */
-    private long roomFor(Path there) throws IOException {
-        return Math.min(most, Files.getFileStore(there).getUsableSpace() / fileSize);
+    private long roomFor(Path there) {
+        // Not through Files.getFileStore, which reads the table of mounts each time.
+        return Math.min(most, there.toFile().getUsableSpace() / fileSize);
     }
 
     /**
@@ -135,6 +136,10 @@ final class FilePool {
         }
         trim();
         return files.size() < roomFor(file);
+    }
+
+    boolean isEmpty() {
+        return files.isEmpty();
     }
 
     /** That file may be written again. */

@@ -23,7 +23,7 @@ final class FilesAhead {
     private static final long RETRY_NS = 100_000_000;
 
     /** Each keeps a file descriptor. */
-    private static final int MOST_FILES = 64;
+    static final int MOST_FILES = 64;
 
     private static final long LOOK_NS = 20_000;
 
@@ -36,7 +36,7 @@ final class FilesAhead {
     private final boolean allocates;
     private final int most;
     private final RollPace pace;
-    private final Queue<PreparedFile> ready = new ConcurrentLinkedQueue<>();
+    private final ReadyFiles ready = new ReadyFiles();
     private final Queue<PreparedFile> left = new ConcurrentLinkedQueue<>();
     private final Thread thread;
     private volatile @Nullable IOException refusal;
@@ -44,6 +44,7 @@ final class FilesAhead {
 
     // Of the helper.
     private long nextSegment;
+    private boolean areNamesUnsynced;
 
     /**
      * @param pool    files that are taken before new ones are made
@@ -76,7 +77,7 @@ final class FilesAhead {
 
     /** Whether a file is ready, or none will be: then {@link #take} says why. Loop thread. */
     boolean isReady() {
-        return !ready.isEmpty() || refusal != null;
+        return ready.peek() != null || refusal != null;
     }
 
     /** The file that comes next, which stays here; null when there is none. Any thread. */
@@ -167,6 +168,9 @@ final class FilesAhead {
         while (!stopping) {
             closeLeft();
             trimPool();
+            if (exchangeNew()) {
+                continue;
+            }
             int missing = pace.files(most) - ready.size();
             if (missing <= 0) {
                 pool.deleteUnknown();
@@ -180,6 +184,30 @@ final class FilesAhead {
                 LockSupport.parkNanos(this, RETRY_NS);
             }
         }
+    }
+
+    /**
+     * Puts a purged file in the place of a new one. A new file takes no room until it is written, so the log takes more only while the pool is
+     * empty. The name becomes durable with the next files that are made, or at the end. With fsync that is too late, and nothing is exchanged.
+     *
+     * @return whether there was one to exchange
+     */
+    private boolean exchangeNew() {
+        PreparedFile unwritten = config.durability() == Durability.FSYNC || pool.isEmpty() ? null : ready.withdrawNew();
+        if (unwritten == null) {
+            return false;
+        }
+        areNamesUnsynced = true;
+        // First, because ext4 writes a file to the disk that is renamed over another.
+        discard(unwritten);
+        try {
+            ready.replace(fileOf(unwritten.segment()));
+            onReady.run();
+        } catch (IOException triedAgain) {
+            nextSegment = unwritten.segment();
+            ready.removeFrom(nextSegment).forEach(this::discard);
+        }
+        return true;
     }
 
     /** Others may need the room by now, and the log itself does where it writes to a file that was never full. */
@@ -198,7 +226,8 @@ final class FilesAhead {
         IOException cause = null;
         try {
             while (made.size() < count) {
-                made.add(make());
+                made.add(fileOf(nextSegment));
+                nextSegment++;
             }
         } catch (IOException noRoom) {
             cause = noRoom;
@@ -206,7 +235,8 @@ final class FilesAhead {
         if (!made.isEmpty()) {
             try {
                 files.syncFolder(life);
-                ready.addAll(made);
+                areNamesUnsynced = false;
+                made.forEach(ready::add);
             } catch (IOException failure) {
                 cause = failure;
                 takeBack(made);
@@ -216,7 +246,7 @@ final class FilesAhead {
                 }
             }
         }
-        refusal = made.isEmpty() || ready.isEmpty() ? cause : null;
+        refusal = made.isEmpty() || ready.size() == 0 ? cause : null;
         pace.took(System.nanoTime() - beganNs);
         onReady.run();
         return cause == null;
@@ -229,41 +259,40 @@ final class FilesAhead {
         made.clear();
     }
 
-    private PreparedFile make() throws IOException {
-        Path path = files.pathOf(life, nextSegment);
-        PreparedFile file = fileAt(path);
+    private PreparedFile fileOf(long segment) throws IOException {
+        Path path = files.pathOf(life, segment);
+        PreparedFile file = fileAt(segment, path);
         if (!file.fillSlice(segmentSize)) {
             IOException cause = file.failure();
             discard(file);
             throw cause == null ? new IOException("no room") : cause;
         }
-        files.add(nextSegment, path);
-        nextSegment++;
+        files.add(segment, path);
         return file;
     }
 
-    private PreparedFile fileAt(Path path) throws IOException {
+    private PreparedFile fileAt(long segment, Path path) throws IOException {
         long fileLength = segmentSize + segmentSize / 4;
         Path used = pool.take();
         if (used != null) {
             // One that the loop has left may be this one, and nobody may write to it any more.
             closeLeft();
             try {
-                return reuse(used, path, fileLength);
+                return reuse(used, segment, path, fileLength);
             } catch (IOException unusable) {
                 Files.deleteIfExists(used);
             }
         }
-        return PreparedFile.create(nextSegment, path, fileLength, allocates);
+        return PreparedFile.create(segment, path, fileLength, allocates);
     }
 
     /** With fsync recovery has to know what a power cut may bring back there, before the first record. */
-    private PreparedFile reuse(Path used, Path path, long fileLength) throws IOException {
+    private PreparedFile reuse(Path used, long segment, Path path, long fileLength) throws IOException {
         if (config.durability() == Durability.PAGE_CACHE) {
-            return PreparedFile.reuse(used, nextSegment, path, fileLength);
+            return PreparedFile.reuse(used, segment, path, fileLength);
         }
         FormerSectors.note(used, segmentSize, fileLength);
-        PreparedFile file = PreparedFile.reuse(used, nextSegment, path, fileLength);
+        PreparedFile file = PreparedFile.reuse(used, segment, path, fileLength);
         try {
             files.syncSpace(file);
             return file;
@@ -288,9 +317,8 @@ final class FilesAhead {
         LockSupport.unpark(thread);
         Joining.within(thread, Long.MAX_VALUE);
         closeLeft();
-        if (!ready.isEmpty()) {
-            ready.forEach(this::discard);
-            ready.clear();
+        if (ready.size() > 0 || areNamesUnsynced) {
+            ready.removeFrom(0).forEach(this::discard);
             files.syncFolder(life);
         }
     }

@@ -25,17 +25,19 @@ final class PreparedFile {
     private final Path path;
     private final FileChannel channel;
     private final boolean allocates;
+    private final boolean isReused;
     private final ByteBuffer zeros = ZEROS.duplicate();
     private final ReentrantLock filling = new ReentrantLock();
     private final Object syncing = new Object();
     private volatile long filled;
     private volatile @Nullable IOException failure;
 
-    private PreparedFile(long segment, Path path, FileChannel channel, boolean allocates) {
+    private PreparedFile(long segment, Path path, FileChannel channel, boolean allocates, boolean isReused) {
         this.segment = segment;
         this.path = path;
         this.channel = channel;
         this.allocates = allocates;
+        this.isReused = isReused;
     }
 
     /**
@@ -50,7 +52,7 @@ final class PreparedFile {
         try {
             file = new RandomAccessFile(path.toFile(), "rw");
             file.setLength(fileLength);
-            return new PreparedFile(segment, path, file.getChannel(), allocates);
+            return new PreparedFile(segment, path, file.getChannel(), allocates, false);
         } catch (IOException failure) {
             if (file != null) {
                 file.close();
@@ -74,7 +76,7 @@ final class PreparedFile {
             while (zeros.hasRemaining()) {
                 file.getChannel().write(zeros, zeros.position());
             }
-            return new PreparedFile(segment, path, file.getChannel(), false);
+            return new PreparedFile(segment, path, file.getChannel(), false, true);
         } catch (IOException failure) {
             file.close();
             if (isMoved) {
@@ -95,6 +97,11 @@ final class PreparedFile {
 
     FileChannel channel() {
         return channel;
+    }
+
+    /** Whether it held another segment before. */
+    boolean isReused() {
+        return isReused;
     }
 
     /** Whether zeros are written ahead of the records. */

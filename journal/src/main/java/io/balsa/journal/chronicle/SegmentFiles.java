@@ -90,6 +90,17 @@ final class SegmentFiles {
         return directory.resolve(LIFE_PREFIX + "0".repeat(Math.max(0, DIGITS - number.length())) + number);
     }
 
+    /** Makes the folder of a life. The life before may have ended with names that are not durable yet: they are on return. */
+    void beginLife(Path life, byte[] metadata) throws IOException {
+        Files.createDirectories(life);
+        Files.write(life.resolve("metadata.cq4t"), metadata);
+        syncFolder(life);
+        syncFolder(directory);
+        if (!files.isEmpty()) {
+            syncFolder(Objects.requireNonNull(files.lastEntry().getValue().getParent()));
+        }
+    }
+
     /** Where a new segment belongs, in the folder of its life. */
     Path pathOf(Path life, long segment) {
         String name = LocalDateTime.ofEpochSecond(segment, 0, ZoneOffset.UTC).format(NAME);

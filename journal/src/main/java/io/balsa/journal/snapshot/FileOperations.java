@@ -76,7 +76,9 @@ interface FileOperations {
 
     /** Room that this process may use on the disk of a file or folder that is there. */
     default long freeBytes(Path there) throws IOException {
-        return Files.getFileStore(there).getUsableSpace();
+        long free = there.toFile().getUsableSpace();
+        // The slow way reads the table of mounts, and tells a failure from a full disk.
+        return free > 0 ? free : Files.getFileStore(there).getUsableSpace();
     }
 
     default void rename(Path from, Path to) throws IOException {
