@@ -212,9 +212,14 @@ abstract sealed class KeptCommands permits Session {
         int slot = claim(number, index, term);
         if (length <= SHORT) {
             contents[slot] = (byte) (SHORT_RESULT + length);
-            shortResult.putBytes(0, result, 0, length);
-            slots[slot * STRIDE + RESULT] = shortResult.getLong(0);
-            slots[slot * STRIDE + RESULT + 1] = shortResult.getLong(Long.BYTES);
+            DirectBuffer words = result;
+            // What lies behind a result is kept with it and never read, which costs less than to copy its bytes.
+            if (result.capacity() < SHORT) {
+                shortResult.putBytes(0, result, 0, length);
+                words = shortResult;
+            }
+            slots[slot * STRIDE + RESULT] = words.getLong(0);
+            slots[slot * STRIDE + RESULT + 1] = words.getLong(Long.BYTES);
             return;
         }
         contents[slot] = LONG_RESULT;

@@ -213,7 +213,7 @@ public final class EntryFrame implements Command {
         public int begin(
                 MutableDirectBuffer target, int offset, EntryType type, long index, long term, int payloadLength) {
             int frameLength = EntryFrame.frameLength(payloadLength);
-            target.setMemory(offset + HEADER_LENGTH - ALIGNMENT, ALIGNMENT, (byte) 0);
+            target.putLong(offset + HEADER_LENGTH - ALIGNMENT, 0);
             target.putLong(offset + frameLength - ALIGNMENT, 0);
             encoder.wrap(target, offset)
                     .frameLength(frameLength)
