@@ -29,6 +29,9 @@ final class TurnedDriver implements Driver {
     /** A quiet driver has only timers of 50 ms and more to look after. */
     private static final long QUIET_EVERY_NS = 5_000_000;
 
+    /** Behind a longer one there is often more of the same batch. */
+    private static final int SHORT_DATAGRAM = 16 * 1024;
+
     private static final int FAREWELL_ROUNDS = 6;
     /** Longer than the driver's timer, and twice it is longer than the pause between heartbeats. */
     private static final long FAREWELL_STEP_NS = 60_000_000;
@@ -47,6 +50,7 @@ final class TurnedDriver implements Driver {
     private long conductedAtNs;
     private long transmittedAtNs;
     private long busyAtNs;
+    private boolean wasSilent;
 
     /** @param directory closed with the driver */
     TurnedDriver(MediaDriver.Context context, AeronConfig config, DriverDirectory directory, ErrorLog log) {
@@ -123,7 +127,8 @@ final class TurnedDriver implements Driver {
         do {
             received = receiver.invoke();
             total += received;
-        } while (received > 0 && ++rounds < receivesPerPoll);
+        } while (received > 0 && !isAlone(total) && ++rounds < receivesPerPoll);
+        wasSilent = total == 0;
         if (total > 0) {
             busyAtNs = nowNs;
         }
@@ -131,6 +136,14 @@ final class TurnedDriver implements Driver {
             turnConductor();
         }
         return total;
+    }
+
+    /**
+     * A short datagram at sockets that were just empty has seldom another behind it, and somebody waits for its answer. The next turn takes what
+     * follows, all of it.
+     */
+    private boolean isAlone(int bytes) {
+        return wasSilent && bytes <= SHORT_DATAGRAM;
     }
 
     @Override
