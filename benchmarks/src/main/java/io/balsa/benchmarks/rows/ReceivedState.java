@@ -61,6 +61,11 @@ final class ReceivedState {
     }
 
     private File[] files(NodeProcess node, String ending) {
+        return files(cluster, node, ending);
+    }
+
+    /** The files of a node's snapshots whose names end so. */
+    static File[] files(ProcessCluster cluster, NodeProcess node, String ending) {
         File folder = cluster.ground()
                 .directory(node.node())
                 .resolve("node-" + (node.node() + 1))

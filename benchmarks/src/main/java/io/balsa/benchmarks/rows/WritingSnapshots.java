@@ -3,6 +3,7 @@ package io.balsa.benchmarks.rows;
 import io.balsa.benchmarks.load.LoadClient;
 import io.balsa.benchmarks.load.Measured;
 import io.balsa.benchmarks.process.NodeProcess;
+import io.balsa.benchmarks.process.ProcessCluster;
 import java.io.IOException;
 import java.util.concurrent.locks.LockSupport;
 
@@ -24,12 +25,25 @@ final class WritingSnapshots implements Rows.Row {
                     try (Writing writing = new Writing(leader)) {
                         run.find(time + ", the leader writes", measure(run, client));
                     }
+                    awaitWritten(run, client, cluster, leader);
                     try (Writing writing = new Writing(follower)) {
                         run.find(time + ", a follower writes", measure(run, client));
                     }
+                    awaitWritten(run, client, cluster, follower);
                 }
             }
         });
+    }
+
+    /** The snapshot under way, and the one that was asked for behind it, must not count for the next measurement. */
+    private static void awaitWritten(RowRun run, LoadClient client, ProcessCluster cluster, NodeProcess node)
+            throws IOException, InterruptedException {
+        for (int snapshot = 1; snapshot <= 2; snapshot++) {
+            ProcessCluster.await("the end of a snapshot", () -> {
+                client.run(run.pace(), RowRun.SECOND_NS / 4);
+                return ReceivedState.files(cluster, node, ".writing").length == 0;
+            });
+        }
     }
 
     private static Measured measure(RowRun run, LoadClient client) throws IOException, InterruptedException {
