@@ -28,6 +28,9 @@ public interface NodeObserver {
     /** The state machine has the state of a snapshot that was taken after that index; commands go on behind it. */
     default void onRestore(Node node, long index) {}
 
+    /** A timer of the state machine fires, before the entry of that index is applied. */
+    default void onTimer(Node node, long timer, long index) {}
+
     /** Term and vote were written to the journal. */
     default void onVote(Node node, long term, int votedFor, long position) {}
 

@@ -73,6 +73,10 @@ final class Observers {
         tell(observer -> observer.onRestore(node, index));
     }
 
+    void onTimer(Node node, long timer, long index) {
+        tell(observer -> observer.onTimer(node, timer, index));
+    }
+
     void onWipe(Node node) {
         ofNodes.forEach(observer -> observer.onWipe(node));
     }

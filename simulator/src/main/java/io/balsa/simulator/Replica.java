@@ -50,6 +50,7 @@ final class Replica implements StateMachine {
 
     @Override
     public void onTimer(long timer, long index, long clusterTimeMs) {
+        simulation.observers().onTimer(node, timer, index);
         first.onTimer(timer, index, clusterTimeMs);
         second.onTimer(timer, index, clusterTimeMs);
         appliedStateHash = first.stateHash();

@@ -4,7 +4,6 @@ import io.balsa.config.RaftConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.simulator.NodeOptions;
 import io.balsa.simulator.Range;
-import io.balsa.simulator.Registers;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.SimulationOptions;
 import io.balsa.simulator.Timing;
@@ -28,7 +27,7 @@ final class Cluster {
     static Simulation of(Words words) {
         SimulationOptions options = SimulationOptions.of(nodes(words))
                 .cluster(words.has(0) ? words.word(0) : "scenario")
-                .node(node(words, NodeOptions.DEFAULT))
+                .node(node(words, NodeOptions.DEFAULT).stateMachine(() -> new TimedRegisters(0)))
                 .timing(new Timing(
                         Range.of(TICK),
                         Range.of(TURN),
@@ -59,7 +58,7 @@ final class Cluster {
         SnapshotConfig config =
                 new SnapshotConfig(logBytes == 0 ? Long.MAX_VALUE : logBytes, 0, 0, SNAPSHOT_BYTES_PER_SECOND);
         return options.segmentBytes(SMALL_SEGMENT_BYTES)
-                .node(options.node().snapshots(config).stateMachine(() -> new Registers(bytes)));
+                .node(options.node().snapshots(config).stateMachine(() -> new TimedRegisters(bytes)));
     }
 
     /** How a node is configured from now on that was configured like that. */

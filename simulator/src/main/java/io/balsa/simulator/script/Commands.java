@@ -226,6 +226,13 @@ final class Commands implements AutoCloseable {
             case "write" -> words.named().forEach((register, value) -> write(node, register, Words.numberOf(value)));
             case "grow" -> grow(node, words.number(1));
             case "read" -> read(node, words.word(1));
+            case "timer" ->
+                propose(
+                        node,
+                        TimedRegisters.set(words.number(1), passing(words.time(2))),
+                        "set timer " + words.word(1));
+            case "cancel-timer" ->
+                propose(node, TimedRegisters.cancel(words.number(1)), "cancel timer " + words.word(1));
             case "crash" -> node.crash();
             case "stop" -> node.stop();
             case "powercut" -> node.powerCut(words.constant(1, PageCache.class));
@@ -246,8 +253,11 @@ final class Commands implements AutoCloseable {
     }
 
     private void write(Node node, String register, long value) {
-        Operation call = client(node).propose(Registers.write(Words.registerOf(register), value));
-        reporter.say(Reporter.name(call) + ": write " + register + "=" + value + " through " + node);
+        propose(node, Registers.write(Words.registerOf(register), value), "write " + register + "=" + value);
+    }
+
+    private void propose(Node node, byte[] command, String what) {
+        reporter.say(Reporter.name(client(node).propose(command)) + ": " + what + " through " + node);
     }
 
     private void grow(Node node, int times) {

@@ -140,6 +140,11 @@ final class Reporter implements StepObserver, NodeObserver {
         say(node + " takes over the state of index " + index);
     }
 
+    @Override
+    public void onTimer(Node node, long timer, long index) {
+        say(node + " fires timer " + timer + " at index " + index);
+    }
+
     /** Why a node ended or could not begin. */
     static String reason(Node node) {
         RuntimeException failure = node.failure();

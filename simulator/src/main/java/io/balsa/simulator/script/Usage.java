@@ -26,6 +26,8 @@ record Usage(String text) {
         write NODE REGISTER=VALUE...
         grow NODE COUNT
         read NODE REGISTER
+        timer NODE N TIME
+        cancel-timer NODE N
         cancel CALL
         load TIME
         hold [LINK] [TYPE...]
