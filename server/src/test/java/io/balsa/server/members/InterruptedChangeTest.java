@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.RaftClient;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.Member;
+import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
@@ -18,14 +19,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * SIGKILL of the leader, of a new member or of both, at each step of the change that adds it. Once they run again, the change has ended
+ * SIGKILL of the leader, of a member or of both, at each step of a change that adds or removes that member, or puts it in the place of another.
+ * Once they run again, the change has ended
  * or was undone by itself, and another one works. Prints what became of each.
  */
 class InterruptedChangeTest {
@@ -33,6 +37,17 @@ class InterruptedChangeTest {
     private static final int VICTIMS = 3;
 
     private final SplittableRandom random = new SplittableRandom(24);
+
+    private enum Kind {
+        ADD,
+        REMOVE,
+        REPLACE;
+
+        /** 27 rounds have each kind at each step with each victim, and the first three have each kind. */
+        private static Kind of(int round) {
+            return values()[(round + round / (VICTIMS * Step.values().length)) % values().length];
+        }
+    }
 
     /** Of a change, and about how long it lasts. */
     private enum Step {
@@ -68,7 +83,7 @@ class InterruptedChangeTest {
     @Test
     @Tag("thorough")
     void manyChangesEndOrAreUndone() throws Exception {
-        interrupt(8 * VICTIMS);
+        interrupt(Kind.values().length * Step.values().length * VICTIMS);
     }
 
     private void interrupt(int rounds) throws Exception {
@@ -84,51 +99,72 @@ class InterruptedChangeTest {
     }
 
     private void round(LocalCluster cluster, RaftClient client, int round) throws Exception {
-        NodeProcess joiner = join(cluster);
+        Kind kind = Kind.of(round);
+        List<NodeProcess> coming = kind == Kind.REMOVE ? List.of() : List.of(join(cluster));
+        List<NodeProcess> going = kind == Kind.ADD ? List.of() : List.of(add(cluster, client));
         NodeProcess leader = leader(cluster);
         assertThat(call(leader, "SET", "round", Integer.toString(round))).isEqualTo("OK");
-        MembershipChange adding = list(cluster, client).put(member(cluster, joiner));
-        CompletableFuture<ClusterOutcome> outcome = client.changeMembers(adding, PATIENCE);
-        Step step = Step.of(round);
+        CompletableFuture<ClusterOutcome> outcome =
+                client.changeMembers(exchange(cluster, client, coming, going), PATIENCE);
+        awaitStep(client, Step.of(round), outcome);
+        NodeProcess subject = (coming.isEmpty() ? going : coming).getFirst();
+        killAndStart(List.of(List.of(leader), List.of(subject), List.of(leader, subject))
+                .get(round % VICTIMS));
+
+        ClusterOutcome told = outcome.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        Membership now = settled(client).membership();
+        boolean isDone = (now.find(subject.id()) != null) == coming.contains(subject);
+        assertThat(told)
+                .as("with %s", now)
+                .isNotInstanceOf(isDone ? ClusterOutcome.Refused.class : ClusterOutcome.Done.class);
+        System.out.printf(
+                Locale.ROOT,
+                "%s, SIGKILL of %s after %s: told %s, %s%n",
+                kind,
+                List.of("the leader", "the member", "both").get(round % VICTIMS),
+                Step.of(round),
+                told.getClass().getSimpleName(),
+                isDone ? "done" : "undone");
+        for (NodeProcess outside : isDone ? going : coming) {
+            assertThat(now.find(outside.id())).isNull();
+            outside.kill();
+        }
+        for (NodeProcess inside : isDone ? coming : going) {
+            assertThat(now.find(inside.id())).isNotNull();
+            remove(client, inside);
+        }
+        assertThat(call(leader(cluster), "GET", "round")).isEqualTo(Integer.toString(round));
+    }
+
+    private static MembershipChange exchange(
+            LocalCluster cluster, RaftClient client, List<NodeProcess> coming, List<NodeProcess> going)
+            throws Exception {
+        return new MembershipChange(
+                settled(client).index(),
+                coming.stream().map(node -> member(cluster, node)).toList(),
+                going.stream().map(NodeProcess::id).toList());
+    }
+
+    private void awaitStep(RaftClient client, Step step, CompletableFuture<ClusterOutcome> outcome)
+            throws InterruptedException {
         while (!outcome.isDone()
                 && !step.isReached(client.members(Duration.ofSeconds(2)).join())) {
             Thread.onSpinWait();
         }
-        long delayMs = random.nextLong(step.longestMs);
-        TimeUnit.MILLISECONDS.sleep(delayMs);
-        List<NodeProcess> victims = List.of(List.of(leader), List.of(joiner), List.of(leader, joiner))
-                .get(round % VICTIMS);
-        killAndStart(victims);
-        ClusterOutcome told = outcome.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-        ClusterOutcome.Done now = settled(cluster, client);
-        boolean isMember = now.membership().find(joiner.id()) != null;
-        assertThat(told instanceof ClusterOutcome.Done && !isMember)
-                .as("%s, and %s", told, now)
-                .isFalse();
-        assertThat(told instanceof ClusterOutcome.Refused && isMember)
-                .as("%s, and %s", told, now)
-                .isFalse();
-        System.out.printf(
-                Locale.ROOT,
-                "SIGKILL of %s %d ms after %s: told %s, %s%n",
-                List.of("the leader", "the new member", "both").get(round % VICTIMS),
-                delayMs,
-                step,
-                told.getClass().getSimpleName(),
-                isMember ? "added" : "not added");
-        if (isMember) {
-            remove(cluster, client, joiner);
-        } else {
-            joiner.kill();
-        }
-        assertThat(call(leader(cluster), "GET", "round")).isEqualTo(Integer.toString(round));
+        TimeUnit.MILLISECONDS.sleep(random.nextLong(step.longestMs));
+    }
+
+    private static NodeProcess add(LocalCluster cluster, RaftClient client) throws Exception {
+        NodeProcess node = join(cluster);
+        change(client, list(client).put(member(cluster, node)));
+        return node;
     }
 
     private static void killAndStart(List<NodeProcess> victims) throws Exception {
         for (NodeProcess victim : victims) {
             victim.kill();
         }
-        for (NodeProcess victim : victims) {
+        for (NodeProcess victim : Set.copyOf(victims)) {
             victim.start();
         }
     }
@@ -167,8 +203,8 @@ class InterruptedChangeTest {
         return new Member(node.id(), known.address(), Member.DEFAULT_PRIORITY);
     }
 
-    private static void remove(LocalCluster cluster, RaftClient client, NodeProcess node) throws Exception {
-        change(client, list(cluster, client).remove(node.id()));
+    private static void remove(RaftClient client, NodeProcess node) throws Exception {
+        change(client, list(client).remove(node.id()));
         node.awaitExit(PATIENCE);
         node.kill();
     }
@@ -178,14 +214,15 @@ class InterruptedChangeTest {
         assertThat(outcome).isInstanceOf(ClusterOutcome.Done.class);
     }
 
-    private static MembershipChange list(LocalCluster cluster, RaftClient client) throws Exception {
-        return MembershipChange.from(settled(cluster, client).index());
+    private static MembershipChange list(RaftClient client) {
+        return MembershipChange.from(settled(client).index());
     }
 
     /** The members, once no change is under way. */
-    private static ClusterOutcome.Done settled(LocalCluster cluster, RaftClient client) throws Exception {
+    private static ClusterOutcome.Done settled(RaftClient client) {
         ClusterOutcome.Done[] settled = new ClusterOutcome.Done[1];
-        cluster.await("the end of the change", PATIENCE, () -> {
+        // Not by the cluster, which takes the end of a removed node for a failure.
+        Awaitility.await("the end of the change").atMost(PATIENCE).until(() -> {
             ClusterOutcome now = client.members(Duration.ofSeconds(2)).join();
             if (now instanceof ClusterOutcome.Done done
                     && !done.membership().isJoint()
