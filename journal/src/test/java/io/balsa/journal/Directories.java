@@ -8,6 +8,7 @@ import io.balsa.spi.Recovered;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -77,8 +78,29 @@ final class Directories {
         return payloads.all;
     }
 
-    /** Copies a directory as it is at this moment, which is what the end of the process would leave. */
+    /**
+     * Copies a directory as it is at this moment, which is what the end of the process would leave. The journal's helper may move or delete
+     * a file meanwhile. The copy then begins again.
+     */
     static void copy(Path from, Path to) {
+        while (true) {
+            try {
+                copyOnce(from, to);
+                return;
+            } catch (UncheckedIOException failure) {
+                if (!(failure.getCause() instanceof NoSuchFileException gone)
+                        || !Path.of(gone.getFile()).startsWith(from)
+                        || Files.notExists(from)) {
+                    throw failure;
+                }
+                if (Files.exists(to)) {
+                    PromptRecovery.delete(to);
+                }
+            }
+        }
+    }
+
+    private static void copyOnce(Path from, Path to) {
         try (Stream<Path> paths = Files.walk(from)) {
             for (Path path : paths.toList()) {
                 Files.copy(path, to.resolve(from.relativize(path)));

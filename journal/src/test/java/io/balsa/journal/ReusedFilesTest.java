@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.journal.chronicle.ChronicleRecordStore;
 import io.balsa.spi.EntryBatch;
 import io.balsa.spi.JournalException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,14 +98,7 @@ class ReusedFilesTest {
             return;
         }
         Path image = images.resolve("image" + taken++);
-        try {
-            Directories.copy(config.directory(), image);
-        } catch (UncheckedIOException moved) {
-            // By the helper, from one folder to another.
-            assertThat(moved).hasCauseInstanceOf(NoSuchFileException.class);
-            PromptRecovery.delete(image);
-            return;
-        }
+        Directories.copy(config.directory(), image);
         Directories.Held held = Directories.inspect(image);
         assertThat(held.recovered().lastIndex()).isBetween((long) acknowledged, (long) written.size());
         requireWritten(held);
