@@ -105,16 +105,23 @@ final class Follower extends Role {
     }
 
     private void take(AppendEntriesDecoder append, long prevIndex) {
+        boolean isTakenWhole = prevIndex == state.log.lastIndex() && state.log.appendAll(state.incoming);
+        long lastVerified = isTakenWhole ? state.log.lastIndex() : takeOneByOne(prevIndex);
+        // What was purged was committed, so every later leader has it, and need not send it after a snapshot.
+        verifiedIndex = Math.max(verifiedIndex, Math.max(lastVerified, state.log.firstIndex() - 1));
+        state.commitTo(Math.min(append.leaderCommit(), lastVerified));
+        replies.onAccepted(append, verifiedIndex);
+    }
+
+    /** @return index of the last entry that was verified */
+    private long takeOneByOne(long prevIndex) {
         long lastVerified = prevIndex;
         EntryFrame entry = state.incoming.first();
         while (entry != null && take(entry)) {
             lastVerified++;
             entry = state.incoming.next(entry);
         }
-        // What was purged was committed, so every later leader has it, and need not send it after a snapshot.
-        verifiedIndex = Math.max(verifiedIndex, Math.max(lastVerified, state.log.firstIndex() - 1));
-        state.commitTo(Math.min(append.leaderCommit(), lastVerified));
-        replies.onAccepted(append, verifiedIndex);
+        return lastVerified;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.balsa.core;
 
+import io.balsa.frame.AppendBatch;
 import io.balsa.jvm.UntouchedMemory;
 import io.balsa.spi.EntryFrame;
 import java.nio.ByteOrder;
@@ -54,8 +55,12 @@ final class LogTail {
 
     /** Lowest index that stays when a frame of this length is put; what is below gives way. */
     long firstIndexAfter(int frameLength) {
-        long end = startOf(frameLength) + frameLength;
-        long first = Math.max(firstIndex, lastIndex + 2 - positions.length);
+        return firstIndexAfter(startOf(frameLength) + frameLength, 1);
+    }
+
+    /** Lowest index that stays when so many frames are put, the last of which ends at that position. */
+    private long firstIndexAfter(long end, int frames) {
+        long first = Math.max(firstIndex, lastIndex + 1 + frames - positions.length);
         while (first <= lastIndex && positions[(int) first & indexMask] < end - capacity) {
             first++;
         }
@@ -77,6 +82,31 @@ final class LogTail {
         positions[(int) lastIndex & indexMask] = start;
         nextPosition = start + frameLength;
         return (int) start & (capacity - 1);
+    }
+
+    /**
+     * Puts the frames of the next indices in one copy, where each would have come to lie by itself.
+     *
+     * @param keepFrom lowest index that must stay
+     * @return false when they would cross the ring's end or push out what must stay: nothing was put
+     */
+    boolean putAll(AppendBatch batch, long keepFrom) {
+        int at = (int) nextPosition & (capacity - 1);
+        if (batch.length() > capacity - at) {
+            return false;
+        }
+        long first = firstIndexAfter(nextPosition + batch.length(), batch.count());
+        if (first > keepFrom) {
+            return false;
+        }
+        firstIndex = first;
+        for (int number = 0; number < batch.count(); number++) {
+            positions[(int) (lastIndex + 1 + number) & indexMask] = nextPosition + batch.startOf(number);
+        }
+        lastIndex += batch.count();
+        nextPosition += batch.length();
+        batch.copyTo(buffer, at);
+        return true;
     }
 
     /** Forgets everything; the next frame is that of the index after this one. */

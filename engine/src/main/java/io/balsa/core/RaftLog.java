@@ -2,6 +2,7 @@ package io.balsa.core;
 
 import io.balsa.codec.EntryType;
 import io.balsa.config.RaftConfig;
+import io.balsa.frame.AppendBatch;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.Plausible;
@@ -156,6 +157,21 @@ final class RaftLog {
         tail.buffer().putBytes(at, frame.buffer(), frame.frameOffset(), frameLength);
         terms.append(lastIndex, frame.term());
         reachTime(frame.clusterTimeMs());
+    }
+
+    /**
+     * Follower: takes over a verified batch that begins at the next index, in one piece.
+     *
+     * @return false when that is not possible: nothing was taken, and the entries are to be taken one by one
+     */
+    boolean appendAll(AppendBatch batch) {
+        if (!batch.isUniform() || !tail.putAll(batch, writtenIndex + 1)) {
+            return false;
+        }
+        terms.append(lastIndex + 1, batch.lastTerm());
+        lastIndex += batch.count();
+        reachTime(batch.latestTimeMs());
+        return true;
     }
 
     private void requireRoom(int frameLength) {

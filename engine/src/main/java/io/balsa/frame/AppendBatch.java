@@ -5,16 +5,28 @@ import io.balsa.codec.EntryType;
 import io.balsa.membership.MembershipCodec;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.Plausible;
+import java.util.Arrays;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The entries of one received append. Nothing of it is believed before {@link #isSound} has looked at every byte. */
 public final class AppendBatch {
+    private static final int USUAL_ENTRIES = 128;
+
     private final EntryFrame frame = new EntryFrame();
     private final Checksum checksum = new Checksum();
     private DirectBuffer buffer;
     private int offset;
     private int end;
+    private int count;
+    /** Where each entry begins, from the first one's beginning. */
+    private int[] starts = new int[USUAL_ENTRIES];
+
+    private long lastTerm;
+    private long latestTimeMs;
+    private boolean isUniform;
 
     public AppendBatch(DirectBuffer nothing) {
         buffer = nothing;
@@ -43,13 +55,16 @@ public final class AppendBatch {
         return isSound(append.prevLogIndex(), append.prevLogTerm(), append.term(), append.entryCount());
     }
 
-    private boolean isSound(long prevIndex, long prevTerm, long maxTerm, int count) {
+    private boolean isSound(long prevIndex, long prevTerm, long maxTerm, int announced) {
         if (prevIndex < 0 || prevTerm < 0 || prevTerm > maxTerm) {
             return false;
         }
         int at = offset;
         long index = prevIndex;
         long term = prevTerm;
+        count = 0;
+        latestTimeMs = 0;
+        isUniform = true;
         while (at < end) {
             frame.wrap(buffer, at);
             boolean follows = frame.isValid(end - at, checksum)
@@ -62,11 +77,60 @@ public final class AppendBatch {
             if (!follows || !hasSoundPayload()) {
                 return false;
             }
+            note();
             index++;
             term = frame.term();
             at += frame.frameLength();
         }
-        return index - prevIndex == count;
+        return count == announced;
+    }
+
+    /** Keeps what a log needs of the present entry, so that it need not walk the batch again. */
+    private void note() {
+        if (count == starts.length) {
+            starts = Arrays.copyOf(starts, 2 * count);
+        }
+        isUniform &= (count == 0 || frame.term() == lastTerm) && frame.type() != EntryType.CONFIGURATION;
+        starts[count++] = frame.frameOffset() - offset;
+        lastTerm = frame.term();
+        if (Plausible.isCount(frame.clusterTimeMs())) {
+            latestTimeMs = Math.max(latestTimeMs, frame.clusterTimeMs());
+        }
+    }
+
+    /** Whether there are entries, all of one term, and none is a configuration: then a log can take them over in one piece. */
+    public boolean isUniform() {
+        return count > 0 && isUniform;
+    }
+
+    /** How many entries there are. */
+    public int count() {
+        return count;
+    }
+
+    /** Bytes of all entries. */
+    public int length() {
+        return end - offset;
+    }
+
+    /** Bytes before an entry. {@code number}: 0 for the first. */
+    public int startOf(int number) {
+        return starts[number];
+    }
+
+    /** Term of the last entry. */
+    public long lastTerm() {
+        return lastTerm;
+    }
+
+    /** The latest cluster time of the entries that is plausible. */
+    public long latestTimeMs() {
+        return latestTimeMs;
+    }
+
+    /** Copies all entries. */
+    public void copyTo(MutableDirectBuffer target, int at) {
+        target.putBytes(at, buffer, offset, length());
     }
 
     /** A right checksum is not enough for what the core itself reads. */

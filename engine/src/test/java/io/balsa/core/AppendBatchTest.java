@@ -12,6 +12,7 @@ import io.balsa.membership.MembershipCodec;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.EntryFrame;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -53,6 +54,20 @@ class AppendBatchTest {
             seen.add(Wire.entry(entry));
         }
         assertThat(seen).isEqualTo(append().entries());
+    }
+
+    @Test
+    void isUniformWithEntriesOfOneTerm() {
+        long[] many = new long[300];
+        Arrays.fill(many, 4);
+        assertThat(isSound(Message.Append.of(5).after(3, 2).entries(many))).isTrue();
+        assertThat(batch.isUniform()).isTrue();
+        assertThat(batch.count()).isEqualTo(many.length);
+        assertThat(batch.lastTerm()).isEqualTo(4);
+        assertThat(isSound(append())).isTrue();
+        assertThat(batch.isUniform()).isFalse();
+        assertThat(isSound(Message.Append.of(5))).isTrue();
+        assertThat(batch.isUniform()).isFalse();
     }
 
     @Test
@@ -102,7 +117,7 @@ class AppendBatchTest {
         byte[] frame = Wire.encode(2, 1, append());
         for (int length = Envelope.LENGTH + AppendEntriesDecoder.BLOCK_LENGTH; length < frame.length; length++) {
             assertThat(isSound(frame, length)).as("length %d", length).isFalse();
-            byte[] cut = java.util.Arrays.copyOf(frame, length);
+            byte[] cut = Arrays.copyOf(frame, length);
             assertThat(isSound(cut, length)).as("cut to %d", length).isFalse();
         }
     }
@@ -139,7 +154,7 @@ class AppendBatchTest {
         assertThat(isSound(Message.Append.of(5).with(List.of(configuration(sound)))))
                 .isTrue();
         for (int length = 0; length < sound.length; length++) {
-            byte[] cut = java.util.Arrays.copyOf(sound, length);
+            byte[] cut = Arrays.copyOf(sound, length);
             assertThat(isSound(Message.Append.of(5).with(List.of(configuration(cut)))))
                     .isFalse();
         }

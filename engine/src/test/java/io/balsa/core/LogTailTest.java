@@ -3,8 +3,12 @@ package io.balsa.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.EntryType;
+import io.balsa.frame.AppendBatch;
+import io.balsa.frame.Envelope;
 import io.balsa.spi.EntryFrame;
+import java.util.Arrays;
 import java.util.Random;
 import java.util.TreeMap;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -117,6 +121,61 @@ class LogTailTest {
         put(tail, 18, 1, 8 + 3 * 64);
         assertThat(tail.contains(5)).isFalse();
         assertThat(tail.contains(6)).isTrue();
+    }
+
+    /** Of two tails one takes batches as a whole where it can, and the other takes their entries one by one. */
+    @Test
+    void aBatchLiesWhereItsEntriesWouldHaveLain() {
+        int whole = 0;
+        int refused = 0;
+        for (long seed = 0; seed < 100; seed++) {
+            Random random = new Random(seed);
+            LogTail batched = new LogTail(CAPACITY, ENTRIES, 0);
+            LogTail single = new LogTail(CAPACITY, ENTRIES, 0);
+            for (long last = 0; last < 100; ) {
+                AppendBatch batch = batchAfter(last, 1 + random.nextInt(ENTRIES + 2));
+                long keepFrom = last + 1 - random.nextInt(3);
+                putOneByOne(single, batch);
+                if (batched.putAll(batch, keepFrom)) {
+                    assertThat(batched.firstIndex()).isLessThanOrEqualTo(keepFrom);
+                    whole++;
+                } else {
+                    putOneByOne(batched, batch);
+                    refused++;
+                }
+                last += batch.count();
+                assertThat(batched.firstIndex()).isEqualTo(single.firstIndex());
+                for (long index = single.firstIndex(); index <= last; index++) {
+                    assertThat(batched.offsetOf(index)).isEqualTo(single.offsetOf(index));
+                    assertThat(batched.bytesFrom(index)).isEqualTo(single.bytesFrom(index));
+                    assertThat(Wire.entry(batched.entryAt(index, view))).isEqualTo(Message.Entry.command(index, 1));
+                }
+            }
+        }
+        assertThat(whole).isPositive();
+        assertThat(refused).isPositive();
+    }
+
+    private static AppendBatch batchAfter(long index, int count) {
+        long[] terms = new long[count];
+        Arrays.fill(terms, 1);
+        byte[] frame = Wire.encode(2, 1, Message.Append.of(1).after(index, 1).entries(terms));
+        AppendEntriesDecoder append = new AppendEntriesDecoder();
+        append.wrap(
+                new UnsafeBuffer(frame),
+                Envelope.LENGTH,
+                AppendEntriesDecoder.BLOCK_LENGTH,
+                AppendEntriesDecoder.SCHEMA_VERSION);
+        AppendBatch batch = new AppendBatch(new UnsafeBuffer(0, 0));
+        assertThat(batch.isSound(append, frame.length)).isTrue();
+        return batch;
+    }
+
+    private static void putOneByOne(LogTail tail, AppendBatch batch) {
+        for (EntryFrame entry = batch.first(); entry != null; entry = batch.next(entry)) {
+            int at = tail.claim(entry.frameLength(), Long.MAX_VALUE);
+            tail.buffer().putBytes(at, entry.buffer(), entry.frameOffset(), entry.frameLength());
+        }
     }
 
     @Test
