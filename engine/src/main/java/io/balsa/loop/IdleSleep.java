@@ -4,15 +4,19 @@ import io.balsa.config.LoopConfig;
 
 /**
  * How long a loop sleeps between turns without work: not at all for some turns, which a balanced or virtual loop spares itself where nobody
- * waits for the next; then longer and longer while somebody may, {@code park-max} when what comes is a heartbeat, and
+ * waits for the next, and every loop beside a {@link BusyNeighbour}; then longer and longer while somebody may, {@code park-max} when what comes is a heartbeat, and
  * {@code park-idle} once that was so for a second. What arrives ends a sleep, where the transport can tell. Loop thread.
  */
 final class IdleSleep {
     static final long IDLE_AFTER_NS = 1_000_000_000;
 
+    /** So many turns awake say that the loop has a processor for itself, whatever holds it up for a moment. */
+    private static final int NEVER_ASLEEP = 1_000_000_000;
+
     private final LoopConfig config;
     private final int turnsAwake;
     private final boolean staysAwakeAlways;
+    private final BusyNeighbour neighbour = new BusyNeighbour();
     private int idleTurns;
     private long parkNs;
     private boolean isQuiet;
@@ -30,6 +34,13 @@ final class IdleSleep {
         parkNs = 0;
     }
 
+    /** The loop yielded, and was away between these two times. */
+    void onYield(long fromNs, long toNs) {
+        if (turnsAwake < NEVER_ASLEEP) {
+            neighbour.onYield(fromNs, toNs);
+        }
+    }
+
     /**
      * A turn found nothing to do.
      *
@@ -38,7 +49,7 @@ final class IdleSleep {
      */
     long next(boolean isLively, long nowNs) {
         isQuiet &= !isLively;
-        if ((isLively || staysAwakeAlways) && ++idleTurns <= turnsAwake) {
+        if ((isLively || staysAwakeAlways) && ++idleTurns <= turnsAwake && !neighbour.isNear(nowNs)) {
             return 0;
         }
         if (!isLively) {

@@ -164,12 +164,13 @@ public final class LoopRunner implements Runnable, Wakeup {
             sleep(sleepNs);
             stayAwake();
         } else {
-            sleepNs = rest.next(loop.isLively(), clock.nanoTime());
+            long nowNs = clock.nanoTime();
+            sleepNs = rest.next(loop.isLively(), nowNs);
             if (sleepNs > 0) {
                 // Whoever has something for this loop is seen by one more turn, or sees that it sleeps.
                 isAsleep.set(true);
             } else {
-                pause();
+                pause(nowNs);
             }
         }
     }
@@ -181,12 +182,13 @@ public final class LoopRunner implements Runnable, Wakeup {
         }
     }
 
-    private void pause() {
+    private void pause(long nowNs) {
         if (isVirtual) {
             Thread.onSpinWait();
         } else {
             // At once: where loops share a processor, each spin keeps waiting the one that has something to say.
             Thread.yield();
+            rest.onYield(nowNs, clock.nanoTime());
         }
     }
 

@@ -80,4 +80,25 @@ class IdleSleepTest {
         assertThat(late.next(false, 0)).isZero();
         assertThat(late.next(false, 0)).isEqualTo(MAX_NS);
     }
+
+    @Test
+    void aLoopBesideABusyNeighbourSleepsAtOnceForAWhile() {
+        loseTwoSlices(rest);
+        long endNs = BusyNeighbour.SLICE_NS + BusyNeighbour.SHORTEST_NS;
+        assertThat(rest.next(true, endNs - 1)).isEqualTo(MIN_NS);
+        rest.end();
+        assertThat(rest.next(true, endNs)).isZero();
+    }
+
+    private static void loseTwoSlices(IdleSleep loop) {
+        loop.onYield(-BusyNeighbour.SLICE_NS, 0);
+        loop.onYield(0, BusyNeighbour.SLICE_NS);
+    }
+
+    @Test
+    void aLoopThatIsToldNeverToSleepStaysAwakeBesideIt() {
+        IdleSleep never = lowLatency(1_000_000_000);
+        loseTwoSlices(never);
+        assertThat(never.next(true, BusyNeighbour.SLICE_NS)).isZero();
+    }
 }
