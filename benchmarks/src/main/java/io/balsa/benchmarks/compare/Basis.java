@@ -28,7 +28,8 @@ record Basis(String text) {
                         .map(flags -> " " + flags)
                         .orElse("") + ", JDK "
                 + Runtime.version() + ", " + System.getProperty("os.name") + " " + System.getProperty("os.version")
-                + (options.isQuick() ? ", quick" : ""));
+                + (options.isQuick() ? ", quick" : "")
+                + (options.fills() ? "" : ", page cache not filled"));
     }
 
     /** A number that another build does not have; "unpacked" where it does not run from its archive. */
@@ -45,7 +46,7 @@ record Basis(String text) {
         }
     }
 
-    private static String checksum(Path archive) throws IOException {
+    static String checksum(Path archive) throws IOException {
         CRC32 checksum = new CRC32();
         try (InputStream bytes = new CheckedInputStream(Files.newInputStream(archive), checksum)) {
             bytes.transferTo(OutputStream.nullOutputStream());

@@ -61,7 +61,7 @@ final class CellTables {
         line(line + " |");
     }
 
-    private static String text(Cell cell, Metric metric) {
+    static String text(Cell cell, Metric metric) {
         if (cell.isLost()) {
             return "lost commands";
         }

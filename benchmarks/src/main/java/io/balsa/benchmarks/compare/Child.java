@@ -26,8 +26,9 @@ final class Child {
      * @param log gets what the process prints
      * @return its exit code; -1 when it took longer than that and was killed
      */
-    static int run(List<String> arguments, Path log, int seconds) throws IOException, InterruptedException {
-        List<String> command = JavaCommand.of(flags(), arguments);
+    static int run(Build build, List<String> arguments, Path log, int seconds)
+            throws IOException, InterruptedException {
+        List<String> command = JavaCommand.of(build.classPath(), flags(), arguments);
         Files.createDirectories(log.toAbsolutePath().getParent());
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -2,6 +2,8 @@ package io.balsa.benchmarks.compare;
 
 import io.balsa.benchmarks.command.MeasureCommand;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -31,6 +33,13 @@ public final class CompareCommand extends MeasureCommand {
         Results results = Results.read(options.directory());
         Report.write(results, options.directory());
         out.print(GoalTable.markdown(Goals.of(results)));
+        Optional<Build> earlier = options.earlier();
+        if (earlier.isPresent()) {
+            String table =
+                    EarlierTable.markdown(results, Results.read(earlier.get().in(options.directory())));
+            Files.writeString(options.directory().resolve("earlier.md"), table);
+            out.print("\n" + table);
+        }
         out.println("report: " + options.directory().resolve("report.html").toAbsolutePath());
         out.flush();
         return failed == 0 ? 0 : 1;

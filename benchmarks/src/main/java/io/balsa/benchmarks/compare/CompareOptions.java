@@ -4,9 +4,12 @@ import io.balsa.benchmarks.command.MeasureOptions;
 import io.balsa.benchmarks.command.Peers;
 import io.balsa.benchmarks.peer.Peer;
 import io.balsa.config.Spelling;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.jar.JarFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -75,12 +78,32 @@ final class CompareOptions extends MeasureOptions {
                         + " or delete this one.")
     private @Nullable Path directory;
 
+    @Option(
+            names = "--earlier",
+            paramLabel = "JAR",
+            description = "The balsa-benchmarks.jar of an earlier commit. Its Balsa takes turns with this one, and"
+                    + " earlier.md says for each cell of load how many times better this one is (default: none).")
+    private @Nullable Path earlierJar;
+
+    private @Nullable Build earlier;
+
+    @Option(
+            names = "--no-fill",
+            description = "Leaves the page cache as it is, instead of filling it before each process. Where a host"
+                    + " takes unused memory back all the time, filling takes as long as measuring.")
+    private boolean noFill;
+
     @Option(names = "--rough", hidden = true, description = "For tests: floors of a moment, memory as it is.")
     private boolean rough;
 
     /** Whether what prepares and frames the measurements is cut short, for tests. */
     boolean isRough() {
         return rough;
+    }
+
+    /** Whether the page cache is filled before each process. */
+    boolean fills() {
+        return !noFill && !rough;
     }
 
     boolean isQuick() {
@@ -133,6 +156,23 @@ final class CompareOptions extends MeasureOptions {
         // Before anything is made of what was typed.
         peers();
         rows();
+        earlier = earlierJar == null ? null : buildOf(earlierJar);
+    }
+
+    private static Build buildOf(Path jar) {
+        try (JarFile isJar = new JarFile(jar.toFile())) {
+            return Build.earlier(jar);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    "--earlier: " + jar + " is no jar that can be read; name benchmarks/target/balsa-benchmarks.jar"
+                            + " of a checkout that was built",
+                    e);
+        }
+    }
+
+    /** The build that takes turns with this one. After {@link #check}. */
+    Optional<Build> earlier() {
+        return Optional.ofNullable(earlier);
     }
 
     /** @throws IllegalArgumentException when one of the names is unknown */

@@ -45,9 +45,18 @@ final class Comparison {
         Collections.rotate(peers, 1 - repetition);
         for (Peer peer : peers) {
             if (row.isFor(peer)) {
-                row.modes(peer, options.modes(peer)).forEach(mode -> jobs.add(new Job(row, peer, mode, repetition)));
+                row.modes(peer, options.modes(peer)).forEach(mode -> jobs.addAll(jobsOf(row, peer, mode, repetition)));
             }
         }
+    }
+
+    /** The earlier build runs next to this one, before and after it by turns. */
+    private List<Job> jobsOf(Row row, Peer peer, String mode, int repetition) {
+        List<Job> jobs = new ArrayList<>(List.of(new Job(row, peer, mode, repetition)));
+        if (peer.name().equals(Results.OURS)) {
+            options.earlier().ifPresent(build -> jobs.add(new Job(row, peer, mode, repetition, build)));
+        }
+        return repetition % 2 == 0 ? jobs.reversed() : jobs;
     }
 
     private int expectedS(Job job) {
@@ -66,7 +75,9 @@ final class Comparison {
             return 0;
         }
         floor(Floors.beginning(options.directory()));
-        say("filling the page cache%n");
+        if (options.fills()) {
+            say("filling the page cache%n");
+        }
         int failed = 0;
         try (PageCache memory = PageCache.in(options.directory())) {
             fill(memory);
@@ -100,7 +111,7 @@ final class Comparison {
 
     /** The first time takes long where a host has to find the memory, so that it is no measure for the time that is left. */
     private void fill(PageCache memory) throws IOException {
-        if (!options.isRough()) {
+        if (options.fills()) {
             memory.fill(options.mostFillS());
         }
     }
@@ -108,7 +119,7 @@ final class Comparison {
     private boolean run(Job job) throws IOException, InterruptedException {
         Path log = job.log(options.directory());
         List<String> arguments = job.arguments(options.directory(), options.warmupS(), options.seconds());
-        int exit = Child.run(arguments, log, PATIENCE_S + PATIENCE_FACTOR * expectedS(job));
+        int exit = Child.run(job.build(), arguments, log, PATIENCE_S + PATIENCE_FACTOR * expectedS(job));
         if (exit == 0) {
             return true;
         }
@@ -128,7 +139,7 @@ final class Comparison {
             arguments.add("--rough");
         }
         Path log = options.directory().resolve("floor-" + when + ".log");
-        if (Child.run(arguments, log, PATIENCE_S) != 0) {
+        if (Child.run(Build.THIS, arguments, log, PATIENCE_S) != 0) {
             say("        failed: %s%n", log);
         }
     }

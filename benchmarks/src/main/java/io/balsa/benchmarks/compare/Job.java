@@ -12,31 +12,38 @@ import java.util.List;
  * @param peer       who is asked
  * @param mode       of the peer
  * @param repetition from 1 on
+ * @param build      that runs it
  */
-record Job(Row row, Peer peer, String mode, int repetition) {
-    /** Its first repetition. */
+record Job(Row row, Peer peer, String mode, int repetition, Build build) {
+    /** Of this build. */
+    Job(Row row, Peer peer, String mode, int repetition) {
+        this(row, peer, mode, repetition, Build.THIS);
+    }
+
+    /** Its first repetition by this build. */
     Job first() {
         return new Job(row, peer, mode, 1);
     }
 
     /** As it is told to who waits. */
     String title() {
-        return row.id() + "  " + peer.name() + " " + mode + "  repetition " + repetition;
+        String whose = build.equals(Build.THIS) ? "" : " of the earlier build";
+        return row.id() + "  " + peer.name() + " " + mode + whose + "  repetition " + repetition;
     }
 
     /** Where its report goes. */
     Path report(Path directory) {
-        return directory.resolve(row.id()).resolve(name() + ".json");
+        return build.in(directory).resolve(row.id()).resolve(name() + ".json");
     }
 
     /** Where what it printed goes. */
     Path log(Path directory) {
-        return directory.resolve(row.id()).resolve(name() + ".log");
+        return build.in(directory).resolve(row.id()).resolve(name() + ".log");
     }
 
     /** Where it is noted how often it failed, a line each time. */
     Path failures(Path directory) {
-        return directory.resolve(row.id()).resolve(name() + ".failed");
+        return build.in(directory).resolve(row.id()).resolve(name() + ".failed");
     }
 
     private String name() {

@@ -34,12 +34,17 @@ public final class JavaCommand {
      * @param flags of the JVM, beside those of this one; its heap is not taken over
      */
     public static List<String> of(List<String> flags, List<String> arguments) {
+        return of(System.getProperty("java.class.path"), flags, arguments);
+    }
+
+    /** The same with another build of the benchmarks. */
+    public static List<String> of(String classPath, List<String> flags, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(inherited());
         command.addAll(flags);
         command.addAll(LOGGING);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN));
+        command.addAll(List.of("-cp", classPath, MAIN));
         command.addAll(arguments);
         return command;
     }

@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.benchmarks.command.Peers;
 import io.balsa.benchmarks.peer.Peer;
@@ -10,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -67,6 +70,39 @@ class CompareRunTest {
 
         assertThat(run("--seconds 2 --peers balsa --rows idle")).isEqualTo(2);
         assertThat(out.toString()).contains("was measured otherwise", "measurements of 1 s", "give another --out");
+    }
+
+    @Test
+    void anEarlierBuildTakesTurnsWithThisOne() throws Exception {
+        Path jar = directory.resolve("earlier.jar");
+        new JarOutputStream(Files.newOutputStream(jar), new Manifest()).close();
+        CompareOptions options = CommandLine.populateCommand(
+                new CompareOptions(), "--quick", "--reps=2", "--rows=remote-fsync", "--earlier=" + jar);
+        options.check();
+
+        List<Job> jobs = new Comparison(options, new PrintWriter(out)).jobs();
+        assertThat(jobs)
+                .extracting(job -> job.build().classPath().equals(jar.toString())
+                        ? "earlier"
+                        : job.peer().name())
+                .containsExactly("balsa", "earlier", "aeron", "aeron", "earlier", "balsa");
+        assertThat(jobs).extracting(job -> job.report(directory)).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void anEarlierBuildThatIsNoJarIsRefused() throws Exception {
+        Path text = Files.writeString(directory.resolve("pom.xml"), "<project/>");
+        for (Path wrong : List.of(text, directory, directory.resolve("missing.jar"))) {
+            assertThat(run("--earlier " + wrong)).isEqualTo(2);
+            assertThat(out.toString()).contains("--earlier: " + wrong, "balsa-benchmarks.jar");
+        }
+    }
+
+    @Test
+    void resultsWithAndWithoutAFilledPageCacheDoNotMix() throws Exception {
+        Basis.of(new CompareOptions()).claim(directory);
+        Basis unfilled = Basis.of(CommandLine.populateCommand(new CompareOptions(), "--no-fill"));
+        assertThatThrownBy(() -> unfilled.claim(directory)).hasMessageContaining("page cache not filled");
     }
 
     @Test

@@ -115,6 +115,27 @@ class ReportTest {
         assertThat(line("p99.9 at half the knee")).doesNotContain("10 commands/s");
     }
 
+    @Test
+    void anEarlierBuildIsComparedInTheSameMode() throws IOException {
+        for (int repetition = 1; repetition <= 3; repetition++) {
+            ran("balsa", "low-latency", repetition, 40, 1000);
+        }
+        ran(Matrix.KNEE, "balsa", "low-latency", 1, pace("rate-10", 20, 10), pace("rate-20", 20, 20));
+        Results earlier = results();
+        for (int repetition = 1; repetition <= 3; repetition++) {
+            ran("balsa", "low-latency", repetition, 10 * repetition, 900);
+            ran("balsa", "balanced", repetition, 1, 9000);
+        }
+        ran(Matrix.KNEE, "balsa", "low-latency", 1, pace("rate-10", 20, 5, false));
+
+        assertThat(EarlierTable.markdown(results(), earlier).lines().skip(2))
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("window 1, p50").endsWith("| 2.00 | 1.33–4.00 |"),
+                        line -> assertThat(line).contains("window 256").endsWith("| 0.90 | 0.90–0.90 |"),
+                        line -> assertThat(line).contains("beyond its knee").endsWith("| – | – |"),
+                        line -> assertThat(line).contains("rate 20", "not reached"));
+    }
+
     private void failedOver(String peer, int repetition, double p50Ms) throws IOException {
         FindingsReport.Found found = new FindingsReport.Found(
                 Map.of(
