@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * as make a majority with it. And one of which somebody knows a later life, or another directory, does not vote again. Loop thread.
  */
 public final class OwnIncarnation {
-    private static final String NOTE = "directory";
+    static final String NOTE = "directory";
+
     private static final String DIRECTORY = "directory";
     private static final String ACCEPTED = "accepted";
     private static final String REFUSED = "refused";
@@ -54,8 +55,7 @@ public final class OwnIncarnation {
         boolean isEmpty = recovered.lastIndex() == 0 && recovered.term() == 0;
         boolean isNew = note.length == 0;
         Map<String, String> lines = isNew ? new TreeMap<>() : Notes.read(NOTE, note);
-        int directory =
-                isNew ? draw(random, Integer.SIZE - Incarnation.START_BITS) : Integer.parseInt(lines.get(DIRECTORY));
+        int directory = isNew ? drawDirectory(random) : Integer.parseInt(lines.get(DIRECTORY));
         int origin = directory << Incarnation.START_BITS | draw(random, Incarnation.START_BITS);
         OwnIncarnation own =
                 new OwnIncarnation(nodeId, journal, new Incarnation(recovered.incarnation(), origin), isEmpty);
@@ -68,6 +68,15 @@ public final class OwnIncarnation {
         return own;
     }
 
+    static int drawDirectory(LongSupplier random) {
+        return draw(random, Integer.SIZE - Incarnation.START_BITS);
+    }
+
+    /** The note of a directory of that name which may vote. */
+    static byte[] noteOf(int directory) {
+        return new OwnIncarnation(0, null, new Incarnation(0, directory << Incarnation.START_BITS), false).note();
+    }
+
     /** Never 0, which stands for none. */
     private static int draw(LongSupplier random, int bits) {
         return 1 + (int) Long.remainderUnsigned(random.getAsLong(), (1L << bits) - 1);
@@ -75,12 +84,16 @@ public final class OwnIncarnation {
 
     private void save() {
         if (journal != null) {
-            Map<String, String> lines = new TreeMap<>();
-            lines.put(DIRECTORY, Integer.toString(life.origin() >>> Incarnation.START_BITS));
-            lines.put(ACCEPTED, Boolean.toString(isAccepted));
-            lines.put(REFUSED, refusal.name());
-            journal.keepNote(NOTE, Notes.write(lines));
+            journal.keepNote(NOTE, note());
         }
+    }
+
+    private byte[] note() {
+        Map<String, String> lines = new TreeMap<>();
+        lines.put(DIRECTORY, Integer.toString(life.origin() >>> Incarnation.START_BITS));
+        lines.put(ACCEPTED, Boolean.toString(isAccepted));
+        lines.put(REFUSED, refusal.name());
+        return Notes.write(lines);
     }
 
     public long number() {

@@ -1,7 +1,9 @@
 package io.balsa.offline;
 
+import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.codec.EntryType;
+import io.balsa.incarnation.Renaming;
 import io.balsa.membership.Configurations;
 import io.balsa.membership.MembershipCodec;
 import io.balsa.spi.DamagedSnapshotException;
@@ -15,7 +17,12 @@ import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemEpochClock;
@@ -23,7 +30,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of a node that does not run, and the two changes that nobody votes on. Both name the members anew, so they are safe only where
+ * The log of a node that does not run, and the changes that nobody votes on. They name the members anew, so they are safe only where
  * no member of before runs again from its old data. The caller opens the journal, and closes it afterwards.
  */
 public final class OfflineLog {
@@ -55,10 +62,15 @@ public final class OfflineLog {
      * @throws IOException when a snapshot cannot be read, for another reason than that it is damaged
      */
     public long appendMembers(Membership members) throws IOException {
+        long term = RestoredTerms.termAfter(journal.recovered().term(), wall.time());
+        return append(members, term, term);
+    }
+
+    /** The entry gets {@code term}, and the node is in {@code ownTerm} afterwards. */
+    private long append(Membership members, long term, long ownTerm) throws IOException {
         Recovered held = journal.recovered();
         SnapshotHead ahead = snapshotThatReplaces(held);
         long index = held.lastIndex() + 1;
-        long term = RestoredTerms.termAfter(held.term(), wall.time());
         long timeMs = held.clusterTimeMs();
         Configurations configurations = new Configurations(members, held);
         if (ahead != null) {
@@ -72,9 +84,55 @@ public final class OfflineLog {
         int length = new EntryFrame.Writer()
                 .origin(0, 0, timeMs)
                 .write(frame, 0, EntryType.CONFIGURATION, index, term, new UnsafeBuffer(payload));
-        journal.storeVote(term, 0);
+        journal.storeVote(ownTerm, 0);
         awaitDurable(journal.append(frame, 0, length, index, index));
         return index;
+    }
+
+    /**
+     * Makes this node one of several survivors that go on as a cluster, with the best of their logs. Each of them needs this, with the same
+     * survivors. Returns once it is durable. After an interruption the same call does the rest.
+     *
+     * <p>The order of the three steps matters. The node first stops listening to all who were not given the same survivors, so that its new
+     * entry wins no vote of theirs. Those who were given them listen to it only after the last step, when the entry is there.
+     *
+     * @param file the members as the node's file names them
+     * @throws IllegalArgumentException when the node cannot go on with these; then its log is as it was
+     */
+    public void goOnWith(Survivors survivors, int id, Membership file) throws IOException {
+        SurvivingLog log = new SurvivingLog(id, file, journal.recovered(), newestWhole());
+        survivors.check(log);
+        Map<Integer, Long> others = new TreeMap<>();
+        Stream.of(
+                        survivors.ids(),
+                        log.taken(),
+                        log.members().all().stream().map(Member::id).toList())
+                .flatMap(Collection::stream)
+                .filter(other -> other != id)
+                .forEach(other -> others.put(other, survivors.directoryOf(other)));
+        Renaming.ofOthers(journal, others);
+        Membership members = survivors.membersFor(log);
+        long term = survivors.termOf(id);
+        if (!log.endsWith(term, members)) {
+            long known = Math.max(term, journal.recovered().term());
+            append(members, term, RestoredTerms.termAfter(known, wall.time()));
+        }
+        Renaming.ofOwn(journal, survivors.directoryOf(id));
+    }
+
+    /** Those that are newer and damaged are put aside, as at a start: the node's word must not count on them again. */
+    private @Nullable SnapshotHead newestWhole() throws IOException {
+        SnapshotStore snapshots = journal.snapshots();
+        if (snapshots == null) {
+            return null;
+        }
+        for (SnapshotHead head : List.copyOf(snapshots.list())) {
+            if (isWhole(snapshots, head)) {
+                return head;
+            }
+            snapshots.reject(head);
+        }
+        return null;
     }
 
     /** The newest that is whole, unless the log has its last entry. */
@@ -84,7 +142,7 @@ public final class OfflineLog {
             return null;
         }
         for (SnapshotHead head : snapshots.list()) {
-            if (head.index() < held.firstIndex() || reaches(held, head)) {
+            if (!SurvivingLog.replaces(head, held)) {
                 return null;
             }
             if (isWhole(snapshots, head)) {
@@ -92,14 +150,6 @@ public final class OfflineLog {
             }
         }
         return null;
-    }
-
-    private static boolean reaches(Recovered held, SnapshotHead head) {
-        long term = 0;
-        for (Recovered.TermRun run : held.runs()) {
-            term = run.firstIndex() <= head.index() ? run.term() : term;
-        }
-        return head.index() <= held.lastIndex() && term == head.term();
     }
 
     private static boolean isWhole(SnapshotStore snapshots, SnapshotHead head) throws IOException {

@@ -31,7 +31,7 @@ class ArchitectureTest {
         "membership, api codec spi",
         "frame, codec spi incarnation membership",
         "core, api codec config spi incarnation frame jvm membership",
-        "offline, api codec spi membership",
+        "offline, api codec config spi incarnation membership",
         "metrics, api",
         "jvm, config",
         "loop, api config spi jvm",

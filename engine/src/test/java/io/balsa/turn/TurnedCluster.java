@@ -253,10 +253,15 @@ final class TurnedCluster {
     void recover(int id) throws IOException {
         List.copyOf(nodes.values()).forEach(this::kill);
         Membership alone = Membership.of(List.of(member(id)));
-        try (MemoryJournal journal = new MemoryJournal(Objects.requireNonNull(disks.get(id)), store(id))) {
+        try (MemoryJournal journal = open(id)) {
             new OfflineLog(journal, this::wallMs).appendMembers(alone);
         }
         start(id, alone);
+    }
+
+    /** The journal of a node that does not run. */
+    MemoryJournal open(int id) {
+        return new MemoryJournal(Objects.requireNonNull(disks.get(id)), store(id));
     }
 
     void turn() {

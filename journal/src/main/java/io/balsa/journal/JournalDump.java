@@ -65,6 +65,22 @@ public final class JournalDump {
         }
     }
 
+    /**
+     * What a node would find in a journal directory.
+     *
+     * @throws JournalException when there is no journal, a node uses it, or none could start from it
+     */
+    public static Recovered held(Path directory) throws IOException {
+        requireJournal(directory);
+        try (ChronicleRecordStore store = ChronicleRecordStore.open(JournalConfig.of(directory))) {
+            IdentityNote note = IdentityNote.load(store);
+            if (note == null) {
+                throw new JournalException(directory + " has no identity");
+            }
+            return new JournalDump(store, new StringBuilder(), SnapshotFiles.newest(directory)).recover(note);
+        }
+    }
+
     private static void requireJournal(Path directory) {
         if (!Files.exists(directory)) {
             throw new JournalException("there is no directory " + directory);
@@ -154,17 +170,22 @@ public final class JournalDump {
         }
     }
 
-    private boolean printVerdict(IdentityNote note) throws IOException {
+    private Recovered recover(IdentityNote note) {
         long lastOfSnapshots = newest == null ? 0 : newest.index();
         Recovery recovery = new Recovery(
                 store, note.identity(), JournalConfig.of(Path.of("")).indexEntries(), () -> lastOfSnapshots);
+        recovery.run(note.incarnation() > 0);
+        return recovery.state().recovered(note.incarnation(), recovery.position());
+    }
+
+    private boolean printVerdict(IdentityNote note) throws IOException {
+        Recovered held;
         try {
-            recovery.run(note.incarnation() > 0);
+            held = recover(note);
         } catch (JournalException damage) {
             line("REFUSED: " + damage.getMessage());
             return false;
         }
-        Recovered held = recovery.state().recovered(note.incarnation(), recovery.position());
         line("sound: " + entries(held) + ", term " + held.term() + ", vote " + held.votedFor() + ", position "
                 + held.position());
         if (newest != null && newest.index() > held.lastIndex()) {

@@ -2,14 +2,20 @@ package io.balsa.server.cli;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import io.balsa.config.ClusterConfig;
 import io.balsa.journal.JournalDump;
 import io.balsa.offline.OfflineLog;
+import io.balsa.offline.SurvivingLog;
+import io.balsa.offline.Survivor;
+import io.balsa.offline.Survivors;
 import io.balsa.server.console.StillBusy;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -24,8 +30,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Makes a stopped node a cluster of its own, after a majority was lost for good.",
             "Without --yes it changes nothing, and shows how far the node's log reaches.",
-            "Of several survivors take the one with the highest term of its last entry, then the",
-            "highest index. What only the lost nodes had is lost. They must never run again from",
+            "Several survivors go on together: each prints its word, and each is given all the words",
+            "with --survivors. What only the lost nodes had is lost. They must never run again from",
             "their old data."
         },
         mixinStandardHelpOptions = true)
@@ -41,6 +47,13 @@ final class RecoverCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Do it, after the data directory was copied.")
     private boolean isMeant;
 
+    @Option(
+            names = "--survivors",
+            arity = "1..*",
+            paramLabel = "WORD",
+            description = "The words that this command printed on all survivors, this one too.")
+    private List<String> words = new ArrayList<>();
+
     @Override
     public Integer call() throws IOException {
         StoppedNode node = StoppedNode.of(configuration);
@@ -49,13 +62,18 @@ final class RecoverCommand implements Callable<Integer> {
             if (!isWhole(node, out)) {
                 return ExitCode.SOFTWARE;
             }
-            if (!isMeant) {
-                out.println("nothing was changed; --yes makes this node a cluster of its own");
-                return ExitCode.OK;
+            if (!words.isEmpty()) {
+                recoverTogether(node, out);
+            } else if (isMeant) {
+                recover(node, out);
+            } else {
+                out.println("as one of several survivors it is "
+                        + logOf(node).survivor().word(node.config().cluster().name()));
+                out.println("nothing was changed; --yes makes this node a cluster of its own, and with --survivors one"
+                        + " of several");
             }
-            recover(node, out);
             return ExitCode.OK;
-        } catch (JournalException e) {
+        } catch (JournalException | IllegalArgumentException e) {
             throw new UserError(e.getMessage(), e);
         } finally {
             out.flush();
@@ -65,6 +83,12 @@ final class RecoverCommand implements Callable<Integer> {
     private boolean isWhole(StoppedNode node, PrintWriter out) {
         try (StillBusy busy = busy("reading the journal")) {
             return JournalDump.print(node.directory(), false, out);
+        }
+    }
+
+    private SurvivingLog logOf(StoppedNode node) throws IOException {
+        try (StillBusy busy = busy("reading the journal")) {
+            return node.log();
         }
     }
 
@@ -88,6 +112,43 @@ final class RecoverCommand implements Callable<Integer> {
             out.println("node " + id + " is a cluster of its own from index " + index
                     + " on; everything in its log counts as committed");
             out.println("its data as it was is in " + copy);
+        }
+    }
+
+    private void recoverTogether(StoppedNode node, PrintWriter out) throws IOException {
+        ClusterConfig cluster = node.config().cluster();
+        Survivors survivors = new Survivors(
+                words.stream().map(word -> Survivor.parse(word, cluster.name())).toList());
+        SurvivingLog log = logOf(node);
+        survivors.check(log);
+        tellLosses(survivors, log.survivor(), out);
+        if (!isMeant) {
+            out.println("nothing was changed; --yes does it");
+            return;
+        }
+        // A copy of this name is of an attempt with the same words, and so of the same log.
+        String suffix = COPY + "-" + survivors.name();
+        if (!Files.exists(node.beside(suffix))) {
+            try (StillBusy busy = busy("copying " + node.directory())) {
+                node.copy(suffix);
+            }
+        }
+        try (StillBusy busy = busy("opening the journal");
+                Journal journal = node.open()) {
+            new OfflineLog(journal).goOnWith(survivors, cluster.nodeId(), cluster.initialMembers());
+        }
+        out.println("node " + cluster.nodeId() + " is ready for recovery " + survivors.name()
+                + "; start the survivors when each of them has said so, with this name");
+        out.println("its data as it was is in " + node.beside(suffix));
+    }
+
+    private static void tellLosses(Survivors survivors, Survivor own, PrintWriter out) {
+        Survivor best = survivors.best();
+        out.println("the nodes " + survivors.ids() + " go on with the log of node " + best.id() + ", up to index "
+                + best.last().index() + " of term " + best.last().term() + "; everything in it counts as committed");
+        out.println("entries that only the lost nodes had are lost, also if they were acknowledged");
+        if (own.last().term() < best.last().term()) {
+            out.println("entries of node " + own.id() + " that differ from that log are lost too");
         }
     }
 }

@@ -4,7 +4,10 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.journal.JournalConfig;
+import io.balsa.journal.JournalDump;
 import io.balsa.journal.chronicle.NewDirectory;
+import io.balsa.journal.snapshot.SnapshotFiles;
+import io.balsa.offline.SurvivingLog;
 import io.balsa.spi.Journal;
 import io.balsa.spi.NodeIdentity;
 import java.io.IOException;
@@ -46,10 +49,26 @@ record StoppedNode(BalsaConfig config) {
                 config.section(JournalConfig.class).in(other));
     }
 
+    /** How far its log reaches. Changes nothing. */
+    SurvivingLog log() throws IOException {
+        ClusterConfig cluster = config.cluster();
+        return new SurvivingLog(
+                cluster.nodeId(),
+                cluster.initialMembers(),
+                JournalDump.held(directory()),
+                SnapshotFiles.newest(directory()));
+    }
+
+    /** Where {@link #copy} puts it. */
+    Path beside(String suffix) {
+        Path own = directory().toAbsolutePath();
+        return own.resolveSibling(own.getFileName() + suffix);
+    }
+
     /** Copies the whole data directory beside itself, also what it only links to. The copy appears as a whole, and is durable then. */
     Path copy(String suffix) throws IOException {
         Path from = directory().toAbsolutePath();
-        Path to = from.resolveSibling(from.getFileName() + suffix);
+        Path to = beside(suffix);
         if (Files.exists(to)) {
             throw new UserError(to + " exists already; it is the copy of an earlier attempt: move it away first");
         }

@@ -56,6 +56,56 @@ class OfflineCommandsTest {
     }
 
     @Test
+    void twoSurvivorsOfFiveGoOnWithTheBetterLog() throws Exception {
+        try (LocalCluster cluster = LocalCluster.create("balsa-survivors", 5, "", FLAGS)) {
+            cluster.startAll();
+            cluster.awaitLeader(PATIENCE);
+            cluster.awaitEqualState(PATIENCE);
+            cluster.node(1).kill();
+            fill(leaderOfThoseThatRun(cluster));
+            cluster.await("node 2 to have it all", PATIENCE, () -> hasAllKeys(cluster.node(2)));
+            for (NodeProcess node : cluster.nodes()) {
+                node.kill();
+            }
+            String one = wordOf(file(cluster, 1));
+            String two = wordOf(file(cluster, 2));
+            assertThat(run("recover", "--config", file(cluster, 1), "--survivors", two, "--yes"))
+                    .contains("node 1 is not among the survivors");
+            assertThat(run("recover", "--config", file(cluster, 1), "--survivors", one, two + "0", "--yes"))
+                    .contains("names no survivor of balsa-survivors");
+            assertThat(run("recover", "--config", file(cluster, 1), "--survivors", one, two))
+                    .contains("the nodes [1, 2] go on with the log of node 2", "nothing was changed");
+            assertThat(wordOf(file(cluster, 1))).isEqualTo(one);
+            for (int id : new int[] {2, 1, 1}) {
+                String said = run("recover", "--config", file(cluster, id), "--survivors", one, two, "--yes");
+                assertThat(said).contains("node " + id + " is ready for recovery ");
+                String copy = said.substring(said.lastIndexOf(" is in ") + 7).strip();
+                assertThat(run("journal", "verify", copy)).contains("sound: ");
+            }
+
+            cluster.node(1).start();
+            cluster.node(2).start();
+            NodeProcess leader = leaderOfThoseThatRun(cluster);
+
+            assertFull(leader);
+            fill(leader);
+            cluster.await("node 1 to have it all", PATIENCE, () -> hasAllKeys(cluster.node(1)));
+            assertThat(run("member", "list", "--config", file(cluster, 1)).lines())
+                    .hasSize(4);
+        }
+    }
+
+    private static NodeProcess leaderOfThoseThatRun(LocalCluster cluster) throws IOException {
+        cluster.await("a leader", PATIENCE, () -> cluster.leader() != null);
+        NodeProcess leader = cluster.leader();
+        return leader == null ? leaderOfThoseThatRun(cluster) : leader;
+    }
+
+    private static String wordOf(String file) {
+        return run("recover", "--config", file).replaceFirst("(?s).*several survivors it is (\\S+).*", "$1");
+    }
+
+    @Test
     void aNewClusterBeginsWithABackupOfARunningOne() throws Exception {
         Path backup = folder.resolve("balsa.backup");
         try (LocalCluster cluster = LocalCluster.create("balsa-old", 3, "", FLAGS)) {
