@@ -12,7 +12,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.balsa.codec"
                    id="8112"
-                   version="3"
+                   version="4"
                    semanticVersion="1.0"
                    description="Balsa Raft protocol"
                    byteOrder="littleEndian">
@@ -27,7 +27,7 @@
             <type name="sender" primitiveType="int32" description="Node id; 0 for a client"/>
             <type name="receiver" primitiveType="int32" description="Node id; 0 for a client"/>
             <type name="reserved" primitiveType="int32" description="Origin of the sender: its data directory (upper 20 bits) and process (lower 12), as drawn; 0: not told"/>
-            <type name="senderIncarnation" primitiveType="int64" description="Life of the sender's data directory, from 1"/>
+            <type name="senderIncarnation" primitiveType="int64" description="Life of the sender's data directory, from 1; the bits from 24 on are its generation"/>
             <type name="receiverIncarnation" primitiveType="int64" description="Life the sender means; 0 when not known yet; negative: sign, 32 bits of its origin, 31 of the life"/>
         </composite>
         <composite name="groupSizeEncoding">
@@ -86,6 +86,7 @@
             <validValue name="MEMBERS">1</validValue>
             <validValue name="CHANGE">2</validValue>
             <validValue name="TRANSFER">3</validValue>
+            <validValue name="READMIT">4</validValue>
         </enum>
         <enum name="SessionChange" encodingType="uint8">
             <validValue name="OPEN" description="The index of the entry is the id of the new session">1</validValue>
@@ -254,12 +255,26 @@
         <field name="lastLogIndex" id="2" type="int64" description="Of the leader, and of the receiver when it takes over"/>
     </sbe:message>
 
+    <sbe:message name="Readmission" id="24" sinceVersion="4" description="The leader asks which process runs as the receiver, or gives it a new generation: heard from any life">
+        <field name="term" id="1" type="int64" description="Of the leader"/>
+        <field name="attempt" id="2" type="int64" description="Fresh within the term; echoed"/>
+        <field name="life" id="3" type="int64" description="The process that is meant, as `receiverIncarnation` names one; 0: only a question"/>
+        <field name="index" id="4" type="int64" description="Of the configuration that names the generation; committed in this term"/>
+        <field name="generation" id="5" type="int32"/>
+    </sbe:message>
+
+    <sbe:message name="ReadmissionReply" id="25" sinceVersion="4" description="The envelope tells the process and its generation: heard from any life">
+        <field name="term" id="1" type="int64" description="Echoed"/>
+        <field name="attempt" id="2" type="int64"/>
+        <field name="mayVote" id="3" type="BooleanType" description="And a restart does not change that"/>
+    </sbe:message>
+
     <!-- Payloads of requests and replies of kind CLUSTER: no messageHeader -->
 
     <sbe:message name="ClusterRequest" id="18">
         <field name="kind" id="1" type="ClusterRequestKind"/>
         <field name="fromIndex" id="2" type="int64" description="CHANGE: index of the configuration that it starts from"/>
-        <field name="target" id="3" type="int32" description="TRANSFER: who is to lead; 0 for the best"/>
+        <field name="target" id="3" type="int32" description="TRANSFER: who is to lead; 0 for the best. READMIT: who begins a new life"/>
         <group name="member" id="4" dimensionType="groupSizeEncoding">
             <field name="id" id="5" type="int32"/>
             <field name="priority" id="6" type="int32"/>
@@ -290,7 +305,7 @@
         <field name="entryType" id="9" type="EntryType"/>
     </sbe:message>
 
-    <sbe:message name="Configuration" id="21" description="Payload of an entry of type CONFIGURATION. Longer blocks of `member` end with ids of removed members, int32 each; 0: none">
+    <sbe:message name="Configuration" id="21" description="Payload of an entry of type CONFIGURATION. Longer blocks of `member` end with ids of removed members, int32 each; 0: none. One byte more is the generation of the member">
         <group name="member" id="1" dimensionType="groupSizeEncoding">
             <field name="id" id="2" type="int32"/>
             <field name="priority" id="3" type="int32"/>

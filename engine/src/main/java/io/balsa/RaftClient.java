@@ -140,6 +140,11 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
         return cluster.transfer(nodeId, timeout);
     }
 
+    @Override
+    public CompletableFuture<ClusterOutcome> readmit(int nodeId, Duration timeout) {
+        return cluster.readmit(nodeId, timeout);
+    }
+
     /**
      * Turns the loop of a client that was built with {@link Builder#polled}: hears the cluster, calls outcome handlers, sends
      * what was submitted. Call it again and again, always on the same thread; a client that is not polled for

@@ -172,6 +172,11 @@ public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
         return cluster.transfer(nodeId, timeout);
     }
 
+    @Override
+    public CompletableFuture<ClusterOutcome> readmit(int nodeId, Duration timeout) {
+        return cluster.readmit(nodeId, timeout);
+    }
+
     /** A consistent picture of this node, taken during the call; once it has stopped, the last one. */
     public NodeStatus status() {
         return threads.status();
@@ -190,9 +195,7 @@ public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
         return threads.snapshotIndex();
     }
 
-    /**
-     * Every number of this node, named, taken during the call. {@code new BalsaMetrics(node).bindTo(registry)} exports them by Micrometer.
-     */
+    /** Every number of this node, named, taken during the call. {@code new BalsaMetrics(node).bindTo(registry)} exports them by Micrometer. */
     public NodeMetrics metrics() {
         return threads.metrics();
     }

@@ -14,7 +14,7 @@ public enum ClusterRefusal {
     ADDRESS_TAKEN(5),
     /** A member of that id was removed. Give the new one an id of its own. */
     ID_TAKEN(6),
-    /** A new member did not answer for {@code balsa.raft.learner-silence-limit}. Start it, and see that the others reach its address. */
+    /** A new member, or one that is to be readmitted, did not answer for {@code balsa.raft.learner-silence-limit}. Start it, and see that the others reach its address. */
     SILENT_MEMBER(7),
     /** A new member had not caught up after {@code balsa.raft.learner-timeout}. */
     NOT_CAUGHT_UP(8),
@@ -30,7 +30,14 @@ public enum ClusterRefusal {
     /** No leader took the request before the caller's timeout: nothing was changed. */
     NOT_ASKED(12),
     /** Too few of those who would be left answer, so that nothing could be committed any more. Start them, or remove them first. */
-    NO_MAJORITY(13);
+    NO_MAJORITY(13),
+    /**
+     * A member runs a release that does not know what was asked for, or the leader has not heard which one it runs. Upgrade it, start it, or
+     * remove it.
+     */
+    EARLIER_RELEASE(14),
+    /** The member was readmitted 127 times. Replace it by one with another id. */
+    READMITTED_TOO_OFTEN(15);
 
     private static final ClusterRefusal[] BY_CODE = values();
 

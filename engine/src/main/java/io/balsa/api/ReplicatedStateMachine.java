@@ -181,4 +181,19 @@ public interface ReplicatedStateMachine {
     default CompletableFuture<ClusterOutcome> transferLeadership(int nodeId, Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " does not hand over leadership");
     }
+
+    /** As {@link #readmit(int, Duration)}, with an hour: the member may need long to catch up. */
+    default CompletableFuture<ClusterOutcome> readmit(int nodeId) {
+        return readmit(nodeId, Duration.ofHours(1));
+    }
+
+    /**
+     * Takes a member in again whose data directory is empty or an older copy. Its node must run, and the other members must be a majority.
+     * They never listen to its earlier directories again. Done once it has the log, and may vote. Nothing changes for the leader itself.
+     *
+     * @param timeout after which the outcome is unknown. After an unknown outcome, ask again
+     */
+    default CompletableFuture<ClusterOutcome> readmit(int nodeId, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not readmit members");
+    }
 }

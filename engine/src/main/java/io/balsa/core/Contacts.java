@@ -134,8 +134,13 @@ final class Contacts {
     /**
      * Whether a majority takes this node for who it is, so that it may vote although its directory is new. It may be a member by a
      * configuration that only others have, and these may need its vote before they can send that.
+     *
+     * <p>A node that was readmitted asks nobody: it needs the log up to its readmission, which holds all that its old life promised (Rule 28).
      */
     boolean isAccepted() {
+        if (state.own.readmittedAt() > 0) {
+            return Math.min(state.commitIndex(), state.log.durableIndex()) >= state.own.readmittedAt();
+        }
         return isAcceptedBy(state.quorum()) || told != null && isAcceptedBy(told.quorum());
     }
 

@@ -3,7 +3,6 @@ package io.balsa.core;
 import io.balsa.api.RoleName;
 import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.EntryType;
-import io.balsa.membership.MembershipCodec;
 import io.balsa.spi.EntryFrame;
 
 /**
@@ -136,10 +135,7 @@ final class Follower extends Role {
         }
         log.appendFrame(entry);
         if (entry.type() == EntryType.CONFIGURATION) {
-            state.configurations.append(
-                    index,
-                    MembershipCodec.decode(entry.buffer(), entry.offset()),
-                    MembershipCodec.removed(entry.buffer(), entry.offset()));
+            state.configurations.append(index, entry.buffer(), entry.offset());
             state.onMembershipChanged();
         }
         return true;

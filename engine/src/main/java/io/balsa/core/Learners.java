@@ -81,6 +81,13 @@ final class Learners {
                 2 * state.config.electionTimeoutNs());
     }
 
+    /** It would listen to lives that were retired. */
+    private boolean isTooEarly(Progress peer) {
+        return state.configurations.needLaterRelease()
+                && peer.heardAtNs() - sinceNs > 0
+                && peer.version < Members.GENERATIONS_FROM;
+    }
+
     /** Why they are given up, or null. */
     @Nullable
     ClusterRefusal failure() {
@@ -89,6 +96,9 @@ final class Learners {
             Progress peer = progress.find(learner.id);
             if (peer != null && nowNs - peer.heardAtNs() > patienceNs(peer)) {
                 return ClusterRefusal.SILENT_MEMBER;
+            }
+            if (peer != null && isTooEarly(peer)) {
+                return ClusterRefusal.EARLIER_RELEASE;
             }
         }
         return nowNs - sinceNs > state.config.changes().learnerTimeoutNs() ? ClusterRefusal.NOT_CAUGHT_UP : null;

@@ -5,8 +5,15 @@ import io.balsa.api.ClusterRefusal;
 import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.RoleName;
+import io.balsa.codec.BooleanType;
+import io.balsa.codec.ReadmissionDecoder;
+import io.balsa.codec.ReadmissionReplyDecoder;
+import io.balsa.frame.MessageCheck;
+import io.balsa.frame.ReceivedFrame;
 import io.balsa.membership.ChangeState;
+import io.balsa.spi.Plausible;
 import java.util.function.IntPredicate;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Who is a member and who leads, and how that is changed. Called as {@link Raft} is. */
@@ -14,6 +21,12 @@ public final class Members {
     /** In place of a successor: whoever is best. */
     public static final int ANYBODY = Transfer.ANYBODY;
 
+    /** Version of the schema from which on a node knows generations. */
+    public static final int GENERATIONS_FROM = 4;
+
+    private final ReadmissionDecoder readmission = new ReadmissionDecoder();
+    private final ReadmissionReplyDecoder reply = new ReadmissionReplyDecoder();
+    private final NewLife newLife;
     private final RaftState state;
     private final Roles roles;
     private final Replication replication;
@@ -22,6 +35,7 @@ public final class Members {
         this.state = state;
         this.roles = roles;
         this.replication = new Replication(roles);
+        this.newLife = new NewLife(state, roles);
     }
 
     /**
@@ -32,6 +46,46 @@ public final class Members {
     public @Nullable ClusterRefusal change(MembershipChange change) {
         checkLeads();
         return roles.leader.reconfiguration().begin(change);
+    }
+
+    /**
+     * Begins to take another member in again as a new life, when this node is the leader. {@link #changeState} tells what becomes of it.
+     *
+     * @return why it does not; null when it begins
+     */
+    public @Nullable ClusterRefusal readmit(int id) {
+        checkLeads();
+        return roles.leader.reconfiguration().readmit(id);
+    }
+
+    /** A whole {@code Readmission} or {@code ReadmissionReply}, from whatever life of whatever other node. */
+    public void onReadmission(ReceivedFrame received, DirectBuffer frame) {
+        int from = received.sender();
+        if (received.template() == ReadmissionDecoder.TEMPLATE_ID) {
+            readmission.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
+            if (MessageCheck.isSound(readmission, state.term())) {
+                newLife.onReadmission(readmission, from);
+            } else {
+                state.observer.onDropped("damaged message");
+            }
+            return;
+        }
+        reply.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
+        Readmission asking = roles.leader.reconfiguration().readmission();
+        long life = received.senderIncarnation();
+        if (life >= 1 && Plausible.isCount(life) && asking.isAnswer(from, reply.term(), reply.attempt())) {
+            asking.onAnswer(life, received.senderOrigin(), reply.mayVoteRaw() == BooleanType.TRUE.value());
+        }
+    }
+
+    /** How often a member was readmitted, by the configuration in force. */
+    public int generationOf(int id) {
+        return state.configurations.generationOf(id);
+    }
+
+    /** Whether the configuration in force has what only nodes from {@link #GENERATIONS_FROM} on know. Then every member knows it. */
+    public boolean needLaterRelease() {
+        return state.configurations.needLaterRelease();
     }
 
     /** What is known of the change that this node began last, whatever its role is by now. */

@@ -25,6 +25,9 @@ public interface RaftObserver {
     /** This node is no member any more: a configuration without it is committed. Told once. */
     default void onRemoved(long configurationIndex) {}
 
+    /** This node begins a new generation: who objected to it before does not any more. */
+    default void onReadmitted() {}
+
     /** Entries from {@code fromIndex} on are removed from this node's log, and may be looked at once more. Also told while the core is made. */
     void onTruncated(long fromIndex);
 

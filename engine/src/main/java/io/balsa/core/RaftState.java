@@ -206,6 +206,8 @@ final class RaftState {
         Membership inForce = configurations.membership();
         membership = learners.isEmpty() ? inForce : new Membership(inForce.voters(), inForce.outgoing(), learners);
         stepsBelowHighestPriority = stepsBelowHighestPriority();
+        lives.retireBefore(configurations.generations());
+        own.retireBefore(configurations.generationOf(nodeId));
         contacts.onConfiguration();
         connect();
         observer.onMembership(membership);

@@ -13,6 +13,8 @@ import io.balsa.membership.Configurations;
 import io.balsa.membership.MembershipCodec;
 import io.balsa.spi.EntryFrame;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,7 @@ final class Reconfiguration {
     private final ProgressTracker progress;
     private final Transfer transfer;
     private final Learners learners;
+    private final Readmission readmission;
     private final UnsafeBuffer payload = new UnsafeBuffer(0, 0);
     private @Nullable List<Member> wanted;
     /** For the change that is wanted, another member was asked to lead. */
@@ -44,13 +47,14 @@ final class Reconfiguration {
         this.progress = progress;
         this.transfer = transfer;
         this.learners = new Learners(state, progress);
+        this.readmission = new Readmission(state, progress);
     }
 
     /** Begins a change. @return why it does not, or null */
     @Nullable
     ClusterRefusal begin(MembershipChange change) {
         Configurations present = state.configurations;
-        if (wanted != null || present.membership().isJoint() || isEnding()) {
+        if (isUnderWay()) {
             return ClusterRefusal.CHANGE_UNDER_WAY;
         }
         if (change.fromIndex() != present.index()) {
@@ -66,9 +70,29 @@ final class Reconfiguration {
         refusal = null;
         decidedAt = 0;
         hasGivenWay = false;
+        readmission.clear();
         wanted = plan.voters();
         learners.begin(plan.newcomers());
         return null;
+    }
+
+    /** Begins to take a member in again. That is a change like any other, and no other begins meanwhile. @return why it does not, or null */
+    @Nullable
+    ClusterRefusal readmit(int id) {
+        ClusterRefusal why = isUnderWay() ? ClusterRefusal.CHANGE_UNDER_WAY : readmission.begin(id);
+        if (why == null) {
+            decidedAt = 0;
+            wanted = state.configurations.membership().voters();
+        }
+        return why;
+    }
+
+    Readmission readmission() {
+        return readmission;
+    }
+
+    private boolean isUnderWay() {
+        return wanted != null || state.configurations.membership().isJoint() || isEnding();
     }
 
     /**
@@ -108,7 +132,7 @@ final class Reconfiguration {
     /** Takes the next step, if it is time. Once a turn of a leader. */
     void poll() {
         if (wanted != null) {
-            learn(wanted);
+            prepare(wanted);
         }
         Configurations present = state.configurations;
         if (!isCommitted() || present.index() == settledIndex) {
@@ -156,6 +180,31 @@ final class Reconfiguration {
         return isMoving;
     }
 
+    private void prepare(List<Member> voters) {
+        if (readmission.isUnderWay()) {
+            readmission.poll();
+            retireOldLife();
+        } else if (readmission.end() == null) {
+            learn(voters);
+        }
+        if (readmission.end() != null) {
+            wanted = null;
+        }
+    }
+
+    /** The voters stay, so no joint configuration is needed: the old life is in no majority from here on, and the new one not yet. */
+    private void retireOldLife() {
+        if (!readmission.isDue() || !isCommitted()) {
+            return;
+        }
+        Map<Integer, Integer> generations = new TreeMap<>(state.configurations.generations());
+        generations.put(readmission.member(), readmission.generation());
+        byte[] configuration = encode(state.configurations.membership(), generations);
+        if (hasRoomFor(configuration)) {
+            readmission.onAppended(append(configuration));
+        }
+    }
+
     private void learn(List<Member> voters) {
         Membership joint =
                 new Membership(voters, state.configurations.membership().voters(), List.of());
@@ -176,6 +225,7 @@ final class Reconfiguration {
 
     /** This node leads no more, or gives the change up. What was appended goes its way. */
     void forget() {
+        readmission.leave();
         if (wanted != null) {
             wanted = null;
             learners.begin(List.of());
@@ -183,24 +233,32 @@ final class Reconfiguration {
     }
 
     private boolean hasRoomFor(Membership membership) {
-        return state.log.takes(EntryFrame.frameLength(encode(membership).length));
+        return hasRoomFor(encode(membership, state.configurations.generations()));
     }
 
-    private byte[] encode(Membership membership) {
-        return MembershipCodec.encode(membership, state.takenIds.with(state.configurations.taken()));
+    private boolean hasRoomFor(byte[] configuration) {
+        return state.log.takes(EntryFrame.frameLength(configuration.length));
+    }
+
+    private byte[] encode(Membership membership, Map<Integer, Integer> generations) {
+        return MembershipCodec.encode(membership, state.takenIds.with(state.configurations.taken()), generations);
     }
 
     /** Appends a configuration, which is in force from now on. @return its index */
     long append(Membership membership) {
+        return append(encode(membership, state.configurations.generations()));
+    }
+
+    private long append(byte[] configuration) {
         long present = state.configurations.index();
         Check.that(present <= state.commitIndex(), "15: one change at a time", present, state.commitIndex());
-        payload.wrap(encode(membership));
+        payload.wrap(configuration);
         // The first entry says which schema the log begins with: whoever leads later may rely on what all members knew
         // then.
         int begunWith = state.log.lastIndex() == 0 ? MessageHeaderEncoder.SCHEMA_VERSION : 0;
         state.log.origin(0, begunWith, state.log.clusterTimeMs());
         long index = state.log.append(EntryType.CONFIGURATION, state.term(), payload, 0, payload.capacity());
-        state.configurations.append(index, membership, MembershipCodec.removed(payload, 0));
+        state.configurations.append(index, payload, 0);
         state.onMembershipChanged();
         progress.follow(state.membership(), index, state.nowNs());
         return index;
@@ -208,6 +266,10 @@ final class Reconfiguration {
 
     /** What is known of the change that was begun last, whatever this node's role is by now. */
     ChangeState changeState() {
+        ChangeState readmitted = readmission.end();
+        if (readmitted != null) {
+            return readmitted;
+        }
         if (wanted != null) {
             return ChangeState.UNDER_WAY;
         }
@@ -230,6 +292,6 @@ final class Reconfiguration {
     /** Why the change that was begun last was refused afterwards; null when it was not. */
     @Nullable
     ClusterRefusal refusal() {
-        return refusal;
+        return readmission.end() == null ? refusal : readmission.refusal();
     }
 }

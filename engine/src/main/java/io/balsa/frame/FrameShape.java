@@ -10,6 +10,8 @@ import io.balsa.codec.MessagesDecoder;
 import io.balsa.codec.MessagesDecoder.MessageDecoder;
 import io.balsa.codec.ReadIndexReplyDecoder;
 import io.balsa.codec.ReadIndexRequestDecoder;
+import io.balsa.codec.ReadmissionDecoder;
+import io.balsa.codec.ReadmissionReplyDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.RepliesDecoder.ReplyDecoder;
 import io.balsa.codec.RequestsDecoder;
@@ -55,6 +57,8 @@ final class FrameShape {
             case SnapshotChunkDecoder.TEMPLATE_ID -> SnapshotChunkDecoder.BLOCK_LENGTH;
             case IntroductionDecoder.TEMPLATE_ID -> IntroductionDecoder.BLOCK_LENGTH;
             case CampaignNowDecoder.TEMPLATE_ID -> CampaignNowDecoder.BLOCK_LENGTH;
+            case ReadmissionDecoder.TEMPLATE_ID -> ReadmissionDecoder.BLOCK_LENGTH;
+            case ReadmissionReplyDecoder.TEMPLATE_ID -> ReadmissionReplyDecoder.BLOCK_LENGTH;
             default -> NOT_SPOKEN;
         };
     }

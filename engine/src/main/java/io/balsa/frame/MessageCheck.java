@@ -6,9 +6,11 @@ import io.balsa.codec.AppendResult;
 import io.balsa.codec.BooleanType;
 import io.balsa.codec.CampaignNowDecoder;
 import io.balsa.codec.IntroductionDecoder;
+import io.balsa.codec.ReadmissionDecoder;
 import io.balsa.codec.VoteKind;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.codec.VoteRequestDecoder;
+import io.balsa.incarnation.Generations;
 import io.balsa.spi.Plausible;
 
 /**
@@ -39,6 +41,13 @@ public final class MessageCheck {
 
     public static boolean isSound(CampaignNowDecoder message, long ownTerm) {
         return Plausible.isTerm(message.term(), ownTerm) && Plausible.isCount(message.lastLogIndex());
+    }
+
+    public static boolean isSound(ReadmissionDecoder message, long ownTerm) {
+        return Plausible.isTerm(message.term(), ownTerm)
+                && Plausible.isCount(message.index())
+                && message.generation() >= 0
+                && message.generation() <= Generations.LAST;
     }
 
     /** The numbers of an introduction; its configuration is for the core to look at. */

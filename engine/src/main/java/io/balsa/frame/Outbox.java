@@ -5,6 +5,8 @@ import io.balsa.codec.AppendReplyEncoder;
 import io.balsa.codec.AppendResult;
 import io.balsa.codec.BooleanType;
 import io.balsa.codec.CampaignNowEncoder;
+import io.balsa.codec.ReadmissionEncoder;
+import io.balsa.codec.ReadmissionReplyEncoder;
 import io.balsa.codec.VoteKind;
 import io.balsa.codec.VoteReplyEncoder;
 import io.balsa.codec.VoteRequestEncoder;
@@ -28,6 +30,8 @@ public final class Outbox {
     private final AppendEntriesEncoder append = new AppendEntriesEncoder();
     private final AppendReplyEncoder appendReply = new AppendReplyEncoder();
     private final CampaignNowEncoder campaignNow = new CampaignNowEncoder();
+    private final ReadmissionEncoder readmission = new ReadmissionEncoder();
+    private final ReadmissionReplyEncoder readmissionReply = new ReadmissionReplyEncoder();
 
     public Outbox(Transport transport, Envelope envelope) {
         this.transport = transport;
@@ -64,6 +68,24 @@ public final class Outbox {
     public boolean sendCampaignNow(int peer, long term, long lastLogIndex) {
         campaignNow.wrap(frame, Envelope.LENGTH).term(term).lastLogIndex(lastLogIndex);
         return send(peer, CampaignNowEncoder.TEMPLATE_ID, CampaignNowEncoder.BLOCK_LENGTH);
+    }
+
+    /** The caller fills every field, then calls {@link #sendReadmission}. */
+    public ReadmissionEncoder readmission() {
+        return readmission.wrap(frame, Envelope.LENGTH);
+    }
+
+    public boolean sendReadmission(int peer) {
+        return send(peer, ReadmissionEncoder.TEMPLATE_ID, ReadmissionEncoder.BLOCK_LENGTH);
+    }
+
+    public boolean sendReadmissionReply(int peer, long term, long attempt, boolean mayVote) {
+        readmissionReply
+                .wrap(frame, Envelope.LENGTH)
+                .term(term)
+                .attempt(attempt)
+                .mayVote(mayVote ? BooleanType.TRUE : BooleanType.FALSE);
+        return send(peer, ReadmissionReplyEncoder.TEMPLATE_ID, ReadmissionReplyEncoder.BLOCK_LENGTH);
     }
 
     /** The caller fills every field, then calls {@link #sendAppend}. */

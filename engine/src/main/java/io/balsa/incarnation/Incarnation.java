@@ -5,7 +5,7 @@ import io.balsa.incarnation.KnownIncarnations.Verdict;
 /**
  * One life of a node, as others can tell it from every other.
  *
- * @param number of the life of its data directory, from 1; 0 for none
+ * @param number of the life of its data directory, from 1, with its {@link Generations generation}; 0 for none
  * @param origin names the directory in its upper 20 bits, drawn when the directory got its name, and the process in its lower 12, drawn
  *               at each start; 0 when the node tells none, as released ones do
  */
@@ -18,6 +18,9 @@ record Incarnation(long number, int origin) {
 
     /** What a life that claims to be this node's is, seen from this one, the newest known. */
     Verdict compare(long otherNumber, int otherOrigin) {
+        if (Generations.of(otherNumber) > Generations.of(number)) {
+            return Verdict.NEWER;
+        }
         boolean isNamed = origin != 0 && otherOrigin != 0;
         if (isNamed && origin >>> START_BITS != otherOrigin >>> START_BITS) {
             return Verdict.OTHER_DIRECTORY;

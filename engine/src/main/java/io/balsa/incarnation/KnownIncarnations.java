@@ -31,6 +31,8 @@ public final class KnownIncarnations {
     private final Int2ObjectHashMap<Known> members = new Int2ObjectHashMap<>();
     private final @Nullable Journal journal;
     private boolean isNoting;
+    /** By member: lives of earlier generations are retired. */
+    private Map<Integer, Integer> generations = Map.of();
 
     private static final class Known {
         private Incarnation life = Incarnation.NONE;
@@ -38,6 +40,10 @@ public final class KnownIncarnations {
         private Incarnation noted = Incarnation.NONE;
 
         private boolean wasHeard;
+        /** Whether it was heard, and its life is not retired. */
+        private boolean isCurrent;
+        /** See {@link #addressOf}. */
+        private long address;
         /** Whether it sends an origin, and so understands one. */
         private boolean hasOrigin;
         /** Whether the note that tells of its life is durable. */
@@ -69,7 +75,7 @@ public final class KnownIncarnations {
     public Verdict judge(int sender, long life, int origin) {
         Known known = members.get(sender);
         if (known != null
-                && known.wasHeard
+                && known.isCurrent
                 && known.life.number() == life
                 && known.life.origin() == origin
                 && known.noted == known.life) {
@@ -81,7 +87,32 @@ public final class KnownIncarnations {
         }
         known.wasHeard = true;
         known.hasOrigin = origin != 0;
-        return judge(known, life, origin);
+        Verdict verdict = isRetired(sender, life) ? refusalOf(known, life, origin) : judge(known, life, origin);
+        review(sender, known);
+        return verdict;
+    }
+
+    /** The configuration in force names these generations, by member. Lives of earlier ones are not listened to (Rule 28). */
+    public void retireBefore(Map<Integer, Integer> inForce) {
+        generations = inForce;
+        members.forEach(this::review);
+    }
+
+    private boolean isRetired(int member, long life) {
+        return Generations.of(life) < generations.getOrDefault(member, 0);
+    }
+
+    private static Verdict refusalOf(Known known, long life, int origin) {
+        return known.life.compare(life, origin) == Verdict.OTHER_DIRECTORY ? Verdict.OTHER_DIRECTORY : Verdict.OLDER;
+    }
+
+    private void review(int member, Known known) {
+        known.isCurrent = known.wasHeard && !isRetired(member, known.life.number());
+        if (known.isCurrent) {
+            known.address = known.hasOrigin ? known.life.address() : known.life.number();
+        } else if (known.wasHeard) {
+            known.address = Generations.lifeOf(generations.getOrDefault(member, 0), 0);
+        }
     }
 
     private Verdict judge(Known known, long life, int origin) {
@@ -113,10 +144,7 @@ public final class KnownIncarnations {
     /** As whom frames address a member: the life that is known here, so that one which is not taken for it learns why; 0 while it was not heard. */
     public long addressOf(int member) {
         Known known = members.get(member);
-        if (known == null || !known.wasHeard) {
-            return 0;
-        }
-        return known.hasOrigin ? known.life.address() : known.life.number();
+        return known == null ? 0 : known.address;
     }
 
     /** Whether what that member votes and acknowledges may count: not before it is durable here which life of it does so. */

@@ -12,21 +12,30 @@ import org.jspecify.annotations.Nullable;
 /**
  * Who this node is to the others, and whether it may vote. A node without its data, or with an older copy of it, would vote against
  * what it promised. So one whose directory is new asks first: it neither votes nor campaigns before as many have taken it for who it is
- * as make a majority with it. And one of which somebody knows a later life, or another directory, does not vote again. Loop thread.
+ * as make a majority with it. And one of which somebody knows a later life, or another directory, does not vote again, unless
+ * the cluster readmits it. Loop thread.
  */
 public final class OwnIncarnation {
-    static final String NOTE = "directory";
+    /** Name of the note beside the log. */
+    public static final String NOTE = "directory";
 
     private static final String DIRECTORY = "directory";
     private static final String ACCEPTED = "accepted";
     private static final String REFUSED = "refused";
+    private static final String GENERATION = "generation";
+    private static final String READMITTED_AT = "readmitted-at";
 
     private final int nodeId;
     private final @Nullable Journal journal;
-    private final Incarnation life;
-    private final long address;
     private final boolean isEmpty;
     private final IntHashSet acceptedBy = new IntHashSet();
+    private Incarnation life;
+    private long address;
+    /** Index of the configuration that gave this directory its generation; 0 for none. */
+    private long readmittedAt;
+    /** Whether the configuration in force names a later generation of this node. */
+    private boolean isRetired;
+
     private boolean isAccepted = true;
     private Verdict refusal = Verdict.KNOWN;
     private int doubtedBy;
@@ -57,8 +66,9 @@ public final class OwnIncarnation {
         Map<String, String> lines = isNew ? new TreeMap<>() : Notes.read(NOTE, note);
         int directory = isNew ? drawDirectory(random) : Integer.parseInt(lines.get(DIRECTORY));
         int origin = directory << Incarnation.START_BITS | draw(random, Incarnation.START_BITS);
-        OwnIncarnation own =
-                new OwnIncarnation(nodeId, journal, new Incarnation(recovered.incarnation(), origin), isEmpty);
+        long number = Generations.lifeOf(generationIn(note), recovered.incarnation());
+        OwnIncarnation own = new OwnIncarnation(nodeId, journal, new Incarnation(number, origin), isEmpty);
+        own.readmittedAt = Long.parseLong(lines.getOrDefault(READMITTED_AT, "0"));
         own.isAccepted = isNew ? !isEmpty : Boolean.parseBoolean(lines.get(ACCEPTED));
         own.refusal = isNew ? Verdict.KNOWN : Verdict.valueOf(lines.getOrDefault(REFUSED, Verdict.KNOWN.name()));
         // Also what was there: a write that failed may have left it in memory only, and another name would make this
@@ -68,13 +78,20 @@ public final class OwnIncarnation {
         return own;
     }
 
+    /** The generation that a note names; 0 where there is no note. */
+    public static int generationIn(byte @Nullable [] note) {
+        return note == null || note.length == 0
+                ? 0
+                : Integer.parseInt(Notes.read(NOTE, note).getOrDefault(GENERATION, "0"));
+    }
+
     static int drawDirectory(LongSupplier random) {
         return draw(random, Integer.SIZE - Incarnation.START_BITS);
     }
 
-    /** The note of a directory of that name which may vote. */
-    static byte[] noteOf(int directory) {
-        return new OwnIncarnation(0, null, new Incarnation(0, directory << Incarnation.START_BITS), false).note();
+    /** The note of a directory which is named as that life, and may vote. */
+    static byte[] noteOf(Incarnation life) {
+        return new OwnIncarnation(0, null, life, false).note();
     }
 
     /** Never 0, which stands for none. */
@@ -93,6 +110,10 @@ public final class OwnIncarnation {
         lines.put(DIRECTORY, Integer.toString(life.origin() >>> Incarnation.START_BITS));
         lines.put(ACCEPTED, Boolean.toString(isAccepted));
         lines.put(REFUSED, refusal.name());
+        if (generation() > 0) {
+            lines.put(GENERATION, Integer.toString(generation()));
+            lines.put(READMITTED_AT, Long.toString(readmittedAt));
+        }
         return Notes.write(lines);
     }
 
@@ -106,7 +127,7 @@ public final class OwnIncarnation {
 
     /** Whether this node may vote, and ask for votes. */
     public boolean mayVote() {
-        return isAccepted && refusal == Verdict.KNOWN && doubtedBy == 0;
+        return isAccepted && refusal == Verdict.KNOWN && doubtedBy == 0 && !isRetired;
     }
 
     /** Whether it waits to be told that it may. */
@@ -167,9 +188,45 @@ public final class OwnIncarnation {
         return member == nodeId || acceptedBy.contains(member);
     }
 
-    /** A majority accepts this node: from now on it may vote. */
+    /** A majority accepts this node, or it has the log up to its readmission: from now on it may vote. */
     public void accept() {
         isAccepted = true;
         save();
+    }
+
+    /** How often this node was readmitted. */
+    public int generation() {
+        return Generations.of(life.number());
+    }
+
+    /** The configuration in force names that generation of this node. An earlier one does not vote. */
+    public void retireBefore(int inForce) {
+        isRetired = generation() < inForce;
+    }
+
+    /** Whether that names this very process, and the generation that it has. */
+    public boolean is(long meant) {
+        return meant == address;
+    }
+
+    /** This directory begins a later generation, by the configuration of that index. It does not vote before {@link #accept}. */
+    public void readmit(int generation, long index) {
+        life = new Incarnation(Generations.lifeOf(generation - generation(), life.number()), life.origin());
+        address = life.address();
+        readmittedAt = index;
+        isAccepted = false;
+        refusal = Verdict.KNOWN;
+        doubtedBy = 0;
+        save();
+    }
+
+    /** Index of the configuration that readmitted this directory; 0 for none. */
+    public long readmittedAt() {
+        return readmittedAt;
+    }
+
+    /** Whether a restart finds all of this. */
+    public boolean isDurable() {
+        return journal == null || journal.hasKeptNotes();
     }
 }

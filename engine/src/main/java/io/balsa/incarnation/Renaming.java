@@ -11,21 +11,25 @@ import java.util.TreeMap;
 public final class Renaming {
     private Renaming() {}
 
-    /** The node knows these members by other directories from now on, and forgets all others. @param sources of the names, by id */
-    public static void ofOthers(Journal journal, Map<Integer, Long> sources) {
+    /** @param source any number; the name follows from it */
+    public record Name(long source, int generation) {
+        private Incarnation beforeFirstLife() {
+            int directory = OwnIncarnation.drawDirectory(new NameSource(source));
+            return new Incarnation(Generations.lifeOf(generation, 0), directory << Incarnation.START_BITS);
+        }
+    }
+
+    /** The node knows these members by other directories from now on, and forgets all others. */
+    public static void ofOthers(Journal journal, Map<Integer, Name> names) {
         Map<Integer, Incarnation> lives = new TreeMap<>();
-        sources.forEach((id, source) -> lives.put(id, new Incarnation(0, nameOf(source) << Incarnation.START_BITS)));
+        names.forEach((id, name) -> lives.put(id, name.beforeFirstLife()));
         journal.keepNote(MembersNote.NAME, MembersNote.text(lives));
         journal.awaitNotes();
     }
 
-    /** The node's own directory gets the name that follows from {@code source}. It may vote, whoever objected to the name before. */
-    public static void ofOwn(Journal journal, long source) {
-        journal.keepNote(OwnIncarnation.NOTE, OwnIncarnation.noteOf(nameOf(source)));
+    /** The node's own directory gets that name. It may vote, whoever objected to the name before. */
+    public static void ofOwn(Journal journal, Name name) {
+        journal.keepNote(OwnIncarnation.NOTE, OwnIncarnation.noteOf(name.beforeFirstLife()));
         journal.awaitNotes();
-    }
-
-    private static int nameOf(long source) {
-        return OwnIncarnation.drawDirectory(new NameSource(source));
     }
 }

@@ -5,8 +5,8 @@ import io.balsa.api.Refusal;
 /** What an operator reads, and can do, when nodes do not listen to each other. */
 final class RefusalAdvice {
     private static final String LOST =
-            "Put its newest data directory back. When that is lost, docs/operating.md says how to begin"
-                    + " anew with an empty one";
+            "Put its newest data directory back. When that is lost, balsa member readmit takes the node in"
+                    + " again, as docs/operating.md says";
 
     private RefusalAdvice() {}
 

@@ -10,6 +10,8 @@ public enum ChangeState {
     REFUSED,
     /** It had not begun when this node lost its leadership, or was replaced by another leader's entry: it will never take effect. */
     LOST,
-    /** The log that would tell is gone. */
+    /** It took effect in part, and the leader waits no longer for the rest. */
+    OVERDUE,
+    /** The log that would tell is gone, or the leadership that was needed to end it. */
     UNKNOWN
 }

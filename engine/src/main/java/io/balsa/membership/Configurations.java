@@ -6,9 +6,12 @@ import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +30,14 @@ public final class Configurations {
     /**
      * @param logged what the entry says; {@code membership} may have the file's addresses and priorities
      * @param taken  ids of all who were members by this entry or an earlier one
+     * @param generations of the members that were readmitted, by id
      */
-    private record At(long index, Membership logged, Membership membership, Set<Integer> taken) {}
+    private record At(
+            long index,
+            Membership logged,
+            Membership membership,
+            Set<Integer> taken,
+            Map<Integer, Integer> generations) {}
 
     private final Membership file;
     private final List<At> history = new ArrayList<>();
@@ -36,7 +45,7 @@ public final class Configurations {
 
     public Configurations(Membership initial, Recovered recovered) {
         file = initial;
-        history.add(new At(0, initial, initial, Set.of()));
+        history.add(new At(0, initial, initial, Set.of(), Map.of()));
         for (Recovered.ConfigurationEntry entry : recovered.configurations()) {
             add(entry.index(), entry.payload());
         }
@@ -77,25 +86,49 @@ public final class Configurations {
 
     /** {@code removed}: ids of earlier members that the entry names. */
     public void append(long index, Membership membership, Set<Integer> removed) {
+        append(index, new UnsafeBuffer(MembershipCodec.encode(membership, removed)), 0);
+    }
+
+    /** {@code payload}: of the entry. */
+    public void append(long index, DirectBuffer payload, int offset) {
         if (index <= index()) {
             throw new IllegalStateException("a configuration at " + index + " follows that at " + index());
         }
-        add(index, membership, removed);
+        add(index, payload, offset);
         quorum = new Quorum(membership());
     }
 
     private void add(long index, byte[] payload) {
-        UnsafeBuffer bytes = new UnsafeBuffer(payload);
-        add(index, MembershipCodec.decode(bytes, 0), MembershipCodec.removed(bytes, 0));
+        add(index, new UnsafeBuffer(payload), 0);
     }
 
     /** An earlier release may have led, and named no removed members. So those that were known before stay known. */
-    private void add(long index, Membership logged, Set<Integer> removed) {
+    private void add(long index, DirectBuffer payload, int offset) {
+        Membership logged = MembershipCodec.decode(payload, offset);
+        Map<Integer, Integer> generations = new TreeMap<>(generations());
+        generations.putAll(MembershipCodec.generations(payload, offset));
+        generations.keySet().removeIf(id -> logged.find(id) == null);
         Set<Integer> taken = new TreeSet<>(taken());
-        taken.addAll(removed);
+        taken.addAll(MembershipCodec.removed(payload, offset));
         logged.voters().forEach(voter -> taken.add(voter.id()));
         logged.outgoing().forEach(voter -> taken.add(voter.id()));
-        history.add(new At(index, logged, index == FIRST_INDEX ? logged.withDetailsOf(file) : logged, taken));
+        history.add(
+                new At(index, logged, index == FIRST_INDEX ? logged.withDetailsOf(file) : logged, taken, generations));
+    }
+
+    /** Of the members that were readmitted, by id. Their earlier generations are no members. */
+    public Map<Integer, Integer> generations() {
+        return history.getLast().generations();
+    }
+
+    /** Whether the configuration in force has something that earlier releases would pass over. */
+    public boolean needLaterRelease() {
+        return !generations().isEmpty();
+    }
+
+    /** How often a member was readmitted. */
+    public int generationOf(int id) {
+        return generations().getOrDefault(id, 0);
     }
 
     /** Ids of all who ever were members, as the log or the snapshot before it says. Every leader has the latest configuration that was committed. */
@@ -181,7 +214,7 @@ public final class Configurations {
     /** What a snapshot of an index says of the configuration in force there. */
     public SnapshotHead headAt(long index, long term, long clusterTimeMs, long id) {
         At inForce = inForceAt(index);
-        byte[] payload = MembershipCodec.encode(inForce.logged(), inForce.taken());
+        byte[] payload = MembershipCodec.encode(inForce.logged(), inForce.taken(), inForce.generations());
         return new SnapshotHead(index, term, clusterTimeMs, inForce.index(), payload, id);
     }
 

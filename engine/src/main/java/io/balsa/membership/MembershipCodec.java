@@ -10,7 +10,9 @@ import io.balsa.codec.MemberKind;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -33,6 +35,14 @@ public final class MembershipCodec {
      * @param taken ids of all who ever were members
      */
     public static byte[] encode(Membership membership, Set<Integer> taken) {
+        return encode(membership, taken, Map.of());
+    }
+
+    /**
+     * As {@link #encode(Membership, Set)}, with the generations of members that were readmitted. Each member's is the last byte of its room. That
+     * is too little for an id, so releases that know the ids pass over it too.
+     */
+    public static byte[] encode(Membership membership, Set<Integer> taken, Map<Integer, Integer> generations) {
         int count = membership.voters().size()
                 + membership.outgoing().size()
                 + membership.learners().size();
@@ -48,11 +58,9 @@ public final class MembershipCodec {
         UnsafeBuffer buffer = new UnsafeBuffer(new byte[room]);
         ConfigurationEncoder encoder = new ConfigurationEncoder().wrap(buffer, 0);
         ConfigurationEncoder.MemberEncoder group = encoder.memberCount(count);
-        if (idsPerMember > 0) {
-            int blockLength = MemberDecoder.sbeBlockLength() + idsPerMember * Integer.BYTES;
-            buffer.putShort(ConfigurationDecoder.BLOCK_LENGTH, (short) blockLength, ConfigurationDecoder.BYTE_ORDER);
-        }
-        Removed ids = new Removed(encoder, removed.iterator(), idsPerMember);
+        Room ids = new Room(encoder, removed.iterator(), idsPerMember, generations);
+        int blockLength = MemberDecoder.sbeBlockLength() + ids.length();
+        buffer.putShort(ConfigurationDecoder.BLOCK_LENGTH, (short) blockLength, ConfigurationDecoder.BYTE_ORDER);
         put(group, membership.voters(), MemberKind.VOTER, ids);
         put(group, membership.outgoing(), MemberKind.OUTGOING_VOTER, ids);
         put(group, membership.learners(), MemberKind.LEARNER, ids);
@@ -62,23 +70,51 @@ public final class MembershipCodec {
     }
 
     private static void put(
-            ConfigurationEncoder.MemberEncoder group, List<Member> members, MemberKind kind, Removed removed) {
+            ConfigurationEncoder.MemberEncoder group, List<Member> members, MemberKind kind, Room room) {
         for (Member member : members) {
             group.next().id(member.id()).priority(member.priority()).kind(kind);
-            removed.putNext();
+            room.putNext(member.id());
             group.address(member.address());
         }
     }
 
-    /** Ids of removed members, as many behind each member; 0 where none is left. */
-    private record Removed(ConfigurationEncoder encoder, Iterator<Integer> ids, int perMember) {
-        private void putNext() {
+    /** Ids of removed members, as many behind each member; 0 where none is left. Then its generation, if anybody has one. */
+    private record Room(
+            ConfigurationEncoder encoder, Iterator<Integer> ids, int perMember, Map<Integer, Integer> generations) {
+        private int length() {
+            return perMember * Integer.BYTES + (generations.isEmpty() ? 0 : 1);
+        }
+
+        private void putNext(int member) {
             for (int i = 0; i < perMember; i++) {
                 int at = encoder.limit();
                 encoder.buffer().putInt(at, ids.hasNext() ? ids.next() : 0, ConfigurationDecoder.BYTE_ORDER);
                 encoder.limit(at + Integer.BYTES);
             }
+            if (!generations.isEmpty()) {
+                encoder.buffer()
+                        .putByte(
+                                encoder.limit(),
+                                generations.getOrDefault(member, 0).byteValue());
+                encoder.limit(encoder.limit() + 1);
+            }
         }
+    }
+
+    /** The generations of readmitted members, by id, that a payload names which {@link #isSound}. */
+    public static Map<Integer, Integer> generations(DirectBuffer payload, int offset) {
+        Map<Integer, Integer> generations = new TreeMap<>();
+        ConfigurationDecoder decoder = new ConfigurationDecoder()
+                .wrap(payload, offset, ConfigurationDecoder.BLOCK_LENGTH, ConfigurationDecoder.SCHEMA_VERSION);
+        for (MemberDecoder member : decoder.member()) {
+            int room = member.actingBlockLength() - MemberDecoder.sbeBlockLength();
+            int generation = room % Integer.BYTES == 0 ? 0 : payload.getByte(decoder.limit() - 1);
+            if (generation > 0) {
+                generations.put(member.id(), generation);
+            }
+            member.skipAddress();
+        }
+        return generations;
     }
 
     /** The ids of removed members that a payload names which {@link #isSound}. */

@@ -7,6 +7,7 @@ import io.balsa.api.Reason;
 import io.balsa.codec.ClusterReplyEncoder;
 import io.balsa.codec.ClusterRequestDecoder;
 import io.balsa.codec.ClusterRequestKind;
+import io.balsa.core.Members;
 import io.balsa.core.Raft;
 import io.balsa.membership.ChangeState;
 import io.balsa.membership.MembershipCodec;
@@ -33,10 +34,12 @@ public final class ClusterRequests {
     private final Requester mover = new Requester();
     private final LoopContext context;
     private final Answers answers;
+    private final MemberVersions versions;
     private LongConsumer sendAgain = token -> {};
     private int successor;
 
-    public ClusterRequests(LoopContext context, Answers answers) {
+    public ClusterRequests(LoopContext context, Answers answers, MemberVersions versions) {
+        this.versions = versions;
         this.context = context;
         this.answers = answers;
     }
@@ -54,9 +57,31 @@ public final class ClusterRequests {
             begin(changer, from, context.raft().members().change(change));
         } else if (request.kind() == ClusterRequestKind.TRANSFER) {
             transfer(from, request.target());
+        } else if (request.kind() == ClusterRequestKind.READMIT) {
+            readmit(from, request.target());
         } else {
             done(from);
         }
+    }
+
+    private void readmit(Requester from, int member) {
+        Raft raft = context.raft();
+        if (member == raft.envelope().nodeId()) {
+            done(from);
+        } else if (isAnyTooEarly(member)) {
+            refused(from, ClusterRefusal.EARLIER_RELEASE);
+        } else {
+            begin(changer, from, raft.members().readmit(member));
+        }
+    }
+
+    /** Whether a member may pass over what is new in a configuration. {@code exempt} need not have been heard. */
+    private boolean isAnyTooEarly(int exempt) {
+        Raft raft = context.raft();
+        return versions.isAnyBefore(Members.GENERATIONS_FROM, raft)
+                || !raft.members().needLaterRelease()
+                        && raft.membership().voters().stream()
+                                .anyMatch(voter -> voter.id() != exempt && versions.of(voter.id(), raft) == 0);
     }
 
     private void transfer(Requester from, int target) {
@@ -101,6 +126,7 @@ public final class ClusterRequests {
                 refused(changer, why == null ? ClusterRefusal.NOT_CAUGHT_UP : why);
             }
             case LOST -> lost(changer);
+            case OVERDUE -> answers.unknown(changer, Reason.DEADLINE);
             case UNKNOWN -> answers.unknown(changer, Reason.LEADER_LOST);
         }
         changer.kind = Requester.NONE;

@@ -18,6 +18,13 @@ public final class MemberVersions {
         }
     }
 
+    /** A life of a member spoke that is not listened to. It tells what the machine runs, unless something better is known. */
+    public void onRefused(int member, int version) {
+        if (versions.get(member) == UNKNOWN) {
+            versions.put(member, version);
+        }
+    }
+
     /** What a node speaks, which may be this one; 0 when it was not heard, or there is none. */
     public int of(int node, Raft raft) {
         return node == raft.envelope().nodeId() ? MessageHeaderEncoder.SCHEMA_VERSION : versions.get(node);

@@ -3,6 +3,7 @@ package io.balsa.offline;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.codec.EntryType;
+import io.balsa.incarnation.OwnIncarnation;
 import io.balsa.incarnation.Renaming;
 import io.balsa.membership.Configurations;
 import io.balsa.membership.MembershipCodec;
@@ -100,16 +101,17 @@ public final class OfflineLog {
      * @throws IllegalArgumentException when the node cannot go on with these; then its log is as it was
      */
     public void goOnWith(Survivors survivors, int id, Membership file) throws IOException {
-        SurvivingLog log = new SurvivingLog(id, file, journal.recovered(), newestWhole());
+        SurvivingLog log =
+                new SurvivingLog(id, file, journal.recovered(), newestWhole(), journal.note(OwnIncarnation.NOTE));
         survivors.check(log);
-        Map<Integer, Long> others = new TreeMap<>();
+        Map<Integer, Renaming.Name> others = new TreeMap<>();
         Stream.of(
                         survivors.ids(),
                         log.taken(),
                         log.members().all().stream().map(Member::id).toList())
                 .flatMap(Collection::stream)
                 .filter(other -> other != id)
-                .forEach(other -> others.put(other, survivors.directoryOf(other)));
+                .forEach(other -> others.put(other, survivors.directoryOf(other, log)));
         Renaming.ofOthers(journal, others);
         Membership members = survivors.membersFor(log);
         long term = survivors.termOf(id);
@@ -117,7 +119,7 @@ public final class OfflineLog {
             long known = Math.max(term, journal.recovered().term());
             append(members, term, RestoredTerms.termAfter(known, wall.time()));
         }
-        Renaming.ofOwn(journal, survivors.directoryOf(id));
+        Renaming.ofOwn(journal, survivors.directoryOf(id, log));
     }
 
     /** Those that are newer and damaged are put aside, as at a start: the node's word must not count on them again. */

@@ -2,6 +2,7 @@ package io.balsa.offline;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import io.balsa.incarnation.OwnIncarnation;
 import io.balsa.membership.Configurations;
 import io.balsa.membership.MembershipCodec;
 import io.balsa.offline.Survivor.Entry;
@@ -20,21 +21,25 @@ public final class SurvivingLog {
     private final Member self;
     private final Recovered held;
     private final Configurations configurations;
+    private final int generation;
     private final Entry last;
     private final Entry committed;
 
     /**
      * @param file   the members as the node's file names them
      * @param newest snapshot; null for none
+     * @param note   {@link OwnIncarnation#NOTE}; null for none
      * @throws IllegalArgumentException when the file does not name the node
      */
-    public SurvivingLog(int id, Membership file, Recovered held, @Nullable SnapshotHead newest) {
+    public SurvivingLog(
+            int id, Membership file, Recovered held, @Nullable SnapshotHead newest, byte @Nullable [] note) {
         Member named = file.find(id);
         if (named == null) {
             throw new IllegalArgumentException("balsa.cluster.members does not name node " + id);
         }
         this.self = named;
         this.held = held;
+        generation = OwnIncarnation.generationIn(note);
         configurations = new Configurations(file, held);
         if (newest != null && replaces(newest, held)) {
             configurations.beginAfter(newest);
@@ -76,7 +81,7 @@ public final class SurvivingLog {
 
     /** What the other survivors have to know. */
     public Survivor survivor() {
-        return new Survivor(self.id(), self.address(), last, committed, Math.max(held.term(), last.term()));
+        return new Survivor(self.id(), self.address(), last, committed, Math.max(held.term(), last.term()), generation);
     }
 
     /** Whether it has an entry that another node knows to be committed. */
@@ -89,6 +94,11 @@ public final class SurvivingLog {
     /** The configuration in force at its end. */
     Membership members() {
         return configurations.membership();
+    }
+
+    /** The generation of a member, as that configuration names it. */
+    int generationOf(int id) {
+        return configurations.generationOf(id);
     }
 
     /** Ids of all who ever were members. */

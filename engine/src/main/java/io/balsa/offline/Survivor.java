@@ -14,9 +14,10 @@ import java.util.zip.CRC32C;
  * @param last      entry of its log
  * @param committed the last entry that a snapshot stands for: the node never gives that one up
  * @param term      the latest that it entered
+ * @param generation how often it was readmitted
  */
-public record Survivor(int id, String address, Entry last, Entry committed, long term) {
-    private static final int PARTS = 8;
+public record Survivor(int id, String address, Entry last, Entry committed, long term, int generation) {
+    private static final int PARTS = 9;
 
     /** Names an entry of a log; 0 and 0 for none. */
     public record Entry(long term, long index) {
@@ -41,7 +42,8 @@ public record Survivor(int id, String address, Entry last, Entry committed, long
 
     /** The word. Its checksum covers the name of the cluster too. */
     public String word(String cluster) {
-        String values = Stream.of(id, address, last.term(), last.index(), committed.term(), committed.index(), term)
+        String values = Stream.of(
+                        id, address, last.term(), last.index(), committed.term(), committed.index(), term, generation)
                 .map(String::valueOf)
                 .collect(Collectors.joining("/"));
         return values + "/" + Long.toHexString(checksumOf(cluster + "/" + values));
@@ -61,7 +63,8 @@ public record Survivor(int id, String address, Entry last, Entry committed, long
                     parts[1],
                     Entry.parse(parts[2], parts[3]),
                     Entry.parse(parts[4], parts[5]),
-                    Long.parseLong(parts[6]));
+                    Long.parseLong(parts[6]),
+                    Integer.parseInt(parts[7]));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(mistake, e);
         }

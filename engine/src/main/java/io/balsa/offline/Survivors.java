@@ -2,6 +2,7 @@ package io.balsa.offline;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import io.balsa.incarnation.Renaming;
 import io.balsa.spi.RestoredTerms;
 import java.util.Comparator;
 import java.util.List;
@@ -13,7 +14,8 @@ import java.util.stream.Collectors;
  */
 public final class Survivors {
     /** As logs are compared in elections (Raft §5.4.1). Of equal ones the lowest id is the best. */
-    private static final Comparator<Survivor> WORST_FIRST = Comparator.<Survivor>comparingLong(survivor -> survivor.last().term())
+    private static final Comparator<Survivor> WORST_FIRST = Comparator.<Survivor>comparingLong(
+                    survivor -> survivor.last().term())
             .thenComparingLong(survivor -> survivor.last().index())
             .thenComparingInt(survivor -> -survivor.id());
 
@@ -47,9 +49,10 @@ public final class Survivors {
         return Long.toHexString(Survivor.checksumOf(words));
     }
 
-    /** What the name of a node's data directory is made from. */
-    long directoryOf(int id) {
-        return Survivor.checksumOf(name() + " " + id);
+    /** The new name of a member's data directory. Who is no survivor never has it. */
+    Renaming.Name directoryOf(int id, SurvivingLog log) {
+        int generation = ids().contains(id) ? find(id).generation() : log.generationOf(id);
+        return new Renaming.Name(Survivor.checksumOf(name() + " " + id), generation);
     }
 
     /** Of the entry that a survivor appends: beyond every term that any of them knows, and highest for the best log. */
@@ -80,6 +83,7 @@ public final class Survivors {
         Survivor named = find(now.id());
         long term = termOf(now.id());
         boolean isAsNamed = now.address().equals(named.address())
+                && now.generation() == named.generation()
                 && now.last().equals(named.last())
                 && now.committed().equals(named.committed());
         if (!isAsNamed || log.writtenTerm() >= term && !log.endsWith(term, membersFor(log))) {
@@ -96,6 +100,10 @@ public final class Survivors {
         if (log.members().find(other.id()) == null && !mayBeNew) {
             throw new IllegalArgumentException(
                     "node " + other.id() + " is no member by the log of node " + id + LEAVE_OUT);
+        }
+        if (other.generation() < log.generationOf(other.id())) {
+            throw new IllegalArgumentException(
+                    "node " + other.id() + " has data of before its readmission, by the log of node " + id + LEAVE_OUT);
         }
         // The newest log of a minority may lack what was committed (Raft, Figure 8).
         if (isBest && !log.has(other.committed())) {

@@ -54,4 +54,9 @@ public final class Refusals {
     public void onAccepted(int member) {
         told.remove(member);
     }
+
+    /** This node begins a new life: who objects from now on is told anew. */
+    public void onReadmitted() {
+        toldHere.clear();
+    }
 }

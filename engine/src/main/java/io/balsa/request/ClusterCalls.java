@@ -42,6 +42,11 @@ public final class ClusterCalls {
         return call(MembershipChange.from(0), ClusterRequestKind.TRANSFER, target, timeout);
     }
 
+    /** Has the leader take a member in again as a new life. */
+    public CompletableFuture<ClusterOutcome> readmit(int member, Duration timeout) {
+        return call(MembershipChange.from(0), ClusterRequestKind.READMIT, member, timeout);
+    }
+
     private CompletableFuture<ClusterOutcome> call(
             MembershipChange change, ClusterRequestKind kind, int target, Duration timeout) {
         ExpandableArrayBuffer payload = new ExpandableArrayBuffer();

@@ -5,6 +5,8 @@ import io.balsa.api.Membership;
 import io.balsa.api.Refusal;
 import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.codec.IntroductionDecoder;
+import io.balsa.codec.ReadmissionDecoder;
+import io.balsa.codec.ReadmissionReplyDecoder;
 import io.balsa.frame.Envelope;
 import io.balsa.frame.ReceivedFrame;
 import io.balsa.frame.ReceivedFrame.Speaker;
@@ -86,7 +88,7 @@ public final class Admission {
         }
         int sender = received.sender();
         boolean isSelf = sender == envelope.nodeId();
-        if (!isSelf && received.template() == IntroductionDecoder.TEMPLATE_ID) {
+        if (!isSelf && isHeardFromAnybody(received.template())) {
             return admitIntroduction(sender);
         }
         if (isSelf || !isMember(sender)) {
@@ -100,6 +102,12 @@ public final class Admission {
         versions.onHeard(sender, received.version());
         events.onHeard(sender);
         return template;
+    }
+
+    private static boolean isHeardFromAnybody(int template) {
+        return template == IntroductionDecoder.TEMPLATE_ID
+                || template == ReadmissionDecoder.TEMPLATE_ID
+                || template == ReadmissionReplyDecoder.TEMPLATE_ID;
     }
 
     /** Heard from everybody: who speaks may be no member yet as far as this node knows, and not know this life of it. */
@@ -169,6 +177,7 @@ public final class Admission {
         if (verdict == Verdict.NEWER) {
             events.onReborn(sender);
         } else if (verdict != Verdict.KNOWN && verdict != Verdict.FIRST) {
+            versions.onRefused(sender, received.version());
             events.onRefused(sender, refusalOf(verdict));
             return refuse(DropReason.SENDER_INCARNATION);
         }

@@ -93,6 +93,11 @@ final class CoreEvents implements RaftObserver, Admission.Events {
         removedAt = configurationIndex;
     }
 
+    @Override
+    public void onReadmitted() {
+        refusals.onReadmitted();
+    }
+
     /** Index of the configuration that removed this node; 0 while it is a member. */
     long removedAt() {
         return removedAt;

@@ -4,6 +4,8 @@ import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.codec.GoodbyeDecoder;
 import io.balsa.codec.ReadIndexReplyDecoder;
 import io.balsa.codec.ReadIndexRequestDecoder;
+import io.balsa.codec.ReadmissionDecoder;
+import io.balsa.codec.ReadmissionReplyDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
@@ -81,6 +83,8 @@ final class FrameRouter implements TransportHandler {
             case SnapshotOfferDecoder.TEMPLATE_ID,
                     SnapshotRequestDecoder.TEMPLATE_ID,
                     SnapshotChunkDecoder.TEMPLATE_ID -> onSnapshot(frame);
+            case ReadmissionDecoder.TEMPLATE_ID, ReadmissionReplyDecoder.TEMPLATE_ID ->
+                raft.members().onReadmission(received, frame);
             default -> raft.onMessage(frame, offset, length);
         }
     }

@@ -103,7 +103,7 @@ final class LoopParts {
         stages = new StageTimes(raft, setup.clocks().monotonic(), timings);
         Submissions.Callers callers = new Submissions.Callers(desk, session);
         submissions = new Submissions(context, pending, answers, stages, callers);
-        cluster = new ClusterRequests(context, answers);
+        cluster = new ClusterRequests(context, answers, admission.versions());
         SessionRequests sessions = sessions(setup.service());
         forwards = new Forwards(context, callers, submissions, cluster, sessions);
         cluster.onLost(forwards::sendAgain);

@@ -7,6 +7,7 @@ import io.balsa.api.Membership;
 import io.balsa.core.Scripted;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -65,5 +66,19 @@ class MembershipCodecTest {
     @Test
     void writesTheSameBytesForTheSameMembership() {
         assertThat(MembershipCodec.encode(Scripted.members(5))).isEqualTo(MembershipCodec.encode(Scripted.members(5)));
+    }
+
+    @Test
+    void generationsStandWhereNobodyTakesThemForIds() {
+        Membership two = Membership.of(List.of(new Member(1, "a:1", 1), new Member(2, "b:1", 1)));
+        for (Set<Integer> removed : List.of(Set.<Integer>of(), Set.of(7), Set.of(7, 8, 9))) {
+            UnsafeBuffer payload = new UnsafeBuffer(MembershipCodec.encode(two, removed, Map.of(2, 127)));
+            assertThat(MembershipCodec.isSound(payload, 0, payload.capacity())).isTrue();
+            assertThat(MembershipCodec.decode(payload, 0)).isEqualTo(two);
+            assertThat(MembershipCodec.removed(payload, 0)).isEqualTo(removed);
+            assertThat(MembershipCodec.generations(payload, 0)).isEqualTo(Map.of(2, 127));
+            assertThat(MembershipCodec.generations(new UnsafeBuffer(MembershipCodec.encode(two, removed)), 0))
+                    .isEmpty();
+        }
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.config.SnapshotConfig;
+import io.balsa.incarnation.OwnIncarnation;
 import io.balsa.offline.OfflineLog;
 import io.balsa.offline.SurvivingLog;
 import io.balsa.offline.Survivor;
@@ -76,7 +77,8 @@ class SurvivorsTest {
     private Survivor survivor(int id) {
         try (MemoryJournal journal = cluster.open(id)) {
             var newest = cluster.store(id).list().stream().findFirst().orElse(null);
-            return new SurvivingLog(id, FILE, journal.recovered(), newest).survivor();
+            return new SurvivingLog(id, FILE, journal.recovered(), newest, journal.note(OwnIncarnation.NOTE))
+                    .survivor();
         }
     }
 
@@ -236,11 +238,34 @@ class SurvivorsTest {
     @Test
     void aSnapshotOfWhatTheBestLogLacksIsRefused() {
         Survivor best = survivor(BEST);
-        Survivor.Entry other = new Survivor.Entry(best.last().term() - 1, best.last().index());
-        Survivor apart = new Survivor(WORST, MemoryNetwork.address(WORST), other, other, best.term());
+        Survivor.Entry other =
+                new Survivor.Entry(best.last().term() - 1, best.last().index());
+        Survivor apart = new Survivor(WORST, MemoryNetwork.address(WORST), other, other, best.term(), 0);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> recover(new Survivors(List.of(best, apart)), BEST))
                 .withMessageContaining("node 1 has a snapshot of entries that node 3 lacks");
+    }
+
+    @Test
+    void whoWasReadmittedSurvivesWithItsNewDataOnly() throws IOException {
+        Runnable oldData = cluster.takeDirectory(MIDDLE);
+        cluster.empty(MIDDLE);
+        start(WORST, MIDDLE, BEST, 4, 5, 6, 7);
+        cluster.turns(LONG);
+        assertThat(cluster.outcome(node(BEST).cluster.readmit(MIDDLE, Duration.ofMinutes(1)))
+                        .isDone())
+                .isTrue();
+        add(1, BEST);
+        stopAll();
+        Runnable newData = cluster.takeDirectory(MIDDLE);
+        oldData.run();
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> recover(survivors(MIDDLE, BEST), BEST))
+                .withMessageContaining("node 2 has data of before its readmission");
+        newData.run();
+        recover(survivors(MIDDLE, BEST), MIDDLE, BEST);
+        start(MIDDLE, BEST);
+        assertGoOn(ALL + 1, MIDDLE, BEST);
     }
 
     @Test

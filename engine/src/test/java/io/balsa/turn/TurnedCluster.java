@@ -187,6 +187,12 @@ final class TurnedCluster {
         };
     }
 
+    /** The next life of a node that does not run begins with a new directory, which keeps notes. */
+    void empty(int id) {
+        takeDirectory(id);
+        disks.computeIfAbsent(id, unused -> new MemoryDisk()).keepNotes();
+    }
+
     /** An empty node that knows nobody but itself, and does not vote before others take it for who it is. */
     Node join(int id) {
         disks.computeIfAbsent(id, unused -> new MemoryDisk()).keepNotes();

@@ -81,6 +81,18 @@ public final class JournalDump {
         }
     }
 
+    /**
+     * A note beside the log; null for none.
+     *
+     * @throws JournalException when there is no journal, or a node uses it
+     */
+    public static byte @Nullable [] note(Path directory, String name) throws IOException {
+        requireJournal(directory);
+        try (ChronicleRecordStore store = ChronicleRecordStore.open(JournalConfig.of(directory))) {
+            return store.note(name);
+        }
+    }
+
     private static void requireJournal(Path directory) {
         if (!Files.exists(directory)) {
             throw new JournalException("there is no directory " + directory);

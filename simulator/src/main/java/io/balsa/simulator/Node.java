@@ -154,6 +154,12 @@ public final class Node {
         return host.ask(cluster -> cluster.transfer(nodeId, timeout));
     }
 
+    /** As {@link io.balsa.RaftNode#readmit}. */
+    public ClusterCall readmit(int nodeId, Duration timeout) {
+        simulation.note("node %d is asked to readmit node %d", id, nodeId);
+        return host.ask(cluster -> cluster.readmit(nodeId, timeout));
+    }
+
     // Its machine.
 
     /** From now on its loop looks at its clock that often while nothing happens; more than nothing. */

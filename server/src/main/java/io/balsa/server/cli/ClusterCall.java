@@ -61,6 +61,10 @@ final class ClusterCall {
             return client.changeMembers(change, timeout).join();
         }
 
+        ClusterOutcome readmit(int id, Duration timeout) {
+            return client.readmit(id, timeout).join();
+        }
+
         ClusterOutcome transferLeadership(int id, Duration timeout) {
             return client.transferLeadership(id, timeout).join();
         }
@@ -72,6 +76,11 @@ final class ClusterCall {
 
     /** @return the exit code */
     int run(Function<Caller, ClusterOutcome> call) {
+        return run(call, "balsa member list tells");
+    }
+
+    /** As {@link #run(Function)}, with what to do when the outcome is unknown. */
+    int run(Function<Caller, ClusterOutcome> call, String whenUnknown) {
         Given.requirePositive("--timeout", timeoutSeconds);
         ClusterConfig cluster = NodeFile.load(file).cluster();
         List<String> addresses =
@@ -82,11 +91,11 @@ final class ClusterCall {
                         .group(cluster.groupId())
                         .transport(AeronClientTransport::open)
                         .start()) {
-            return print(call.apply(new Caller(client)));
+            return print(call.apply(new Caller(client)), whenUnknown);
         }
     }
 
-    private int print(ClusterOutcome outcome) {
+    private int print(ClusterOutcome outcome, String whenUnknown) {
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
         switch (outcome) {
@@ -99,7 +108,7 @@ final class ClusterCall {
             case ClusterOutcome.Unknown unknown ->
                 err.println("balsa: nobody can say whether it was done ("
                         + unknown.reason().name().toLowerCase(Locale.ROOT).replace('_', ' ')
-                        + "); balsa member list tells");
+                        + "); " + whenUnknown);
         }
         err.flush();
         return ExitCode.SOFTWARE;
@@ -123,6 +132,10 @@ final class ClusterCall {
             case NOT_TAKEN_OVER -> "the member did not take over in time; the leader goes on";
             case NOT_ASKED -> "no leader could be asked; see that a majority of the nodes runs";
             case NO_MAJORITY -> "too few of those who would be left answer; start them, or remove them first";
+            case EARLIER_RELEASE ->
+                "a member runs a release that does not know this, or the leader has not heard it since its own start:"
+                        + " upgrade it, start it, or remove it";
+            case READMITTED_TOO_OFTEN -> "that member was readmitted too often; replace it by one with another id";
         };
     }
 }

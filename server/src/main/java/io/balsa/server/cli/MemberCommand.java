@@ -67,6 +67,17 @@ final class MemberCommand {
         return change(cluster, from, put(remove(id), List.of(member), Member.DEFAULT_PRIORITY));
     }
 
+    @Command(
+            description = {
+                "Takes a member in again whose data directory is empty or an older copy.",
+                "Its node must run. Its earlier directories are never listened to again."
+            },
+            mixinStandardHelpOptions = true)
+    int readmit(@Mixin ClusterCall cluster, @Parameters(paramLabel = "ID", description = "Who lost its data.") int id) {
+        Given.requirePositive("the ID of a member", id);
+        return cluster.run(caller -> caller.readmit(id, cluster.timeout()), "run the command again");
+    }
+
     private static int change(ClusterCall cluster, From from, MembershipChange wanted) {
         return cluster.run(caller -> {
             ClusterOutcome now = caller.members(cluster.timeout());

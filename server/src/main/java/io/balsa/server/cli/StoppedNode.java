@@ -2,6 +2,7 @@ package io.balsa.server.cli;
 
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
+import io.balsa.incarnation.OwnIncarnation;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.JournalDump;
@@ -56,7 +57,8 @@ record StoppedNode(BalsaConfig config) {
                 cluster.nodeId(),
                 cluster.initialMembers(),
                 JournalDump.held(directory()),
-                SnapshotFiles.newest(directory()));
+                SnapshotFiles.newest(directory()),
+                JournalDump.note(directory(), OwnIncarnation.NOTE));
     }
 
     /** Where {@link #copy} puts it. */

@@ -9,8 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +48,47 @@ class MemberCommandTest {
             assertThat(run("member", "list", "--config", file, "--output", "json"))
                     .matches(
                             "(?s)\\{\"configuration\":\\d+,\"leader\":[456],\"members\":\\[\\{\"id\":4,.*\"id\":6,.*]}\n");
+        }
+    }
+
+    @Test
+    void aNodeWithoutItsDataIsReadmittedAndItsOldDirectoryIsNot() throws Exception {
+        try (LocalCluster cluster = LocalCluster.create("balsa-readmit", 3, "", FLAGS)) {
+            cluster.startAll();
+            assertThat(call(cluster.awaitLeader(PATIENCE), "SET", "k", "v")).isEqualTo("OK");
+            cluster.awaitEqualState(PATIENCE);
+            NodeProcess lost = cluster.node(3);
+            Path directory = cluster.folder().resolve("node3");
+            lost.kill();
+            Path old = Files.move(directory, cluster.folder().resolve("old"));
+            lost.start();
+            cluster.await("node 3 to be refused", PATIENCE, () -> lost.logTail().contains("balsa member readmit"));
+            String file = file(cluster, 1);
+            assertThat(run("member", "readmit", "--config", file, "9")).contains("no member has that id");
+
+            assertThat(run("member", "readmit", "--config", file, "3")).contains("3     voter");
+
+            cluster.awaitEqualState(PATIENCE);
+            cluster.node(1).kill();
+            cluster.await("the other two to have a leader", PATIENCE, () -> cluster.leader() != null);
+            assertThat(call(Objects.requireNonNull(cluster.leader()), "GET", "k"))
+                    .isEqualTo("v");
+            lost.kill();
+            Files.move(directory, cluster.folder().resolve("new"));
+            Files.move(old, directory);
+            lost.start();
+            cluster.await(
+                    "the old directory to be refused",
+                    PATIENCE,
+                    () -> hasText(directory.resolve("directory"), "refused=O"));
+        }
+    }
+
+    private static boolean hasText(Path file, String text) {
+        try {
+            return Files.readString(file).contains(text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

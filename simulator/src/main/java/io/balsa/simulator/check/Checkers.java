@@ -53,7 +53,8 @@ public final class Checkers implements StepObserver, NodeObserver {
             LatestConfiguration::new,
             JointChanges::new,
             TransferEnds::new,
-            RemovedStayOut::new);
+            RemovedStayOut::new,
+            LivesApart::new);
 
     private final ClusterView cluster;
     private final List<Checker> checkers;

@@ -1,6 +1,7 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.PeerStatus;
+import io.balsa.incarnation.Generations;
 import io.balsa.simulator.frame.SentFrame;
 import java.util.List;
 import org.agrona.collections.Long2LongHashMap;
@@ -12,8 +13,9 @@ final class MatchTruth extends Checker {
     }
 
     private static final int MOST_NODES = 1 << 16;
+    private static final int GENERATIONS = Generations.LAST + 1;
     private static final int NONE = -1;
-    /** What a leader held for acknowledged last, by term and node. */
+    /** What a leader held for acknowledged last, by term, node and its generation. */
     private final Long2LongHashMap matched = new Long2LongHashMap(NONE);
 
     private boolean wasToldSomething;
@@ -40,7 +42,7 @@ final class MatchTruth extends Checker {
 
     private void requireTrue(NodeView leader, int peer, long match) {
         long term = leader.now().term();
-        long before = matched.put(term * MOST_NODES + peer, match);
+        long before = matched.put((term * MOST_NODES + peer) * GENERATIONS + leader.generationOf(peer), match);
         // One that was given up while it learned the log, and learns it again, begins anew.
         boolean isLearner = leader.membership().learners().stream().anyMatch(learner -> learner.id() == peer);
         require(

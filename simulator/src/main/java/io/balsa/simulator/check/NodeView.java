@@ -2,6 +2,7 @@ package io.balsa.simulator.check;
 
 import io.balsa.api.Membership;
 import io.balsa.api.RoleName;
+import io.balsa.core.Raft;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
 import io.balsa.spi.Recovered;
@@ -83,6 +84,18 @@ final class NodeView {
     @Nullable
     Node node() {
         return node;
+    }
+
+    /** How often it was readmitted, as its present life says. */
+    int generation() {
+        Raft raft = node == null ? null : node.raft();
+        return raft == null ? 0 : raft.envelope().own().generation();
+    }
+
+    /** The generation of a member, as its configuration in force names it. */
+    int generationOf(int member) {
+        Raft raft = node == null ? null : node.raft();
+        return raft == null ? 0 : raft.members().generationOf(member);
     }
 
     WrittenLog journal() {

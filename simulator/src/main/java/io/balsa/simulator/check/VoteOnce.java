@@ -1,7 +1,7 @@
 package io.balsa.simulator.check;
 
 import io.balsa.simulator.frame.SentFrame;
-import org.agrona.collections.Long2LongHashMap;
+import org.agrona.collections.Object2LongHashMap;
 
 /** 2: per node and term at most one grantee, across crashes. */
 final class VoteOnce extends Checker {
@@ -10,10 +10,9 @@ final class VoteOnce extends Checker {
     }
 
     private static final int NOBODY = 0;
-    private static final int MOST_NODES = 1 << 16;
 
-    /** Whom a node told somebody that it votes for, by node and term. */
-    private final Long2LongHashMap told = new Long2LongHashMap(NOBODY);
+    /** Whom a node told somebody that it votes for, by node and term. A readmitted node is another voter, see {@link LivesApart}. */
+    private final Object2LongHashMap<Life> told = new Object2LongHashMap<>(NOBODY);
 
     @Override
     void onVote(NodeView node, long term, int votedFor) {
@@ -45,7 +44,7 @@ final class VoteOnce extends Checker {
     }
 
     private void tell(NodeView node, long term, int grantee) {
-        long before = told.put(term * MOST_NODES + node.id(), grantee);
+        long before = told.put(new Life(node.id(), node.generation(), term), grantee);
         require(
                 before == NOBODY || before == grantee,
                 node,

@@ -26,6 +26,7 @@ final class WithinLimits extends Checker {
         private final ArrayDeque<Sent> messages = new ArrayDeque<>();
         private long bytes;
         private int longest;
+        private int generation;
 
         record Sent(long term, long lastIndex, int length) {}
 
@@ -55,6 +56,11 @@ final class WithinLimits extends Checker {
         }
         UnderWay sent =
                 underWay.computeIfAbsent((long) node.id() * MOST_NODES + frame.receiver(), pair -> new UnderWay());
+        if (sent.generation != node.generationOf(frame.receiver())) {
+            // What was sent to the old life counts no more.
+            sent.generation = node.generationOf(frame.receiver());
+            sent.messages.clear();
+        }
         if (frame.entryCount() > 0) {
             requireLimits(node, frame, sent);
         }

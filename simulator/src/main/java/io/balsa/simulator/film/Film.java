@@ -35,6 +35,7 @@ public final class Film {
             "duplicate",
             "change",
             "transfer",
+            "readmit",
             "load",
             "fill",
             "empty",

@@ -47,6 +47,14 @@ public sealed interface MemberAction extends Action {
         }
     }
 
+    /** A member begins a new life, whether it lost its data or not. It counts as one that lost it, and stays away after healing. */
+    record Readmit(int node) implements MemberAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.readmit(node);
+        }
+    }
+
     /** That member is to lead, or whoever is best when it is 0. */
     record Transfer(int successor) implements MemberAction {
         @Override

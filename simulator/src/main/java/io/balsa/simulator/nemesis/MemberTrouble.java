@@ -47,17 +47,19 @@ final class MemberTrouble {
         stays = plan.parameters().get(Parameter.REMOTE_PERCENT) == 0 ? NOBODY : 1 + chance.below(nodes);
         endMs = SnapshotTrouble.endOf(plan.parameters(), plan.actions());
         hasPowerCuts = SnapshotTrouble.mayLosePower(plan.parameters(), plan.actions());
-        plan.actions().forEach(timed -> addDamaged(timed.action()));
+        plan.actions().forEach(timed -> damaged.add(damagedBy(timed.action())));
+        damaged.remove(NOBODY);
     }
 
-    private void addDamaged(Action action) {
-        switch (action) {
-            case LifeAction.Wipe wipe -> damaged.add(wipe.node());
-            case DiskAction.Corrupt corrupt -> damaged.add(corrupt.node());
-            case DiskAction.LoseSector lost -> damaged.add(lost.node());
-            case DiskAction.MisdirectSector misdirected -> damaged.add(misdirected.node());
-            default -> {}
-        }
+    /** The node whose data an action may damage for good; 0 for none. */
+    static int damagedBy(Action action) {
+        return switch (action) {
+            case LifeAction.Wipe wipe -> wipe.node();
+            case DiskAction.Corrupt corrupt -> corrupt.node();
+            case DiskAction.LoseSector lost -> lost.node();
+            case DiskAction.MisdirectSector misdirected -> misdirected.node();
+            default -> NOBODY;
+        };
     }
 
     /** What is done beside all else; nothing in most plans. */

@@ -59,6 +59,21 @@ final class Operator {
         return ask(node -> node.transferLeadership(successor, PATIENCE), outcome -> {});
     }
 
+    /** Has a member taken in again as a new life. */
+    void readmit(int member) {
+        readmit(member, MOST_ATTEMPTS);
+    }
+
+    private void readmit(int member, int attempts) {
+        if (!isAway && attempts > 0) {
+            ask(node -> node.readmit(member, PATIENCE), outcome -> {
+                if (!outcome.isDone()) {
+                    simulation.in(PAUSE, () -> readmit(member, attempts - 1));
+                }
+            });
+        }
+    }
+
     /** Begins nothing more. */
     void leave() {
         isAway = true;

@@ -28,6 +28,9 @@ public final class Stage {
     private final Parameters plan;
     private final Map<Integer, Parameters> own = new TreeMap<>();
     private final Set<Integer> wiped = new TreeSet<>();
+    /** A readmission that is given up may leave them shut out. */
+    private final Set<Integer> readmitted = new TreeSet<>();
+
     private final Operator operator;
     private boolean isStanding;
     private long standsSinceNs;
@@ -173,6 +176,13 @@ public final class Stage {
                 });
     }
 
+    boolean readmit(int id) {
+        return ifThere(id, node -> {
+            readmitted.add(id);
+            operator.readmit(id);
+        });
+    }
+
     /** Whether nothing may be left of it, or it may refuse to start for good. */
     public boolean isDamaged(Node node) {
         return node.storage().isDamaged() || wiped.contains(node.id());
@@ -311,6 +321,7 @@ public final class Stage {
      */
     public void heal() {
         operator.leave();
+        wiped.addAll(readmitted);
         holds.forEach(Network.HoldRule::close);
         holds.clear();
         reconnect();
@@ -348,13 +359,6 @@ public final class Stage {
         return simulation.nodes().stream()
                 .filter(node -> !node.isUp() && isDamaged(node))
                 .toList();
-    }
-
-    /** A node forgets which data directories the others have, as {@code docs/operating.md} says where one lost its own. */
-    public void forgetOthers(Node node) {
-        node.stop();
-        node.storage().deleteNote("members");
-        start(node.id());
     }
 
     /** A node begins with an empty directory. */

@@ -1,5 +1,6 @@
 package io.balsa.simulator.run;
 
+import io.balsa.simulator.ClusterCall;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.Seconds;
@@ -95,25 +96,32 @@ final class Liveness {
         bringBackLost();
     }
 
-    /** The way back that {@code docs/operating.md} has for nodes that lost their data: the others forget them, one after the other. */
+    /** The way back that {@code docs/operating.md} has for nodes that lost their data: they are readmitted, one after the other. */
     private void bringBackLost() {
         List<Node> lost = stage.lost().stream().filter(electorate::has).toList();
         List<Node> others = up();
         if (lost.isEmpty() || 2 * others.size() <= electorate.members().size()) {
             return;
         }
-        // A late message of its old life would have a lost node remembered again. Nobody mends a cluster that fast.
-        simulation.network().drop(message -> lost.stream().anyMatch(node -> node.id() == message.from()));
-        for (Node other : others) {
-            stage.forgetOthers(other);
-            becomeEqual();
-        }
         lost.forEach(stage::beginAnew);
+        lost.forEach(node -> readmit(node, others.getFirst()));
         becomeEqual();
         for (Node node : lost) {
             callThrough(simulation.client(node.id()), 0);
         }
         stage.requireAllUp();
+    }
+
+    /** The operator asks again until it is done: the leader may not have heard every member yet, or may hand over. */
+    private void readmit(Node lost, Node asked) {
+        Duration patience = Duration.ofNanos(stage.changesNs());
+        ClusterCall[] last = {asked.readmit(lost.id(), patience)};
+        within(() -> LEADER_WITHIN * electionNs + patienceWithLogsNs(stage.leading()), () -> {
+            if (!last[0].isOpen() && !last[0].isDone()) {
+                last[0] = asked.readmit(lost.id(), patience);
+            }
+            return last[0].isDone() ? null : Demand.NO_CHANGE_UNDER_WAY;
+        });
     }
 
     private void passUntil(long ns) {
@@ -138,11 +146,10 @@ final class Liveness {
     /** First of all: a node answers reads only when it has caught up. */
     private void becomeEqual() {
         within(LEADER_WITHIN * electionNs, Demand.ONE_LEADER_THAT_ALL_FOLLOW, () -> leader() != null);
-        within(this::patienceWithLogsNs, this::inequality);
+        within(() -> patienceWithLogsNs(leader()), this::inequality);
     }
 
-    private long patienceWithLogsNs() {
-        Node leader = leader();
+    private long patienceWithLogsNs(@Nullable Node leader) {
         long backlogNs = leader == null ? 0 : backlog.patienceNs(leader, electorate.members());
         return EQUAL_WITHIN * electionNs + backlogNs;
     }

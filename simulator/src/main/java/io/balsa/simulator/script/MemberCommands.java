@@ -40,6 +40,7 @@ final class MemberCommands {
             case "members" -> reporter.say(node + " knows " + show(node.membership()));
             case "change" -> change(node, words);
             case "transfer" -> transfer(node, words);
+            case "readmit" -> open.add(new Asked("readmission", node.readmit(words.number(1), PATIENCE)));
             default -> {
                 return false;
             }

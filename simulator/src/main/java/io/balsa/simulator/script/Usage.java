@@ -47,6 +47,7 @@ record Usage(String text) {
         join NEWCOMER
         change NODE [add=NEWCOMERS] [remove=NODES] [from=INDEX]
         transfer NODE [SUCCESSOR]
+        readmit NODE MEMBER
         members NODE
         pause NODE TIME
         wipe NODE

@@ -33,6 +33,7 @@ class ScenariosTest {
             Map.entry("NEWCOMER", "4"),
             Map.entry("NEWCOMERS", "4,5"),
             Map.entry("SUCCESSOR", "2"),
+            Map.entry("MEMBER", "3"),
             Map.entry("INDEX", "1"),
             Map.entry("TIME", "20ms"),
             Map.entry("REGISTER", "r1"),

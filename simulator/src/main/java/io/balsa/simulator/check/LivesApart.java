@@ -1,0 +1,87 @@
+package io.balsa.simulator.check;
+
+import io.balsa.api.Member;
+import io.balsa.api.PeerStatus;
+import io.balsa.core.Raft;
+import io.balsa.simulator.Node;
+import io.balsa.simulator.frame.SentFrame;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * 28: a readmitted member is another voter than its lives before. A leader counts only what the generation that its configuration names has
+ * acknowledged. A new generation is never in a term before its readmission, and votes only with a log that has that.
+ */
+final class LivesApart extends Checker {
+    /** Highest index that each readmitted life acknowledged. */
+    private final Map<Life, Long> acknowledged = new HashMap<>();
+    /** In which term a leader first knew each generation to be committed; the term of the key is 0. */
+    private final Map<Life, Long> committedIn = new HashMap<>();
+
+    LivesApart(ClusterView cluster) {
+        super(cluster);
+    }
+
+    @Override
+    void onSent(NodeView node, SentFrame frame) {
+        if (frame.isAcknowledgement() && node.generation() > 0) {
+            acknowledged.merge(new Life(node.id(), node.generation(), frame.term()), frame.matchIndex(), Math::max);
+        }
+    }
+
+    @Override
+    void onTurnEnd(NodeView view) {
+        Node node = view.node();
+        Raft raft = node == null ? null : node.raft();
+        if (raft == null) {
+            return;
+        }
+        if (view.generation() > 0) {
+            requireBegun(view, raft);
+        }
+        if (view.now().isLeader() && raft.members().needLaterRelease()) {
+            raft.peers().forEach(peer -> requireOwnWord(view, peer));
+            noteCommitted(view, raft);
+        }
+    }
+
+    private void requireBegun(NodeView node, Raft raft) {
+        int generation = node.generation();
+        long since = committedIn.getOrDefault(new Life(node.id(), generation, 0), Long.MAX_VALUE);
+        require(
+                since < Long.MAX_VALUE,
+                node,
+                "has generation %d in term %d before that is committed",
+                generation,
+                raft.term());
+        require(raft.term() >= since, node, "is in term %d, and was readmitted in term %d", raft.term(), since);
+        int logged = node.generationOf(node.id());
+        boolean mayVote = raft.candidacy().mayVote();
+        require(
+                !mayVote || logged == generation,
+                node,
+                "may vote in generation %d, its log names %d",
+                generation,
+                logged);
+    }
+
+    private void requireOwnWord(NodeView leader, PeerStatus peer) {
+        int generation = leader.generationOf(peer.nodeId());
+        long told = acknowledged.getOrDefault(
+                new Life(peer.nodeId(), generation, leader.now().term()), 0L);
+        require(
+                generation == 0 || peer.matchIndex() <= told,
+                leader,
+                "counts index %d for node %d, whose new life did not acknowledge it",
+                peer.matchIndex(),
+                peer.nodeId());
+    }
+
+    private void noteCommitted(NodeView leader, Raft raft) {
+        if (raft.members().configurationIndex() <= raft.commitIndex()) {
+            for (Member member : raft.membership().all()) {
+                committedIn.putIfAbsent(new Life(member.id(), leader.generationOf(member.id()), 0), raft.term());
+            }
+        }
+    }
+}
