@@ -87,6 +87,7 @@
             <validValue name="CHANGE">2</validValue>
             <validValue name="TRANSFER">3</validValue>
             <validValue name="READMIT">4</validValue>
+            <validValue name="CHANGE_OF_LEARNERS" description="A CHANGE with LEARN or PROMOTE, which earlier releases would take for PUT">5</validValue>
         </enum>
         <enum name="SessionChange" encodingType="uint8">
             <validValue name="OPEN" description="The index of the entry is the id of the new session">1</validValue>
@@ -95,6 +96,8 @@
         <enum name="MemberChange" encodingType="uint8">
             <validValue name="PUT">1</validValue>
             <validValue name="REMOVE">2</validValue>
+            <validValue name="LEARN">3</validValue>
+            <validValue name="PROMOTE">4</validValue>
         </enum>
         <enum name="MemberKind" encodingType="uint8">
             <validValue name="VOTER">1</validValue>

@@ -9,7 +9,7 @@ public sealed interface ClusterOutcome {
      * Done, and what is in force now.
      *
      * @param index      of the entry of the log that put the configuration in force; the next {@link MembershipChange} names it
-     * @param membership the configuration. While a change is under way it is joint, or has learners
+     * @param membership the configuration. While a change is under way it is joint, or has the new members as learners
      * @param leaderId   who leads
      */
     record Done(long index, Membership membership, int leaderId) implements ClusterOutcome {}

@@ -21,7 +21,7 @@ public enum ClusterRefusal {
     /** Leadership is being handed over already. */
     TRANSFER_UNDER_WAY(9),
     /**
-     * The member that was named, or every other one, does not answer, or is only about to find out what it lacks. Or it, or a majority, runs the
+     * The member that was named, or every other one, is a learner, does not answer, or is only about to find out what it lacks. Or it, or a majority, runs the
      * first release, which knows no transfer.
      */
     NO_SUCCESSOR(10),
@@ -37,7 +37,9 @@ public enum ClusterRefusal {
      */
     EARLIER_RELEASE(14),
     /** The member was readmitted 127 times. Replace it by one with another id. */
-    READMITTED_TOO_OFTEN(15);
+    READMITTED_TOO_OFTEN(15),
+    /** The member votes already: it cannot be promoted, and does not become a learner again. */
+    VOTES_ALREADY(16);
 
     private static final ClusterRefusal[] BY_CODE = values();
 

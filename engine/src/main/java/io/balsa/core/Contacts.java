@@ -127,7 +127,7 @@ final class Contacts {
 
     /** Whether nobody leads for so long that the others may not know this node any more. */
     boolean isForsaken() {
-        return state.configurations.lastIndexWithVoter(state.nodeId) >= 0
+        return state.configurations.lastIndexWithMember(state.nodeId) >= 0
                 && state.nowNs() - ledAtNs > SUSPICION * state.config.electionTimeoutNs();
     }
 
@@ -223,9 +223,9 @@ final class Contacts {
      * overwritten. If it was not, the others tell of it first.
      */
     private void checkRemoved(long index, long term) {
-        boolean isAdmitted = state.configurations.lastIndexWithVoter(state.nodeId, state.commitIndex()) >= 0;
-        long votedAt = state.configurations.lastIndexWithVoter(state.nodeId);
-        boolean wasMember = isAdmitted && isAhead(votedAt, index, term) || admittedAt >= 0 && index > admittedAt;
+        boolean isAdmitted = state.configurations.lastIndexWithMember(state.nodeId, state.commitIndex()) >= 0;
+        long namedAt = state.configurations.lastIndexWithMember(state.nodeId);
+        boolean wasMember = isAdmitted && isAhead(namedAt, index, term) || admittedAt >= 0 && index > admittedAt;
         if (!isRemoved && wasMember) {
             isRemoved = true;
             state.observer.onRemoved(index);

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * New members that receive the log and do not vote yet (dissertation §4.2.1). The log reaches them in rounds: each brings what the
+ * Members that have to catch up before a change takes effect: new ones, and learners that are promoted (dissertation §4.2.1). The log reaches them in rounds: each brings what the
  * leader had when the round began. A member has caught up after a round that took no longer than an election timeout, because then it
  * holds up no commit for longer than that.
  */
@@ -17,15 +17,18 @@ final class Learners {
     private final ProgressTracker progress;
     private final List<Learner> learners = new ArrayList<>();
     private long sinceNs;
+    private boolean needLaterRelease;
 
     private static final class Learner {
         private final int id;
+        private final boolean isNew;
         private long roundEnd;
         private long roundSinceNs;
         private boolean hasCaughtUp;
 
-        private Learner(int id) {
+        private Learner(int id, boolean isNew) {
             this.id = id;
+            this.isNew = isNew;
         }
     }
 
@@ -34,20 +37,25 @@ final class Learners {
         this.progress = progress;
     }
 
-    /** These begin to learn. Nobody else does any more. */
-    void begin(List<Member> members) {
+    /** These begin to catch up. Nobody else does any more. {@code leavesLearners}: whether the configuration will have any. */
+    void begin(List<Member> members, boolean leavesLearners) {
+        needLaterRelease = leavesLearners || state.configurations.needLaterRelease();
         learners.clear();
         sinceNs = state.nowNs();
         for (Member member : members) {
-            Learner learner = new Learner(member.id());
+            Learner learner = new Learner(member.id(), isNew(member));
             beginRound(learner);
             learners.add(learner);
         }
-        state.learners(members);
+        state.learners(members.stream().filter(this::isNew).toList());
         progress.follow(state.membership(), state.log.lastIndex(), state.nowNs());
     }
 
-    /** They vote by the configuration that is appended next. What is known of them stays. */
+    private boolean isNew(Member member) {
+        return state.configurations.membership().find(member.id()) == null;
+    }
+
+    /** They are members by the configuration that is appended next. What is known of them stays. */
     void promote() {
         learners.clear();
         state.promoteLearners();
@@ -63,7 +71,7 @@ final class Learners {
         boolean all = true;
         for (Learner learner : learners) {
             Progress peer = progress.find(learner.id);
-            if (!learner.hasCaughtUp && peer != null && peer.matchIndex() >= learner.roundEnd) {
+            if (!learner.hasCaughtUp && peer != null && hasEndedRound(learner, peer)) {
                 learner.hasCaughtUp = state.nowNs() - learner.roundSinceNs <= state.config.electionTimeoutNs();
                 beginRound(learner);
             }
@@ -72,20 +80,27 @@ final class Learners {
         return all;
     }
 
+    /** One that is promoted may have the whole log from before, and have ended since. */
+    private boolean hasEndedRound(Learner learner, Progress peer) {
+        return peer.matchIndex() >= learner.roundEnd && (learner.isNew || wasHeard(peer));
+    }
+
+    /** Since the change began. */
+    private boolean wasHeard(Progress peer) {
+        return peer.heardAtNs() - sinceNs > 0;
+    }
+
     /** One that was never heard may be starting yet. */
     private long patienceNs(Progress peer) {
-        boolean wasHeard = peer.heardAtNs() - sinceNs > 0;
         RaftConfig.Changes patience = state.config.changes();
         return Math.max(
-                wasHeard ? patience.learnerSilenceNs() : patience.learnerStartNs(),
+                wasHeard(peer) ? patience.learnerSilenceNs() : patience.learnerStartNs(),
                 2 * state.config.electionTimeoutNs());
     }
 
-    /** It would listen to lives that were retired. */
+    /** It would listen to lives that were retired, and as a leader drop the learners. */
     private boolean isTooEarly(Progress peer) {
-        return state.configurations.needLaterRelease()
-                && peer.heardAtNs() - sinceNs > 0
-                && peer.version < Members.GENERATIONS_FROM;
+        return needLaterRelease && wasHeard(peer) && peer.version < Members.GENERATIONS_FROM;
     }
 
     /** Why they are given up, or null. */

@@ -21,7 +21,7 @@ public final class Members {
     /** In place of a successor: whoever is best. */
     public static final int ANYBODY = Transfer.ANYBODY;
 
-    /** Version of the schema from which on a node knows generations. */
+    /** Version of the schema from which on a node knows generations, and learners that stay. */
     public static final int GENERATIONS_FROM = 4;
 
     private final ReadmissionDecoder readmission = new ReadmissionDecoder();
@@ -76,6 +76,11 @@ public final class Members {
         if (life >= 1 && Plausible.isCount(life) && asking.isAnswer(from, reply.term(), reply.attempt())) {
             asking.onAnswer(life, received.senderOrigin(), reply.mayVoteRaw() == BooleanType.TRUE.value());
         }
+    }
+
+    /** Whether this node sends the log to new members that no configuration names yet. */
+    public boolean hasNewcomers() {
+        return !state.membership().equals(state.configurations.membership());
     }
 
     /** How often a member was readmitted, by the configuration in force. */

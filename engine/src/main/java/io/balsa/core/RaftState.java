@@ -14,6 +14,7 @@ import io.balsa.membership.Quorum;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
 import org.agrona.collections.IntHashSet;
@@ -144,7 +145,7 @@ final class RaftState {
         return membership;
     }
 
-    /** These learn the log from this node from now on, and nobody else. */
+    /** These learn the log from this node from now on, and nobody else whom no configuration names. */
     void learners(List<Member> present) {
         if (!present.equals(learners)) {
             learners = present;
@@ -152,7 +153,7 @@ final class RaftState {
         }
     }
 
-    /** Nobody only learns any more. The configuration that is appended next has them, and tells everybody. */
+    /** The configuration that is appended next has those who learn, and tells everybody. */
     void promoteLearners() {
         learners = List.of();
     }
@@ -204,13 +205,19 @@ final class RaftState {
     /** A configuration was appended or came back by truncation, or learners came or went. */
     void onMembershipChanged() {
         Membership inForce = configurations.membership();
-        membership = learners.isEmpty() ? inForce : new Membership(inForce.voters(), inForce.outgoing(), learners);
+        membership = learners.isEmpty() ? inForce : withNewcomers(inForce);
         stepsBelowHighestPriority = stepsBelowHighestPriority();
         lives.retireBefore(configurations.generations());
         own.retireBefore(configurations.generationOf(nodeId));
         contacts.onConfiguration();
         connect();
         observer.onMembership(membership);
+    }
+
+    private Membership withNewcomers(Membership inForce) {
+        List<Member> all = new ArrayList<>(inForce.learners());
+        all.addAll(learners);
+        return new Membership(inForce.voters(), inForce.outgoing(), all);
     }
 
     /** Links lead to members, and to those beyond them who are spoken to for a while. */

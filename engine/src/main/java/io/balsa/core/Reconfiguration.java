@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * How a leader changes who is a member (Raft §6). New members learn the log first. Then the leader appends the joint configuration, and
  * when that is committed the new one. A leader that finds a joint configuration in its log ends it the same way, whoever began it.
  *
- * <p>Learners are in no log: until the joint configuration is appended, a change can be given up without a trace.
+ * <p>Until they have caught up, new members are in no log: before the joint configuration is appended, a change can be given up without a trace.
  */
 final class Reconfiguration {
     private final RaftState state;
@@ -32,6 +32,7 @@ final class Reconfiguration {
     private final Readmission readmission;
     private final UnsafeBuffer payload = new UnsafeBuffer(0, 0);
     private @Nullable List<Member> wanted;
+    private List<Member> wantedLearners = List.of();
     /** For the change that is wanted, another member was asked to lead. */
     private boolean hasGivenWay;
 
@@ -72,7 +73,8 @@ final class Reconfiguration {
         hasGivenWay = false;
         readmission.clear();
         wanted = plan.voters();
-        learners.begin(plan.newcomers());
+        wantedLearners = plan.learners();
+        learners.begin(plan.catchingUp(), !wantedLearners.isEmpty());
         return null;
     }
 
@@ -207,7 +209,7 @@ final class Reconfiguration {
 
     private void learn(List<Member> voters) {
         Membership joint =
-                new Membership(voters, state.configurations.membership().voters(), List.of());
+                new Membership(voters, state.configurations.membership().voters(), wantedLearners);
         boolean areReady = learners.haveCaughtUp();
         ClusterRefusal failure = areReady && !haveMajority(voters) ? ClusterRefusal.NO_MAJORITY : learners.failure();
         if (failure != null) {
@@ -228,7 +230,7 @@ final class Reconfiguration {
         readmission.leave();
         if (wanted != null) {
             wanted = null;
-            learners.begin(List.of());
+            learners.begin(List.of(), false);
         }
     }
 

@@ -92,6 +92,6 @@ final class TakenIds {
                 removed.add(new Member(id, NOWHERE, Member.DEFAULT_PRIORITY));
             }
         }
-        return removed.isEmpty() ? null : new Membership(present.voters(), removed, List.of());
+        return removed.isEmpty() ? null : new Membership(present.voters(), removed, present.learners());
     }
 }

@@ -61,7 +61,10 @@ final class Transfer {
         }
         Progress next = target == ANYBODY ? best() : progress.find(target);
         if (next == null || next.priority < 0) {
-            return target == ANYBODY ? ClusterRefusal.NO_SUCCESSOR : ClusterRefusal.UNKNOWN_MEMBER;
+            boolean isKnown = target == ANYBODY
+                    || state.configurations.membership().learners().stream()
+                            .anyMatch(learner -> learner.id() == target);
+            return isKnown ? ClusterRefusal.NO_SUCCESSOR : ClusterRefusal.UNKNOWN_MEMBER;
         }
         if (!mayFollow(next)) {
             return ClusterRefusal.NO_SUCCESSOR;

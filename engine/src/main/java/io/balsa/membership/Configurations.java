@@ -110,8 +110,7 @@ public final class Configurations {
         generations.keySet().removeIf(id -> logged.find(id) == null);
         Set<Integer> taken = new TreeSet<>(taken());
         taken.addAll(MembershipCodec.removed(payload, offset));
-        logged.voters().forEach(voter -> taken.add(voter.id()));
-        logged.outgoing().forEach(voter -> taken.add(voter.id()));
+        logged.all().forEach(member -> taken.add(member.id()));
         history.add(
                 new At(index, logged, index == FIRST_INDEX ? logged.withDetailsOf(file) : logged, taken, generations));
     }
@@ -123,7 +122,8 @@ public final class Configurations {
 
     /** Whether the configuration in force has something that earlier releases would pass over. */
     public boolean needLaterRelease() {
-        return !generations().isEmpty();
+        return !generations().isEmpty()
+                || isFromLog() && !membership().learners().isEmpty();
     }
 
     /** How often a member was readmitted. */
@@ -146,19 +146,24 @@ public final class Configurations {
         return index > FIRST_INDEX;
     }
 
-    /** Whom the configuration in force removed. */
+    /** Whom the configuration in force removed, and the learners that left with the joint one before it. */
     public List<Member> leavers() {
         if (history.size() <= 2) {
             return List.of();
         }
-        return before().all().stream()
+        List<Member> learners = before().isJoint() && history.size() > 3
+                ? history.get(history.size() - 3).membership().learners()
+                : List.of();
+        return Stream.concat(
+                        before().all().stream(),
+                        learners.stream().filter(learner -> before().find(learner.id()) == null))
                 .filter(member -> membership().find(member.id()) == null)
                 .toList();
     }
 
-    /** Whether the configuration in force removed that node. */
+    /** Whether the configuration in force removed that node, which voted. */
     public boolean leaves(int id) {
-        return leavers().stream().anyMatch(member -> member.id() == id);
+        return history.size() > 2 && membership().find(id) == null && new Quorum(before()).isVoter(id);
     }
 
     /** A member that was removed, as it was last; null for members and strangers, and for whom the log has forgotten. */
@@ -176,18 +181,17 @@ public final class Configurations {
         return null;
     }
 
-    /** Index of the latest configuration in which that node votes; -1 for none. */
-    public long lastIndexWithVoter(int id) {
-        return lastIndexWithVoter(id, Long.MAX_VALUE);
+    /** Index of the latest configuration that has that node; -1 for none. A file's learner only waits to join. */
+    public long lastIndexWithMember(int id) {
+        return lastIndexWithMember(id, Long.MAX_VALUE);
     }
 
-    /** As {@link #lastIndexWithVoter(int)}, of those up to an index. */
-    public long lastIndexWithVoter(int id, long toIndex) {
+    /** As {@link #lastIndexWithMember(int)}, of those up to an index. */
+    public long lastIndexWithMember(int id, long toIndex) {
         for (int at = history.size() - 1; at >= 0; at--) {
             Membership membership = history.get(at).membership();
-            if (history.get(at).index() <= toIndex
-                    && Stream.concat(membership.voters().stream(), membership.outgoing().stream())
-                            .anyMatch(voter -> voter.id() == id)) {
+            List<Member> members = at == 0 ? membership.voters() : membership.all();
+            if (history.get(at).index() <= toIndex && members.stream().anyMatch(member -> member.id() == id)) {
                 return history.get(at).index();
             }
         }

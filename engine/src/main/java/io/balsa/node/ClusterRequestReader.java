@@ -25,7 +25,8 @@ final class ClusterRequestReader {
         }
         request.wrap(payload, offset, ClusterRequestDecoder.BLOCK_LENGTH, ClusterRequestDecoder.SCHEMA_VERSION);
         int kind = request.kindRaw();
-        boolean isKnown = kind >= ClusterRequestKind.MEMBERS.value() && kind <= ClusterRequestKind.READMIT.value();
+        boolean isKnown =
+                kind >= ClusterRequestKind.MEMBERS.value() && kind <= ClusterRequestKind.CHANGE_OF_LEARNERS.value();
         if (!isKnown || !isWhole(payload, offset + ClusterRequestDecoder.BLOCK_LENGTH, offset + length)) {
             return null;
         }
@@ -60,13 +61,16 @@ final class ClusterRequestReader {
         for (MemberDecoder member : request.member()) {
             int id = member.id();
             int priority = member.priority();
-            boolean isRemoved = member.changeRaw() == MemberChange.REMOVE.value();
+            int what = member.changeRaw();
             String address = member.address();
-            if (isRemoved) {
+            if (what == MemberChange.REMOVE.value()) {
                 change = change.remove(id);
+            } else if (what == MemberChange.PROMOTE.value()) {
+                change = change.promote(id);
             } else {
                 Address.parse(address);
-                change = change.put(new Member(id, address, priority));
+                Member named = new Member(id, address, priority);
+                change = what == MemberChange.LEARN.value() ? change.putLearner(named) : change.put(named);
             }
         }
         return change;

@@ -53,14 +53,23 @@ public final class ClusterRequests {
         MembershipChange change = ClusterRequestReader.read(request, payload, offset, length);
         if (change == null) {
             answers.unknown(from, Reason.FAILED);
-        } else if (request.kind() == ClusterRequestKind.CHANGE) {
-            begin(changer, from, context.raft().members().change(change));
+        } else if (request.kind() == ClusterRequestKind.CHANGE
+                || request.kind() == ClusterRequestKind.CHANGE_OF_LEARNERS) {
+            change(from, change);
         } else if (request.kind() == ClusterRequestKind.TRANSFER) {
             transfer(from, request.target());
         } else if (request.kind() == ClusterRequestKind.READMIT) {
             readmit(from, request.target());
         } else {
             done(from);
+        }
+    }
+
+    private void change(Requester from, MembershipChange change) {
+        if (!change.learners().isEmpty() && isAnyTooEarly(Requester.NONE)) {
+            refused(from, ClusterRefusal.EARLIER_RELEASE);
+        } else {
+            begin(changer, from, context.raft().members().change(change));
         }
     }
 

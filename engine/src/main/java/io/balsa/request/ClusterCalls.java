@@ -34,7 +34,9 @@ public final class ClusterCalls {
     /** Has the leader change the members. @throws IllegalArgumentException when an address is none */
     public CompletableFuture<ClusterOutcome> change(MembershipChange change, Duration timeout) {
         change.members().forEach(member -> Address.parse(member.address()));
-        return call(change, ClusterRequestKind.CHANGE, 0, timeout);
+        change.learners().forEach(learner -> Address.parse(learner.address()));
+        boolean isPlain = change.learners().isEmpty() && change.promoted().isEmpty();
+        return call(change, isPlain ? ClusterRequestKind.CHANGE : ClusterRequestKind.CHANGE_OF_LEARNERS, 0, timeout);
     }
 
     /** Has the leader hand over; to the best when {@code target} is 0. */
@@ -56,19 +58,24 @@ public final class ClusterCalls {
                 .fromIndex(change.fromIndex())
                 .target(target);
         ClusterRequestEncoder.MemberEncoder group =
-                request.memberCount(change.members().size() + change.removed().size());
-        for (Member member : change.members()) {
-            group.next()
-                    .id(member.id())
-                    .priority(member.priority())
-                    .change(MemberChange.PUT)
-                    .address(member.address());
-        }
-        for (int id : change.removed()) {
-            group.next().id(id).priority(0).change(MemberChange.REMOVE).address("");
-        }
+                request.memberCount(change.members().size()
+                        + change.removed().size()
+                        + change.learners().size()
+                        + change.promoted().size());
+        change.members().forEach(member -> put(group, member, MemberChange.PUT));
+        change.removed().forEach(id -> put(group, id, MemberChange.REMOVE));
+        change.learners().forEach(learner -> put(group, learner, MemberChange.LEARN));
+        change.promoted().forEach(id -> put(group, id, MemberChange.PROMOTE));
         return calls.call(CallForms.CLUSTER, payload, 0, request.limit(), timeout.toNanos())
                 .thenApply(ClusterCalls::outcomeOf);
+    }
+
+    private static void put(ClusterRequestEncoder.MemberEncoder group, Member member, MemberChange change) {
+        group.next().id(member.id()).priority(member.priority()).change(change).address(member.address());
+    }
+
+    private static void put(ClusterRequestEncoder.MemberEncoder group, int id, MemberChange change) {
+        group.next().id(id).priority(0).change(change).address("");
     }
 
     private static ClusterOutcome outcomeOf(Outcome outcome) {

@@ -128,13 +128,15 @@ final class ClusterCall {
             case NOT_CAUGHT_UP -> "the new member did not catch up within balsa.raft.learner-timeout";
             case TRANSFER_UNDER_WAY -> "leadership is being handed over already";
             case NO_SUCCESSOR ->
-                "no other member can take over now: it does not answer, lacks entries," + " or runs the first release";
+                "no other member can take over now: it does not answer, lacks entries, is a learner,"
+                        + " or runs the first release";
             case NOT_TAKEN_OVER -> "the member did not take over in time; the leader goes on";
             case NOT_ASKED -> "no leader could be asked; see that a majority of the nodes runs";
             case NO_MAJORITY -> "too few of those who would be left answer; start them, or remove them first";
             case EARLIER_RELEASE ->
                 "a member runs a release that does not know this, or the leader has not heard it since its own start:"
                         + " upgrade it, start it, or remove it";
+            case VOTES_ALREADY -> "that member votes already";
             case READMITTED_TOO_OFTEN -> "that member was readmitted too often; replace it by one with another id";
         };
     }

@@ -5,6 +5,7 @@ import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
 import io.balsa.config.Address;
 import java.util.List;
+import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,10 +42,24 @@ final class MemberCommand {
                             defaultValue = "" + Member.DEFAULT_PRIORITY,
                             description = "0 to 1000: the higher, the sooner they lead (default: ${DEFAULT-VALUE}).")
                     int priority,
+            @Option(names = "--learner", description = "They get the log, and do not vote until they are promoted.")
+                    boolean areLearners,
             @Parameters(paramLabel = MEMBER, arity = "1..*", description = "Where the others reach each.")
                     List<String> members) {
         Given.requireWithin("--priority", priority, 0, HIGHEST_PRIORITY);
-        return change(cluster, from, put(NOTHING, members, priority));
+        MembershipChange named = put(NOTHING, members, priority);
+        return change(
+                cluster,
+                from,
+                areLearners ? new MembershipChange(0, List.of(), List.of(), named.members(), List.of()) : named);
+    }
+
+    @Command(description = "Lets learners vote, once they have caught up.", mixinStandardHelpOptions = true)
+    int promote(
+            @Mixin ClusterCall cluster,
+            @Mixin From from,
+            @Parameters(paramLabel = "ID", arity = "1..*", description = "Who is to vote.") int[] ids) {
+        return change(cluster, from, naming(NOTHING::promote, ids));
     }
 
     @Command(
@@ -54,7 +69,7 @@ final class MemberCommand {
             @Mixin ClusterCall cluster,
             @Mixin From from,
             @Parameters(paramLabel = "ID", arity = "1..*", description = "Who leaves.") int[] ids) {
-        return change(cluster, from, remove(ids));
+        return change(cluster, from, naming(NOTHING::remove, ids));
     }
 
     @Command(description = "Replaces one member by another.", mixinStandardHelpOptions = true)
@@ -64,7 +79,7 @@ final class MemberCommand {
             @Parameters(index = "0", paramLabel = "ID", description = "Who leaves.") int id,
             @Parameters(index = "1", paramLabel = MEMBER, description = "Who joins, under an id of its own.")
                     String member) {
-        return change(cluster, from, put(remove(id), List.of(member), Member.DEFAULT_PRIORITY));
+        return change(cluster, from, put(naming(NOTHING::remove, id), List.of(member), Member.DEFAULT_PRIORITY));
     }
 
     @Command(
@@ -86,16 +101,18 @@ final class MemberCommand {
             }
             long index = from.index < 0 ? present.index() : from.index;
             return caller.changeMembers(
-                    new MembershipChange(index, wanted.members(), wanted.removed()), cluster.timeout());
+                    new MembershipChange(
+                            index, wanted.members(), wanted.removed(), wanted.learners(), wanted.promoted()),
+                    cluster.timeout());
         });
     }
 
-    private static MembershipChange remove(int... ids) {
+    private static MembershipChange naming(Function<int[], MembershipChange> change, int... ids) {
         for (int id : ids) {
             Given.requirePositive("the ID of a member", id);
         }
         try {
-            return NOTHING.remove(ids);
+            return change.apply(ids);
         } catch (IllegalArgumentException e) {
             throw new UserError("name each member once", e);
         }

@@ -84,6 +84,30 @@ class MemberCommandTest {
         }
     }
 
+    @Test
+    void aLearnerServesAndVotesOnceItIsPromoted() throws Exception {
+        try (LocalCluster cluster = LocalCluster.create("balsa-learner", 1, "", FLAGS)) {
+            cluster.startAll();
+            assertThat(call(cluster.awaitLeader(PATIENCE), "SET", "k", "v")).isEqualTo("OK");
+            String file = file(cluster, 1);
+            String address = cluster.addNode();
+            cluster.node(2).start();
+
+            assertThat(run("member", "add", "--config", file, "--learner", "2=" + address))
+                    .contains("2     learner");
+
+            cluster.awaitEqualState(PATIENCE);
+            cluster.node(2).kill();
+            assertThat(call(cluster.node(1), "SET", "k", "alone")).isEqualTo("OK");
+            cluster.node(2).start();
+            cluster.awaitEqualState(PATIENCE);
+            assertThat(call(cluster.node(2), "GET", "k")).isEqualTo("alone");
+            assertThat(run("member", "promote", "--config", file, "1")).contains("that member votes already");
+
+            assertThat(run("member", "promote", "--config", file, "2")).contains("2     voter");
+        }
+    }
+
     private static boolean hasText(Path file, String text) {
         try {
             return Files.readString(file).contains(text);

@@ -34,6 +34,8 @@ public final class Film {
             "deliver",
             "duplicate",
             "change",
+            "add-learner",
+            "promote",
             "transfer",
             "readmit",
             "load",

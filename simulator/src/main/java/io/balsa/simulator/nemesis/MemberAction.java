@@ -1,5 +1,6 @@
 package io.balsa.simulator.nemesis;
 
+import io.balsa.simulator.SimulationOptions;
 import java.util.List;
 
 /**
@@ -12,6 +13,23 @@ public sealed interface MemberAction extends Action {
         @Override
         public boolean perform(Stage stage) {
             return stage.operator().change(List.of(node), List.of());
+        }
+    }
+
+    /** A node joins that does not vote until it is promoted. */
+    record AddLearner(int node) implements MemberAction {
+        @Override
+        public boolean perform(Stage stage) {
+            stage.join(node);
+            return stage.operator().change(change -> change.putLearner(SimulationOptions.member(node)));
+        }
+    }
+
+    /** A learner is to vote. */
+    record Promote(int node) implements MemberAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.operator().change(change -> change.promote(node));
         }
     }
 

@@ -20,6 +20,7 @@ public final class Nemesis {
     private static final int LEASES = 1 << 11;
     private static final int MESSAGES = 1 << 12;
     private static final int READMISSIONS = 1 << 13;
+    private static final int LEARNERS = 1 << 14;
     private static final long MIN_GAP_MS = 100;
     private static final long MAX_GAP_MS = 6_000;
     /** Of the plans with a minority, those in which something stays wrong before all is healed. */
@@ -55,7 +56,8 @@ public final class Nemesis {
         plan = plan.with(plan.parameters().with(Parameter.SESSIONS, sessions).with(Parameter.MESSAGES, messages))
                 .and(new MemberTrouble(new Chance(seed).branch(MEMBERS), plan).draw());
         plan = new LeaseTrouble(new Chance(seed).branch(LEASES), plan).draw();
-        return plan.and(new ReadmissionTrouble(new Chance(seed).branch(READMISSIONS), plan).draw());
+        plan = plan.and(new ReadmissionTrouble(new Chance(seed).branch(READMISSIONS), plan).draw());
+        return plan.and(new LearnerTrouble(new Chance(seed).branch(LEARNERS), plan).draw());
     }
 
     private static Plan drawFixedMembers(long seed, int nodes) {

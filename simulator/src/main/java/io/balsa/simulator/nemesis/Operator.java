@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whoever runs the cluster. Asks for the members, names the configuration that was told, and begins again as long as the cluster refuses a
@@ -27,6 +29,7 @@ final class Operator {
     private static final Set<ClusterRefusal> FOR_GOOD = EnumSet.of(
             ClusterRefusal.NO_VOTER,
             ClusterRefusal.ID_TAKEN,
+            ClusterRefusal.VOTES_ALREADY,
             ClusterRefusal.ADDRESS_TAKEN,
             ClusterRefusal.UNKNOWN_MEMBER);
 
@@ -44,8 +47,24 @@ final class Operator {
     /** Changes the members, whatever configuration is in force. */
     boolean change(List<Integer> added, List<Integer> removed) {
         added.forEach(stage::join);
-        new Change(added, removed).attempt(MOST_ATTEMPTS);
+        new Change(now -> whatIsLeft(now, added, removed)).attempt(MOST_ATTEMPTS);
         return !added.isEmpty() || !removed.isEmpty();
+    }
+
+    /** Makes a change that does no harm when it is made twice, whatever configuration is in force. */
+    boolean change(UnaryOperator<MembershipChange> wanted) {
+        new Change(now -> wanted.apply(MembershipChange.from(now.index()))).attempt(MOST_ATTEMPTS);
+        return true;
+    }
+
+    /** An attempt of unknown outcome may have done it: null then. */
+    private static @Nullable MembershipChange whatIsLeft(
+            ClusterOutcome.Done now, List<Integer> added, List<Integer> removed) {
+        Membership members = now.membership();
+        List<Integer> leaving =
+                removed.stream().filter(id -> members.find(id) != null).toList();
+        boolean isDone = leaving.isEmpty() && added.stream().allMatch(id -> members.find(id) != null);
+        return isDone ? null : change(now.index(), added, leaving);
     }
 
     /** Changes the members if the configuration of that index is in force; asks once. */
@@ -114,12 +133,10 @@ final class Operator {
     }
 
     private final class Change {
-        private final List<Integer> added;
-        private final List<Integer> removed;
+        private final Function<ClusterOutcome.Done, @Nullable MembershipChange> wanted;
 
-        Change(List<Integer> added, List<Integer> removed) {
-            this.added = added;
-            this.removed = removed;
+        Change(Function<ClusterOutcome.Done, @Nullable MembershipChange> wanted) {
+            this.wanted = wanted;
         }
 
         void attempt(int attempts) {
@@ -142,16 +159,12 @@ final class Operator {
             }
         }
 
-        /** An attempt of unknown outcome may have done it. */
         private void propose(ClusterOutcome.Done now, int attempts) {
-            Membership members = now.membership();
-            List<Integer> leaving =
-                    removed.stream().filter(id -> members.find(id) != null).toList();
-            boolean isDone = leaving.isEmpty() && added.stream().allMatch(id -> members.find(id) != null);
-            if (isDone || isAway) {
+            MembershipChange change = wanted.apply(now);
+            if (change == null || isAway) {
                 return;
             }
-            ask(node -> node.changeMembers(change(now.index(), added, leaving), PATIENCE), outcome -> {
+            ask(node -> node.changeMembers(change, PATIENCE), outcome -> {
                 boolean isRefusedForGood =
                         outcome instanceof ClusterOutcome.Refused refused && FOR_GOOD.contains(refused.why());
                 if (!outcome.isDone() && !isRefusedForGood) {

@@ -56,6 +56,7 @@ final class PlanCheck {
         for (Plan.Timed timed : plan.actions()) {
             switch (timed.action()) {
                 case MemberAction.Add add -> joiners.add(add.node());
+                case MemberAction.AddLearner add -> joiners.add(add.node());
                 case MemberAction.Replace replace -> joiners.add(replace.by());
                 case MemberAction.Change change -> joiners.addAll(change.added());
                 case MemberAction.ChangeFrom change -> joiners.addAll(change.added());

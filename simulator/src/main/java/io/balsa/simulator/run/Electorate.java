@@ -1,6 +1,7 @@
 package io.balsa.simulator.run;
 
 import io.balsa.api.Membership;
+import io.balsa.core.Raft;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.nemesis.Stage;
@@ -55,7 +56,9 @@ final class Electorate {
     /** Whether no change of the members is under way, as far as the leader knows. */
     boolean isSettled() {
         members();
-        return !known.isJoint() && known.learners().isEmpty();
+        Node leader = stage.leading();
+        Raft raft = leader == null ? null : leader.raft();
+        return !known.isJoint() && (raft == null || !raft.members().hasNewcomers());
     }
 
     /** Whether it names that node. */

@@ -39,6 +39,8 @@ final class MemberCommands {
         switch (words.command) {
             case "members" -> reporter.say(node + " knows " + show(node.membership()));
             case "change" -> change(node, words);
+            case "add-learner" -> ask(node, from(node, words).putLearner(SimulationOptions.member(words.number(1))));
+            case "promote" -> ask(node, from(node, words).promote(words.number(1)));
             case "transfer" -> transfer(node, words);
             case "readmit" -> open.add(new Asked("readmission", node.readmit(words.number(1), PATIENCE)));
             default -> {
@@ -49,16 +51,24 @@ final class MemberCommands {
     }
 
     /** Starts from the configuration that the node knows, unless the command names another. */
-    private void change(Node node, Words words) {
+    private static MembershipChange from(Node node, Words words) {
         Raft raft = node.raft();
         int present = raft == null ? 0 : (int) raft.members().configurationIndex();
-        MembershipChange change = MembershipChange.from(words.named("from", present));
+        return MembershipChange.from(words.named("from", present));
+    }
+
+    private void change(Node node, Words words) {
+        MembershipChange change = from(node, words);
         for (int id : ids(words, "add")) {
             change = change.put(SimulationOptions.member(id));
         }
         for (int id : ids(words, "remove")) {
             change = change.remove(id);
         }
+        ask(node, change);
+    }
+
+    private void ask(Node node, MembershipChange change) {
         open.add(new Asked("change", node.changeMembers(change, PATIENCE)));
     }
 

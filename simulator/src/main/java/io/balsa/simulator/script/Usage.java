@@ -46,6 +46,8 @@ record Usage(String text) {
         start NODE [append-bytes=N] [window-messages=N] [tail-entries=N]
         join NEWCOMER
         change NODE [add=NEWCOMERS] [remove=NODES] [from=INDEX]
+        add-learner NODE NEWCOMER
+        promote NODE MEMBER
         transfer NODE [SUCCESSOR]
         readmit NODE MEMBER
         members NODE

@@ -1,0 +1,69 @@
+package io.balsa.simulator.nemesis;
+
+import io.balsa.simulator.machine.Chance;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntPredicate;
+
+/**
+ * What a plan has of learners that stay: they join, are away for a while, and are promoted, removed, or left as they are. Drawn apart from all
+ * else: a plan without them is what it would be if there were none. Plans that lose data or demand a majority have none, because they count
+ * every member as a voter.
+ */
+final class LearnerTrouble {
+    private static final double SHARE = 0.3;
+    private static final int MOST_LEARNERS = 2;
+    private static final long MAX_GAP_MS = 8_000;
+
+    private final Chance chance;
+    private final Plan plan;
+    private final long endMs;
+    private final List<Plan.Timed> actions = new ArrayList<>();
+
+    LearnerTrouble(Chance chance, Plan plan) {
+        this.chance = chance;
+        this.plan = plan;
+        this.endMs = SnapshotTrouble.endOf(plan.parameters(), plan.actions());
+    }
+
+    /** What is done beside all else; nothing in most plans. */
+    List<Plan.Timed> draw() {
+        boolean countsVoters = plan.actions().stream()
+                .map(Plan.Timed::action)
+                .anyMatch(action -> action instanceof DemandAction || MemberTrouble.damagedBy(action) != 0);
+        if (countsVoters || !chance.happens(SHARE)) {
+            return actions;
+        }
+        IntPredicate exists = PlanCheck.existing(plan, plan.parameters().get(Parameter.NODES));
+        int id = 0;
+        for (int left = 1 + chance.below(MOST_LEARNERS); left > 0; left--) {
+            do {
+                id++;
+            } while (exists.test(id));
+            live(id);
+        }
+        return actions;
+    }
+
+    private void live(int id) {
+        long joinsMs = chance.between(1, MAX_GAP_MS);
+        add(joinsMs, new MemberAction.AddLearner(id));
+        if (chance.below(2) == 0) {
+            long leavesMs = joinsMs + chance.between(1, MAX_GAP_MS);
+            add(leavesMs, new LifeAction.Crash(id));
+            add(leavesMs + chance.between(1, MAX_GAP_MS), new LifeAction.Start(id));
+        }
+        long laterMs = joinsMs + chance.between(1, 2 * MAX_GAP_MS);
+        switch (chance.below(3)) {
+            case 0 -> add(laterMs, new MemberAction.Promote(id));
+            case 1 -> add(laterMs, new MemberAction.Remove(id));
+            default -> {}
+        }
+    }
+
+    private void add(long atMs, Action action) {
+        if (atMs < endMs) {
+            actions.add(new Plan.Timed(atMs, action));
+        }
+    }
+}
