@@ -59,6 +59,26 @@ class ModelCheck {
         requireCaught("BalsaMembers", configuration);
     }
 
+    @ParameterizedTest
+    @MethodSource("readmissions")
+    void readmissionIsSafe(Path configuration) throws IOException, InterruptedException {
+        requireSafe("BalsaLives", configuration);
+    }
+
+    @ParameterizedTest
+    @MethodSource("readmissionMutants")
+    void readmissionThatBreaksARuleIsCaught(Path configuration) throws IOException, InterruptedException {
+        requireCaught("BalsaLives", configuration);
+    }
+
+    static List<Path> readmissions() throws IOException {
+        return configurations("lives");
+    }
+
+    static List<Path> readmissionMutants() throws IOException {
+        return configurations("life-mutants");
+    }
+
     static List<Path> changes() throws IOException {
         return configurations("members");
     }
