@@ -83,6 +83,11 @@ public final class Members {
         return !state.membership().equals(state.configurations.membership());
     }
 
+    /** How often this node was readmitted, as its present life says. */
+    public int ownGeneration() {
+        return state.own.generation();
+    }
+
     /** How often a member was readmitted, by the configuration in force. */
     public int generationOf(int id) {
         return state.configurations.generationOf(id);

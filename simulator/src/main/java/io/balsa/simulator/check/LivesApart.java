@@ -5,7 +5,7 @@ import io.balsa.api.PeerStatus;
 import io.balsa.core.Raft;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -14,9 +14,9 @@ import java.util.Map;
  */
 final class LivesApart extends Checker {
     /** Highest index that each readmitted life acknowledged. */
-    private final Map<Life, Long> acknowledged = new HashMap<>();
+    private final Map<Life, Long> acknowledged = new LinkedHashMap<>();
     /** In which term a leader first knew each generation to be committed; the term of the key is 0. */
-    private final Map<Life, Long> committedIn = new HashMap<>();
+    private final Map<Life, Long> committedIn = new LinkedHashMap<>();
 
     LivesApart(ClusterView cluster) {
         super(cluster);

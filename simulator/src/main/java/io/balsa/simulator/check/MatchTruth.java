@@ -1,10 +1,9 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.PeerStatus;
-import io.balsa.incarnation.Generations;
 import io.balsa.simulator.frame.SentFrame;
 import java.util.List;
-import org.agrona.collections.Long2LongHashMap;
+import org.agrona.collections.Object2LongHashMap;
 
 /** 12: matchIndex never falls within a leadership, and never exceeds what the peer acknowledged in that term. */
 final class MatchTruth extends Checker {
@@ -12,11 +11,9 @@ final class MatchTruth extends Checker {
         super(cluster);
     }
 
-    private static final int MOST_NODES = 1 << 16;
-    private static final int GENERATIONS = Generations.LAST + 1;
     private static final int NONE = -1;
     /** What a leader held for acknowledged last, by term, node and its generation. */
-    private final Long2LongHashMap matched = new Long2LongHashMap(NONE);
+    private final Object2LongHashMap<Life> matched = new Object2LongHashMap<>(NONE);
 
     private boolean wasToldSomething;
 
@@ -42,7 +39,7 @@ final class MatchTruth extends Checker {
 
     private void requireTrue(NodeView leader, int peer, long match) {
         long term = leader.now().term();
-        long before = matched.put((term * MOST_NODES + peer) * GENERATIONS + leader.generationOf(peer), match);
+        long before = matched.put(new Life(peer, leader.generationOf(peer), term), match);
         // One that was given up while it learned the log, and learns it again, begins anew.
         boolean isLearner = leader.membership().learners().stream().anyMatch(learner -> learner.id() == peer);
         require(

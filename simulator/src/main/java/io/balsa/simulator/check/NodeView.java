@@ -89,7 +89,7 @@ final class NodeView {
     /** How often it was readmitted, as its present life says. */
     int generation() {
         Raft raft = node == null ? null : node.raft();
-        return raft == null ? 0 : raft.envelope().own().generation();
+        return raft == null ? 0 : raft.members().ownGeneration();
     }
 
     /** The generation of a member, as its configuration in force names it. */

@@ -34,7 +34,7 @@ class SimulateTest {
         assertThat(run("--seeds", "4", "--from", "3", "--nodes", "3")).isZero();
         assertThat(out.toString(StandardCharsets.UTF_8))
                 .contains("4 seeds,", "simulated seconds per processor second", "faults: clock ", "undecided: 0")
-                .contains("mix: ", "faults: bridge ", "no failure")
+                .contains("mix: ", "faults: add-learner ", " bridge ", "no failure")
                 .doesNotContain("repair ", "reconnect ");
     }
 
