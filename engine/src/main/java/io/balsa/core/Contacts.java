@@ -127,15 +127,20 @@ final class Contacts {
 
     /** Whether nobody leads for so long that the others may not know this node any more. */
     boolean isForsaken() {
-        return state.configurations.lastIndexWithVoter(state.nodeId) >= 0
+        return state.configurations.lastIndexWithMember(state.nodeId) >= 0
                 && state.nowNs() - ledAtNs > SUSPICION * state.config.electionTimeoutNs();
     }
 
     /**
      * Whether a majority takes this node for who it is, so that it may vote although its directory is new. It may be a member by a
      * configuration that only others have, and these may need its vote before they can send that.
+     *
+     * <p>A node that was readmitted asks nobody: it needs the log up to its readmission, which holds all that its old life promised (Rule 28).
      */
     boolean isAccepted() {
+        if (state.own.readmittedAt() > 0) {
+            return Math.min(state.commitIndex(), state.log.durableIndex()) >= state.own.readmittedAt();
+        }
         return isAcceptedBy(state.quorum()) || told != null && isAcceptedBy(told.quorum());
     }
 
@@ -218,9 +223,9 @@ final class Contacts {
      * overwritten. If it was not, the others tell of it first.
      */
     private void checkRemoved(long index, long term) {
-        boolean isAdmitted = state.configurations.lastIndexWithVoter(state.nodeId, state.commitIndex()) >= 0;
-        long votedAt = state.configurations.lastIndexWithVoter(state.nodeId);
-        boolean wasMember = isAdmitted && isAhead(votedAt, index, term) || admittedAt >= 0 && index > admittedAt;
+        boolean isAdmitted = state.configurations.lastIndexWithMember(state.nodeId, state.commitIndex()) >= 0;
+        long namedAt = state.configurations.lastIndexWithMember(state.nodeId);
+        boolean wasMember = isAdmitted && isAhead(namedAt, index, term) || admittedAt >= 0 && index > admittedAt;
         if (!isRemoved && wasMember) {
             isRemoved = true;
             state.observer.onRemoved(index);

@@ -6,9 +6,12 @@ import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +30,14 @@ public final class Configurations {
     /**
      * @param logged what the entry says; {@code membership} may have the file's addresses and priorities
      * @param taken  ids of all who were members by this entry or an earlier one
+     * @param generations of the members that were readmitted, by id
      */
-    private record At(long index, Membership logged, Membership membership, Set<Integer> taken) {}
+    private record At(
+            long index,
+            Membership logged,
+            Membership membership,
+            Set<Integer> taken,
+            Map<Integer, Integer> generations) {}
 
     private final Membership file;
     private final List<At> history = new ArrayList<>();
@@ -36,7 +45,7 @@ public final class Configurations {
 
     public Configurations(Membership initial, Recovered recovered) {
         file = initial;
-        history.add(new At(0, initial, initial, Set.of()));
+        history.add(new At(0, initial, initial, Set.of(), Map.of()));
         for (Recovered.ConfigurationEntry entry : recovered.configurations()) {
             add(entry.index(), entry.payload());
         }
@@ -77,25 +86,49 @@ public final class Configurations {
 
     /** {@code removed}: ids of earlier members that the entry names. */
     public void append(long index, Membership membership, Set<Integer> removed) {
+        append(index, new UnsafeBuffer(MembershipCodec.encode(membership, removed)), 0);
+    }
+
+    /** {@code payload}: of the entry. */
+    public void append(long index, DirectBuffer payload, int offset) {
         if (index <= index()) {
             throw new IllegalStateException("a configuration at " + index + " follows that at " + index());
         }
-        add(index, membership, removed);
+        add(index, payload, offset);
         quorum = new Quorum(membership());
     }
 
     private void add(long index, byte[] payload) {
-        UnsafeBuffer bytes = new UnsafeBuffer(payload);
-        add(index, MembershipCodec.decode(bytes, 0), MembershipCodec.removed(bytes, 0));
+        add(index, new UnsafeBuffer(payload), 0);
     }
 
     /** An earlier release may have led, and named no removed members. So those that were known before stay known. */
-    private void add(long index, Membership logged, Set<Integer> removed) {
+    private void add(long index, DirectBuffer payload, int offset) {
+        Membership logged = MembershipCodec.decode(payload, offset);
+        Map<Integer, Integer> generations = new TreeMap<>(generations());
+        generations.putAll(MembershipCodec.generations(payload, offset));
+        generations.keySet().removeIf(id -> logged.find(id) == null);
         Set<Integer> taken = new TreeSet<>(taken());
-        taken.addAll(removed);
-        logged.voters().forEach(voter -> taken.add(voter.id()));
-        logged.outgoing().forEach(voter -> taken.add(voter.id()));
-        history.add(new At(index, logged, index == FIRST_INDEX ? logged.withDetailsOf(file) : logged, taken));
+        taken.addAll(MembershipCodec.removed(payload, offset));
+        logged.all().forEach(member -> taken.add(member.id()));
+        history.add(
+                new At(index, logged, index == FIRST_INDEX ? logged.withDetailsOf(file) : logged, taken, generations));
+    }
+
+    /** Of the members that were readmitted, by id. Their earlier generations are no members. */
+    public Map<Integer, Integer> generations() {
+        return history.getLast().generations();
+    }
+
+    /** Whether the configuration in force has something that earlier releases would pass over. */
+    public boolean needLaterRelease() {
+        return !generations().isEmpty()
+                || isFromLog() && !membership().learners().isEmpty();
+    }
+
+    /** How often a member was readmitted. */
+    public int generationOf(int id) {
+        return generations().getOrDefault(id, 0);
     }
 
     /** Ids of all who ever were members, as the log or the snapshot before it says. Every leader has the latest configuration that was committed. */
@@ -113,19 +146,24 @@ public final class Configurations {
         return index > FIRST_INDEX;
     }
 
-    /** Whom the configuration in force removed. */
+    /** Whom the configuration in force removed, and the learners that left with the joint one before it. */
     public List<Member> leavers() {
         if (history.size() <= 2) {
             return List.of();
         }
-        return before().all().stream()
+        List<Member> learners = before().isJoint() && history.size() > 3
+                ? history.get(history.size() - 3).membership().learners()
+                : List.of();
+        return Stream.concat(
+                        before().all().stream(),
+                        learners.stream().filter(learner -> before().find(learner.id()) == null))
                 .filter(member -> membership().find(member.id()) == null)
                 .toList();
     }
 
-    /** Whether the configuration in force removed that node. */
+    /** Whether the configuration in force removed that node, which voted. */
     public boolean leaves(int id) {
-        return leavers().stream().anyMatch(member -> member.id() == id);
+        return history.size() > 2 && membership().find(id) == null && new Quorum(before()).isVoter(id);
     }
 
     /** A member that was removed, as it was last; null for members and strangers, and for whom the log has forgotten. */
@@ -143,18 +181,17 @@ public final class Configurations {
         return null;
     }
 
-    /** Index of the latest configuration in which that node votes; -1 for none. */
-    public long lastIndexWithVoter(int id) {
-        return lastIndexWithVoter(id, Long.MAX_VALUE);
+    /** Index of the latest configuration that has that node; -1 for none. A file's learner only waits to join. */
+    public long lastIndexWithMember(int id) {
+        return lastIndexWithMember(id, Long.MAX_VALUE);
     }
 
-    /** As {@link #lastIndexWithVoter(int)}, of those up to an index. */
-    public long lastIndexWithVoter(int id, long toIndex) {
+    /** As {@link #lastIndexWithMember(int)}, of those up to an index. */
+    public long lastIndexWithMember(int id, long toIndex) {
         for (int at = history.size() - 1; at >= 0; at--) {
             Membership membership = history.get(at).membership();
-            if (history.get(at).index() <= toIndex
-                    && Stream.concat(membership.voters().stream(), membership.outgoing().stream())
-                            .anyMatch(voter -> voter.id() == id)) {
+            List<Member> members = at == 0 ? membership.voters() : membership.all();
+            if (history.get(at).index() <= toIndex && members.stream().anyMatch(member -> member.id() == id)) {
                 return history.get(at).index();
             }
         }
@@ -181,7 +218,7 @@ public final class Configurations {
     /** What a snapshot of an index says of the configuration in force there. */
     public SnapshotHead headAt(long index, long term, long clusterTimeMs, long id) {
         At inForce = inForceAt(index);
-        byte[] payload = MembershipCodec.encode(inForce.logged(), inForce.taken());
+        byte[] payload = MembershipCodec.encode(inForce.logged(), inForce.taken(), inForce.generations());
         return new SnapshotHead(index, term, clusterTimeMs, inForce.index(), payload, id);
     }
 

@@ -187,6 +187,12 @@ final class TurnedCluster {
         };
     }
 
+    /** The next life of a node that does not run begins with a new directory, which keeps notes. */
+    void empty(int id) {
+        takeDirectory(id);
+        disks.computeIfAbsent(id, unused -> new MemoryDisk()).keepNotes();
+    }
+
     /** An empty node that knows nobody but itself, and does not vote before others take it for who it is. */
     Node join(int id) {
         disks.computeIfAbsent(id, unused -> new MemoryDisk()).keepNotes();
@@ -253,10 +259,15 @@ final class TurnedCluster {
     void recover(int id) throws IOException {
         List.copyOf(nodes.values()).forEach(this::kill);
         Membership alone = Membership.of(List.of(member(id)));
-        try (MemoryJournal journal = new MemoryJournal(Objects.requireNonNull(disks.get(id)), store(id))) {
+        try (MemoryJournal journal = open(id)) {
             new OfflineLog(journal, this::wallMs).appendMembers(alone);
         }
         start(id, alone);
+    }
+
+    /** The journal of a node that does not run. */
+    MemoryJournal open(int id) {
+        return new MemoryJournal(Objects.requireNonNull(disks.get(id)), store(id));
     }
 
     void turn() {
