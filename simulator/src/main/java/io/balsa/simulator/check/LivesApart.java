@@ -57,8 +57,10 @@ final class LivesApart extends Checker {
         require(raft.term() >= since, node, "is in term %d, and was readmitted in term %d", raft.term(), since);
         int logged = node.generationOf(node.id());
         boolean mayVote = raft.candidacy().mayVote();
+        // A configuration names no generation of a member that it removed, and counts no vote of it.
+        boolean isRemoved = raft.membership().find(node.id()) == null;
         require(
-                !mayVote || logged == generation,
+                !mayVote || logged == generation || isRemoved,
                 node,
                 "may vote in generation %d, its log names %d",
                 generation,
