@@ -58,7 +58,10 @@ public final class MembershipCodec {
         UnsafeBuffer buffer = new UnsafeBuffer(new byte[room]);
         ConfigurationEncoder encoder = new ConfigurationEncoder().wrap(buffer, 0);
         ConfigurationEncoder.MemberEncoder group = encoder.memberCount(count);
-        Room ids = new Room(encoder, removed.iterator(), idsPerMember, generations);
+        // Equal configurations are equal bytes, in an entry as in a snapshot: who is no member takes no room.
+        Map<Integer, Integer> ofMembers = new TreeMap<>(generations);
+        ofMembers.keySet().removeIf(id -> membership.find(id) == null);
+        Room ids = new Room(encoder, removed.iterator(), idsPerMember, ofMembers);
         int blockLength = MemberDecoder.sbeBlockLength() + ids.length();
         buffer.putShort(ConfigurationDecoder.BLOCK_LENGTH, (short) blockLength, ConfigurationDecoder.BYTE_ORDER);
         put(group, membership.voters(), MemberKind.VOTER, ids);

@@ -81,4 +81,10 @@ class MembershipCodecTest {
                     .isEmpty();
         }
     }
+
+    @Test
+    void theGenerationOfARemovedMemberLeavesNoTrace() {
+        assertThat(MembershipCodec.encode(Scripted.members(3), Set.of(7), Map.of(7, 2)))
+                .isEqualTo(MembershipCodec.encode(Scripted.members(3), Set.of(7)));
+    }
 }
