@@ -44,6 +44,9 @@ class Page {
   /** Where playing stops: a time, and the first event that is not shown any more. */
   stop = { time: Infinity, event: Infinity };
 
+  /** Whether the text of the run has changes that were not played yet. They stay until another run is played. */
+  isTextEdited = false;
+
   #lastFrame = 0;
   #isExtending = false;
   #waits = 0;
@@ -72,6 +75,7 @@ class Page {
     if (!film) return false;
     this.run = run;
     this.film = film;
+    this.isTextEdited = false;
     this.isPlaying = isPlaying && !film.error;
     $('rule').textContent = this.rules.get(this.mistake) ?? '';
     $('message').disabled = $('message-back').disabled = film.find(-1, 1, isOfMessage) < 0;
@@ -212,7 +216,7 @@ class Page {
     $('clock').value = this.time;
     $('clock').setAttribute('aria-valuetext', `${this.time.toFixed(2)} seconds`);
     $('now').textContent = this.film.timeInWords(this.time);
-    if (document.activeElement !== $('text')) $('text').value = this.run.text;
+    if (!this.isTextEdited && document.activeElement !== $('text')) $('text').value = this.run.text;
   }
 
   /** While time passes only now and then, and not before the last answer is there: it is for people. */
@@ -348,6 +352,7 @@ async function begin() {
   });
   on('caption-back', 'click', () => page.goToStep(page.caption - 1));
   on('caption-next', 'click', () => page.goToStep(page.caption + 1));
+  on('text', 'input', () => (page.isTextEdited = true));
   on('play-text', 'click', () => page.open(new URLSearchParams({ run: $('text').value }), lessons));
   on('share', 'click', async () => {
     page.setPlaying(false);

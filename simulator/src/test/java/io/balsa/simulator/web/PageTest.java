@@ -369,6 +369,18 @@ class PageTest {
                 .isEqualTo("0undefined");
     }
 
+    /** A click on the button takes the focus first, and a frame may be drawn before the click ends. */
+    @Test
+    void anEditedRunStaysWhileTimePasses() {
+        browser.goTo(home());
+        awaitText(browser, "#story", "is LEADER in term 1");
+        browser.type("#text", "cluster 3");
+        browser.run("document.activeElement.blur()");
+        String before = browser.text("#now");
+        await("time to pass").atMost(PATIENCE).until(() -> !browser.text("#now").equals(before));
+        assertThat(browser.run("return document.querySelector('#text').value")).isEqualTo("cluster 3");
+    }
+
     /** The command in a process of its own. */
     private record Fresh(Process process, String address) implements AutoCloseable {
         static Fresh start() throws IOException {
