@@ -2,6 +2,7 @@ package io.balsa.server.redis;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.balsa.jvm.Interrupts;
 import io.balsa.server.kv.Keyspace;
 import io.balsa.server.kv.Occupancy;
 import io.balsa.server.kv.Roster;
@@ -14,6 +15,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.Comparator;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -31,6 +33,7 @@ public final class RedisServer implements AutoCloseable {
     private final ServerSocketChannel listener;
     private final Node node;
     private final Introduction introduction;
+    private final CountDownLatch acceptsNoMore = new CountDownLatch(1);
     private volatile boolean closing;
 
     private RedisServer(ServerSocketChannel listener, Node node) {
@@ -144,6 +147,8 @@ public final class RedisServer implements AutoCloseable {
         }
         closing = true;
         closeQuietly(listener);
+        // The port stays taken until the thread that waits for clients has noticed, and that thread may still add one.
+        Interrupts.await(acceptsNoMore, node.config().closeTimeoutNs());
         node.clients().all().forEach(Connection::leave);
         awaitNobody(System.nanoTime() + node.config().closeTimeoutNs());
         node.clients().all().forEach(Connection::close);
@@ -186,6 +191,14 @@ public final class RedisServer implements AutoCloseable {
     }
 
     private void accept() {
+        try {
+            acceptUntilClosed();
+        } finally {
+            acceptsNoMore.countDown();
+        }
+    }
+
+    private void acceptUntilClosed() {
         long failures = 0;
         for (long id = 1; !closing; id++) {
             try {

@@ -38,6 +38,14 @@ class ReconnectingClientsTest {
     }
 
     @Test
+    void thePortIsFreeOnceTheServerIsClosed() throws Exception {
+        for (int restart = 0; restart < 200; restart++) {
+            served.restart();
+        }
+        assertThat(served.say("PING")).isEqualTo("+PONG\r\n");
+    }
+
+    @Test
     void jedis() throws Exception {
         try (redis.clients.jedis.RedisClient jedis =
                 redis.clients.jedis.RedisClient.create("127.0.0.1", served.port())) {
