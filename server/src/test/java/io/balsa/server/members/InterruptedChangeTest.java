@@ -9,6 +9,7 @@ import io.balsa.api.ClusterOutcome;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
+import io.balsa.api.Reason;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
 import io.balsa.server.cluster.LocalCluster;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -156,7 +158,7 @@ class InterruptedChangeTest {
 
     private static NodeProcess add(LocalCluster cluster, RaftClient client) throws Exception {
         NodeProcess node = join(cluster);
-        change(client, list(client).put(member(cluster, node)));
+        change(client, node, true, from -> from.put(member(cluster, node)));
         return node;
     }
 
@@ -204,18 +206,25 @@ class InterruptedChangeTest {
     }
 
     private static void remove(RaftClient client, NodeProcess node) throws Exception {
-        change(client, list(client).remove(node.id()));
+        change(client, node, false, from -> from.remove(node.id()));
         node.awaitExit(PATIENCE);
         node.kill();
     }
 
-    private static void change(RaftClient client, MembershipChange change) throws Exception {
-        ClusterOutcome outcome = client.changeMembers(change, PATIENCE).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-        assertThat(outcome).isInstanceOf(ClusterOutcome.Done.class);
-    }
-
-    private static MembershipChange list(RaftClient client) {
-        return MembershipChange.from(settled(client).index());
+    /** Again where a busy machine lost its leader, because then nobody can say whether it was done. */
+    private static void change(
+            RaftClient client, NodeProcess node, boolean isToBeMember, UnaryOperator<MembershipChange> change)
+            throws Exception {
+        for (ClusterOutcome.Done now = settled(client);
+                (now.membership().find(node.id()) != null) != isToBeMember;
+                now = settled(client)) {
+            ClusterOutcome outcome = client.changeMembers(change.apply(MembershipChange.from(now.index())), PATIENCE)
+                    .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            if (!outcome.equals(new ClusterOutcome.Unknown(Reason.LEADER_LOST))) {
+                assertThat(outcome).isInstanceOf(ClusterOutcome.Done.class);
+                return;
+            }
+        }
     }
 
     /** The members, once no change is under way. */
