@@ -156,7 +156,7 @@ class PageTest {
         assertThat(link).contains("#lesson=figure-8&event=");
         browser.goTo("about:blank");
         try (Fresh other = Fresh.start()) {
-            browser.goTo(other.address + link.substring(link.indexOf('#')));
+            browser.goTo(other.address() + link.substring(link.indexOf('#')));
             await("the same end").atMost(PATIENCE).until(() -> end.equals(browser.run(LOGS)));
         }
     }
