@@ -352,7 +352,7 @@ async function begin() {
   });
   on('caption-back', 'click', () => page.goToStep(page.caption - 1));
   on('caption-next', 'click', () => page.goToStep(page.caption + 1));
-  on('text', 'input', () => (page.isTextEdited = true));
+  for (const edit of ['input', 'change']) on('text', edit, () => (page.isTextEdited = true));
   on('play-text', 'click', () => page.open(new URLSearchParams({ run: $('text').value }), lessons));
   on('share', 'click', async () => {
     page.setPlaying(false);
