@@ -89,6 +89,11 @@ final class DriverDirectory implements AutoCloseable {
         return path.resolve("driver").toString();
     }
 
+    /** What holds the driver's own directory, and is there before it. */
+    Path path() {
+        return path;
+    }
+
     /**
      * Makes again what somebody deleted underneath a running driver, as far as new links need it. Those there are do not need the
      * names of their files any more.

@@ -9,7 +9,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.BusySpinIdleStrategy;
@@ -36,8 +36,8 @@ record DriverStarter(AeronConfig config, SocketBuffers buffers, DriverPlace plac
     public Driver get() {
         long timeoutMs = TimeUnit.NANOSECONDS.toMillis(config.driver().openTimeoutNs());
         return switch (config.driver().mode()) {
-            case EMBEDDED -> own(directory -> new TurnedDriver(context(directory), config, directory, log));
-            case DEDICATED -> own(directory -> ThreadedDriver.inThisProcess(context(directory), timeoutMs, directory));
+            case EMBEDDED -> own((context, directory) -> new TurnedDriver(context, config, directory, log));
+            case DEDICATED -> own((context, directory) -> ThreadedDriver.inThisProcess(context, timeoutMs, directory));
             case EXTERNAL -> {
                 String running = config.driver().directory();
                 checkRunning(new File(running));
@@ -46,12 +46,13 @@ record DriverStarter(AeronConfig config, SocketBuffers buffers, DriverPlace plac
         };
     }
 
-    private Driver own(Function<DriverDirectory, Driver> starter) {
+    private Driver own(BiFunction<MediaDriver.Context, DriverDirectory, Driver> starter) {
         DriverDirectory directory = place.directory();
         try {
-            Driver driver = starter.apply(directory);
+            Reservations reservations = Reservations.in(directory.path(), log);
+            Driver driver = starter.apply(context(directory, reservations), directory);
             if (!config.driver().sparse()) {
-                reserveLossReport(driver, directory);
+                reserveLossReport(driver, directory, reservations);
             }
             return driver;
         } catch (RuntimeException | Error e) {
@@ -61,9 +62,9 @@ record DriverStarter(AeronConfig config, SocketBuffers buffers, DriverPlace plac
     }
 
     /** The only file of a driver that Aeron makes with holes: where memory is full, a lost datagram would end the JVM. */
-    private static void reserveLossReport(Driver driver, DriverDirectory directory) {
+    private static void reserveLossReport(Driver driver, DriverDirectory directory, Reservations reservations) {
         try {
-            ReservedSpace.reserve(Path.of(directory.driver(), LossReportUtil.LOSS_REPORT_FILE_NAME));
+            reservations.reserve(Path.of(directory.driver(), LossReportUtil.LOSS_REPORT_FILE_NAME));
         } catch (IOException e) {
             driver.close();
             throw new TransportException(
@@ -88,7 +89,7 @@ record DriverStarter(AeronConfig config, SocketBuffers buffers, DriverPlace plac
         }
     }
 
-    private MediaDriver.Context context(DriverDirectory directory) {
+    private MediaDriver.Context context(DriverDirectory directory, Reservations reservations) {
         AeronConfig.LinkConfig links = config.links();
         MediaDriver.Context context = new MediaDriver.Context()
                 .aeronDirectoryName(directory.driver())
@@ -115,7 +116,7 @@ record DriverStarter(AeronConfig config, SocketBuffers buffers, DriverPlace plac
                 .socketRcvbufLength(buffers.receiveBuffer())
                 .socketSndbufLength(buffers.sendBuffer());
         int longestTerm = Math.max(links.termLength(), links.clientTermLength());
-        WholeLogs.install(context, directory, log, config.driver().sparse() ? 0 : longestTerm);
+        WholeLogs.install(context, directory, reservations, log, config.driver().sparse() ? 0 : longestTerm);
         return context;
     }
 

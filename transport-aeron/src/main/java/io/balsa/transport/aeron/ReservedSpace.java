@@ -10,7 +10,6 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
 import java.lang.reflect.Field;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** The system call {@code posix_fallocate}: a file has room for all its bytes, and nobody has written them. */
@@ -18,27 +17,36 @@ final class ReservedSpace {
     /** {@code ENOSPC} of Linux. */
     private static final int NO_SPACE = 28;
 
-    /** Null where the operating system or the flags of the JVM do not let us. */
-    private static final @Nullable MethodHandle FALLOCATE = fallocate();
-
     private static final @Nullable Field DESCRIPTOR = descriptor();
 
     private ReservedSpace() {}
 
+    /** Apart, because a JVM that has just started takes some 100 ms to bind it. */
+    private static final class Bound {
+        /** Null where the flags of the JVM do not let us. */
+        static final @Nullable MethodHandle FALLOCATE = fallocate();
+    }
+
+    /** Whether the operating system and the flags of the JVM seem to let us. Takes no time. */
+    static boolean isOffered() {
+        return DESCRIPTOR != null && System.getProperty("os.name").startsWith("Linux");
+    }
+
     /**
-     * Reserves room for a file as long as it is.
+     * Reserves room for a part of a file.
      *
      * @return false where that is not possible: the file may still have holes
      * @throws IOException when there is no room
      */
-    static boolean reserve(Path path) throws IOException {
-        if (FALLOCATE == null || DESCRIPTOR == null) {
+    static boolean reserve(RandomAccessFile file, long offset, long length) throws IOException {
+        MethodHandle call = isOffered() ? Bound.FALLOCATE : null;
+        if (call == null || DESCRIPTOR == null) {
             return false;
         }
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-            int error = (int) FALLOCATE.invokeExact(DESCRIPTOR.getInt(file.getFD()), 0L, file.length());
+        try {
+            int error = (int) call.invokeExact(DESCRIPTOR.getInt(file.getFD()), offset, length);
             if (error == NO_SPACE) {
-                throw new IOException("no room for all of " + path);
+                throw new IOException("no space left on the device");
             }
             // A signal may interrupt it, and some file systems do not have it.
             return error == 0;
@@ -51,9 +59,6 @@ final class ReservedSpace {
 
     @SuppressWarnings("restricted") // native access is granted in jvm.args; without it this is null
     private static @Nullable MethodHandle fallocate() {
-        if (!System.getProperty("os.name").startsWith("Linux")) {
-            return null;
-        }
         try {
             Linker linker = Linker.nativeLinker();
             return linker.downcallHandle(

@@ -16,23 +16,30 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers of links, in files that have all their bytes from the beginning. A store into a hole of a file in a full
+ * Buffers of links, in files that have room for all their bytes. A store into a hole of a file in a full
  * {@code /dev/shm} is a SIGBUS, which may end the JVM; a reservation that finds no room is an error, and costs one link. Aeron's own way
- * to the same end touches every page through the mapping, and does nothing against the signal. The loop waits meanwhile, up to 100 ms for
- * 12 MiB on a virtual machine, and so do all clients.
+ * to the same end touches every page through the mapping, and does nothing against the signal. The loop would wait meanwhile; see
+ * {@link Reservations}.
  */
 final class WholeLogs implements LogFactory {
     private static final int CHUNK_BYTES = 256 * 1024;
 
     private final MediaDriver.Context context;
     private final DriverDirectory directory;
+    private final Reservations reservations;
     private final ErrorLog errors;
     private final int longestTerm;
     private final ByteBuffer zeros = ByteBuffer.allocateDirect(CHUNK_BYTES);
     private @Nullable LogFactory files;
 
-    private WholeLogs(MediaDriver.Context context, DriverDirectory directory, ErrorLog errors, int longestTerm) {
+    private WholeLogs(
+            MediaDriver.Context context,
+            DriverDirectory directory,
+            Reservations reservations,
+            ErrorLog errors,
+            int longestTerm) {
         this.context = context;
+        this.reservations = reservations;
         this.directory = directory;
         this.errors = errors;
         this.longestTerm = longestTerm;
@@ -43,11 +50,18 @@ final class WholeLogs implements LogFactory {
      *
      * @param longestTerm buffers with longer ones have holes: a stranger must not fill the memory with a word. 0 for holes in all
      */
-    static void install(MediaDriver.Context context, DriverDirectory directory, ErrorLog errors, int longestTerm) {
+    static void install(
+            MediaDriver.Context context,
+            DriverDirectory directory,
+            Reservations reservations,
+            ErrorLog errors,
+            int longestTerm) {
         try {
             Method setter = MediaDriver.Context.class.getDeclaredMethod("logFactory", LogFactory.class);
             setter.setAccessible(true);
-            setter.invoke(context.termBufferSparseFile(true), new WholeLogs(context, directory, errors, longestTerm));
+            setter.invoke(
+                    context.termBufferSparseFile(true),
+                    new WholeLogs(context, directory, reservations, errors, longestTerm));
         } catch (ReflectiveOperationException | RuntimeException e) {
             context.termBufferSparseFile(longestTerm == 0);
         }
@@ -111,7 +125,7 @@ final class WholeLogs implements LogFactory {
 
     /** Where space cannot be reserved, zeros are written over the zeros of a file that nobody uses yet. */
     private void allocate(Path file) throws IOException {
-        if (ReservedSpace.reserve(file)) {
+        if (reservations.reserve(file)) {
             return;
         }
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
