@@ -101,13 +101,25 @@ final class Transfer {
         return best;
     }
 
-    /** The highest priority first, then the longest log, then who was heard last: a node that has just closed still counts as answering. */
-    private static boolean isBetter(Progress peer, @Nullable Progress best) {
+    /**
+     * The highest priority first, then who is no newcomer, then the longest log, then who was heard last: a node that has just closed still
+     * counts as answering.
+     */
+    private boolean isBetter(Progress peer, @Nullable Progress best) {
         if (best == null || peer.priority != best.priority) {
             return best == null || peer.priority > best.priority;
         }
+        if (isNewcomer(peer) != isNewcomer(best)) {
+            return isNewcomer(best);
+        }
         long ahead = peer.matchIndex() - best.matchIndex();
         return ahead > 0 || ahead == 0 && peer.heardAtNs() - best.heardAtNs() > 0;
+    }
+
+    /** Whether it came by the change that removed this leader. The others may still be making their links to it, and its election would wait. */
+    private boolean isNewcomer(Progress peer) {
+        return state.configurations.leaves(state.nodeId)
+                && state.configurations.before().outgoing().stream().noneMatch(voter -> voter.id() == peer.id);
     }
 
     /** Commands wait until a successor has what it lacks. So that must be uncommitted, or in memory and no longer than a window. */

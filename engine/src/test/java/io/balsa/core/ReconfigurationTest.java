@@ -276,6 +276,17 @@ class ReconfigurationTest {
     }
 
     @Test
+    void aLeaderThatIsReplacedHandsOverToAnOldMember() {
+        begin(change().remove(1).put(FOUR));
+        for (int round = 0; round < 6; round++) {
+            leader.acknowledge(2).acknowledge(3).pass(1).acknowledge(4).turns(2);
+        }
+        assertThat(leader.raft.members().changeState()).isEqualTo(ChangeState.DONE);
+        assertThat(leader.sent(Message.CampaignNow.class)).isNotEmpty();
+        assertThat(leader.sentTo(4, Message.CampaignNow.class)).isEmpty();
+    }
+
+    @Test
     void aRemovedMemberCampaignsUntilItsRemovalIsCommitted() {
         Membership joint = new Membership(
                 Scripted.members(3).voters().subList(1, 2), Scripted.members(2).voters(), List.of());
