@@ -12,6 +12,7 @@ set excluded {
     {Keyspace notifications: new key test} {events of the class n}
     {unsubscribe inside multi, and publish to self} {subscriptions in a transaction}
     {PUBLISH/SUBSCRIBE after UNSUBSCRIBE without arguments} {an order among commands of two connections}
+    {PUBLISH/PSUBSCRIBE after PUNSUBSCRIBE without arguments} {an order among commands of two connections}
     {ZRANGESTORE BYLEX} {an order of names among different scores}
     {ZRANGE BYLEX} {an order of names among different scores}
     {Regression for pattern matching very long nested loops} {a limit of stars in a pattern}

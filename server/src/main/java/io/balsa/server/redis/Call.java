@@ -10,6 +10,7 @@ import io.balsa.server.resp.ReplyWriter;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,7 @@ final class Call {
     private final RequestEncoder request = new RequestEncoder();
     private final ReplyWriter reply = new ReplyWriter();
     private @Nullable Batch batch;
+    private @Nullable Reply place;
     private boolean leaving;
     /** What the request may add to the store beyond its own length. */
     private long addition;
@@ -224,9 +226,20 @@ final class Call {
         return question.reason();
     }
 
+    /** The reader answers by itself, after a write. Messages that come meanwhile, those of the write included, follow the answer. */
+    void keepPlace() {
+        if (subscriber.isSubscribed()) {
+            place = queue.add(Reply.Kind.LOCAL, Shape.PLAIN, session.version, 0);
+        }
+    }
+
     /** Hands over what the reader answered by itself. @return whether the connection goes on */
     boolean finish() {
-        if (reply.length() > 0 || leaving) {
+        if (place != null) {
+            place.onApplied(0, 0, new UnsafeBuffer(reply.toByteArray()), 0, reply.length());
+            place = null;
+            reply.clear();
+        } else if (reply.length() > 0 || leaving) {
             queue.addLocal(reply.toByteArray(), leaving);
             reply.clear();
         }

@@ -79,6 +79,7 @@ final class Trials {
     }
 
     private void carryOut(Body body) {
+        call.keepPlace();
         AtomicBoolean isKilled = call.node.scripts().began();
         try {
             if (!attempt(body, isKilled::get)) {

@@ -86,6 +86,16 @@ class PublishTest {
     }
 
     @Test
+    void aScriptIsAnsweredBeforeItsCallerHearsWhatItPublished() throws IOException {
+        listener.getOutputStream().write("hello 3\r\n".getBytes(ISO_8859_1));
+        listener.getInputStream().skipNBytes(served.say("hello 3").length());
+        String script = "eval \"redis.call('publish', 'a', 'm') return 7\" 0";
+        hears(">3 $9 subscribe $1 a :1 :7 >3 $7 message $1 a $1 m", "subscribe a", script);
+        hears("+OK +QUEUED *1 :7 >3 $7 message $1 a $1 m", "multi", script, "exec");
+        hears("+PONG", "ping");
+    }
+
+    @Test
     void whatHappensToKeysIsToldAsFarAsItIsAskedFor() throws IOException {
         hears("*3 $10 psubscribe $3 __* :1", "psubscribe __*");
         served.say("set k v", "config set notify-keyspace-events Kx$", "set k v px 5", "del k", "set k v px 5");
