@@ -66,24 +66,29 @@ public final class LocalCluster implements AutoCloseable {
         LocalCluster cluster = new LocalCluster(folder, driverFolder, common);
         Runtime.getRuntime().addShutdownHook(cluster.cleanUp);
         for (int redisPort : FreePorts.tcp(size)) {
-            cluster.add(redisPort, "");
+            cluster.add(redisPort, "", flags);
         }
         return cluster;
     }
 
     /** Writes the file of one more node, which waits until somebody makes it a member. @return where the others reach it */
     public String addNode() throws IOException {
+        return addNode(common.flags());
+    }
+
+    /** The same, with other flags for its java. */
+    public String addNode(List<String> flags) throws IOException {
         String address = "127.0.0.1:" + FreePorts.udp(1).getFirst();
-        add(FreePorts.tcp(1).getFirst(), "balsa.node.address = \"" + address + "\"\n");
+        add(FreePorts.tcp(1).getFirst(), "balsa.node.address = \"" + address + "\"\n", flags);
         return address;
     }
 
-    private void add(int redisPort, String own) throws IOException {
+    private void add(int redisPort, String own, List<String> flags) throws IOException {
         int id = nodes.size() + 1;
         adminPorts.add(FreePorts.tcp(1).getFirst());
         Path file = folder.resolve("node" + id + ".conf");
         Files.writeString(file, file(id, redisPort) + own + common.settings() + "\n");
-        List<String> command = JavaCommand.of(MAIN, common.flags(), List.of("node", "--config", file.toString()));
+        List<String> command = JavaCommand.of(MAIN, flags, List.of("node", "--config", file.toString()));
         nodes.add(new NodeProcess(id, redisPort, command, folder.resolve("node" + id + ".log")));
     }
 

@@ -2,7 +2,7 @@ package io.balsa.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.server.client.RedisClient;
+import io.balsa.server.cli.Training;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.spi.ToolProvider;
@@ -23,7 +22,6 @@ import java.util.stream.Stream;
  * first writes the archive, from jars: the JVM archives nothing that lies in a directory.
  */
 public final class TestNodes {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final String HEAP = "-Xmx256m";
     private static final Path FOLDER =
             Path.of(System.getProperty("repository.root"), "server", "target", "node-classes");
@@ -108,15 +106,7 @@ public final class TestNodes {
     private static void archive() throws IOException, InterruptedException {
         Path fresh = FOLDER.resolve("fresh.jsa");
         List<String> flags = List.of(HEAP, "-XX:ArchiveClassesAtExit=" + fresh, "-Xlog:cds=off,aot=off");
-        try (LocalCluster cluster = LocalCluster.create("balsa-classes", 1, "", flags)) {
-            cluster.startAll();
-            NodeProcess node = cluster.awaitLeader(PATIENCE);
-            try (RedisClient client = node.connect(PATIENCE)) {
-                assertThat(client.call("SET", "k", "v")).isEqualTo("OK");
-                assertThat(client.call("GET", "k")).isEqualTo("v");
-            }
-            assertThat(node.terminate(PATIENCE)).as(node.logTail()).isTrue();
-        }
+        Training.run(flags);
         Files.move(fresh, ARCHIVE, StandardCopyOption.REPLACE_EXISTING);
     }
 }
