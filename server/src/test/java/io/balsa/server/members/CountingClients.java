@@ -15,7 +15,10 @@ import redis.clients.jedis.HostAndPort;
  */
 final class CountingClients implements AutoCloseable {
     private static final String LETTUCE = "lettuce";
-    private static final long PACE_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    /** Lettuce asks all nodes anew at every change, and on a small machine takes the processors that they need. */
+    private static final boolean HAS_LETTUCE = !Boolean.getBoolean("test.jedis-only");
+
+    private static final long PACE_NS = TimeUnit.MILLISECONDS.toNanos(Integer.getInteger("test.pace-ms", 2));
 
     private final List<Thread> threads = new ArrayList<>();
     private final ConcurrentLinkedQueue<String> errors = new ConcurrentLinkedQueue<>();
@@ -30,10 +33,11 @@ final class CountingClients implements AutoCloseable {
      * What the clients noticed of something that happened.
      *
      * @param answeredMs from its beginning until the end of the longest time without any answer
+     * @param silentMs   length of that time
      * @param jedisMs    longest wait of a client of Jedis for one answer
      * @param lettuceMs  the same of Lettuce, which looks for other nodes at times of its own
      */
-    record Pause(double answeredMs, double jedisMs, double lettuceMs) {}
+    record Pause(double answeredMs, double silentMs, double jedisMs, double lettuceMs) {}
 
     /** @param given the nodes whose addresses they get; nobody tells them of others */
     CountingClients(List<NodeProcess> given, int pooled, int ofCluster) {
@@ -45,7 +49,9 @@ final class CountingClients implements AutoCloseable {
         }
         for (int i = 0; i < ofCluster; i++) {
             start("jedis" + i, CountingClient.ofCluster(addresses));
-            start(LETTUCE + i, CountingClient.ofLettuce(addresses));
+            if (HAS_LETTUCE) {
+                start(LETTUCE + i, CountingClient.ofLettuce(addresses));
+            }
         }
     }
 
@@ -79,6 +85,11 @@ final class CountingClients implements AutoCloseable {
     /** What went wrong so far. */
     List<String> errors() {
         return List.copyOf(errors);
+    }
+
+    /** How many clients there are, and so how many keys. */
+    int size() {
+        return threads.size();
     }
 
     /** Answers so far. */
@@ -117,7 +128,8 @@ final class CountingClients implements AutoCloseable {
             }
             beforeNs = answer.answeredNs;
         }
-        return new Pause((endNs - beganNs) / 1e6, longestWaitMs(since, false), longestWaitMs(since, true));
+        return new Pause(
+                (endNs - beganNs) / 1e6, longestNs / 1e6, longestWaitMs(since, false), longestWaitMs(since, true));
     }
 
     private static double longestWaitMs(List<Answer> answers, boolean isOfLettuce) {

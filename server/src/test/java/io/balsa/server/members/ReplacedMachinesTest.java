@@ -51,7 +51,7 @@ class ReplacedMachinesTest {
                 print("three machines were replaced", clients.pauseSince(beganNs));
                 clients.stop();
                 assertThat(clients.errors()).isEmpty();
-                assertThat(call(cluster.node(4), "DBSIZE")).isEqualTo(Integer.toString(POOLED + 2));
+                assertThat(call(cluster.node(4), "DBSIZE")).isEqualTo(Integer.toString(clients.size()));
             }
         }
     }
@@ -59,8 +59,9 @@ class ReplacedMachinesTest {
     private static void print(String what, Pause pause) {
         System.out.printf(
                 Locale.ROOT,
-                "%s; longest wait with Jedis %.1f ms, with Lettuce %.1f ms%n",
+                "%s; no answer for %.1f ms; longest wait with Jedis %.1f ms, with Lettuce %.1f ms%n",
                 what,
+                pause.silentMs(),
                 pause.jedisMs(),
                 pause.lettuceMs());
     }
