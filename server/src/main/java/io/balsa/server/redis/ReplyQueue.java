@@ -97,9 +97,9 @@ final class ReplyQueue {
         return logged.get() > 0;
     }
 
-    /** Waits until nothing is in the log. */
+    /** Waits until nothing is in the log. Not for room: what takes it may stand behind the answer that the reader is making. */
     void awaitLogged() {
-        waitUntilAtMost(0, Integer.MAX_VALUE, 0);
+        waitUntil(0, Integer.MAX_VALUE, Long.MAX_VALUE);
     }
 
     /** The sender sees nothing behind a reply whose predecessor is not linked yet, and is woken when that is done. */
@@ -119,7 +119,10 @@ final class ReplyQueue {
 
     /** One answer alone may be longer than all that the client may leave unread. */
     private void waitUntilAtMost(int loggedLimit, int queriesLimit, int size) {
-        long heldLimit = Math.max(0, outputBufferBytes - size) + arriving;
+        waitUntil(loggedLimit, queriesLimit, Math.max(0, outputBufferBytes - size) + arriving);
+    }
+
+    private void waitUntil(int loggedLimit, int queriesLimit, long heldLimit) {
         if (isAtMost(loggedLimit, queriesLimit, heldLimit)) {
             return;
         }
