@@ -10,6 +10,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToLongFunction;
@@ -29,6 +30,7 @@ final class Reservations {
     private static final long STEP_BYTES = 256 * 1024;
 
     private static final long REST_NS = 2_000_000;
+    private static final int MOST_TRIES = 100;
 
     /** The two directions of a link are made within that time, and share the thread. */
     private static final long LINGER_MS = 200;
@@ -93,38 +95,44 @@ final class Reservations {
             return false;
         }
         pendingBytes.addAndGet(length);
+        AtomicBoolean isTaken = new AtomicBoolean();
         try {
-            thread.execute(() -> finish(file, path, length));
-            return true;
+            thread.execute(() -> {
+                if (!isTaken.getAndSet(true)) {
+                    finish(file, path, length);
+                }
+            });
         } catch (OutOfMemoryError e) {
-            // So the JVM calls it when the operating system gives no thread.
-            pendingBytes.addAndGet(-length);
-            return false;
+            // The operating system gives no thread. The task may be queued all the same.
+            if (!isTaken.getAndSet(true)) {
+                pendingBytes.addAndGet(-length);
+                return false;
+            }
         }
+        return true;
     }
 
     private void finish(RandomAccessFile file, Path path, long length) {
         try (file) {
-            if (!reserveInSteps(file, length)) {
-                log.warn("room for " + path + " cannot be reserved; the JVM may end if that file system gets full");
+            // A file that is gone belonged to a link or a driver that has ended.
+            for (long offset = 0; offset < length && Files.exists(path); offset += STEP_BYTES) {
+                reserveStep(file, offset, Math.min(STEP_BYTES, length - offset));
+                LockSupport.parkNanos(REST_NS);
             }
         } catch (IOException e) {
-            log.caution("no room for all of " + path + ", and the JVM may end when that file is used: "
-                    + DriverPlace.remedy(path.toString()));
+            log.caution("no room for all of " + path + " (" + e.getMessage()
+                    + "), and the JVM may end when that file is used: " + DriverPlace.remedy(path.toString()));
         } finally {
             pendingBytes.addAndGet(-length);
         }
     }
 
-    private static boolean reserveInSteps(RandomAccessFile file, long length) throws IOException {
-        for (long offset = 0; offset < length; offset += STEP_BYTES) {
-            if (offset > 0) {
-                LockSupport.parkNanos(REST_NS);
-            }
-            if (!ReservedSpace.reserve(file, offset, Math.min(STEP_BYTES, length - offset))) {
-                return false;
+    /** A signal may interrupt it. */
+    private static void reserveStep(RandomAccessFile file, long offset, long length) throws IOException {
+        for (int tries = 1; !ReservedSpace.reserve(file, offset, length); tries++) {
+            if (tries == MOST_TRIES) {
+                throw new IOException("posix_fallocate fails");
             }
         }
-        return true;
     }
 }
