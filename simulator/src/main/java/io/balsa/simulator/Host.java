@@ -123,7 +123,8 @@ final class Host implements Caller {
                 options.raft(),
                 options.limits(),
                 options.journal(),
-                options.snapshots());
+                options.snapshots(),
+                options.sessions());
         Replica made = new Replica(simulation, node, options.stateMachine());
         Observers observers = simulation.observers();
         observers.beforeStart();

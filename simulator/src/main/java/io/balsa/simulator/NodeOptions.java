@@ -3,6 +3,7 @@ package io.balsa.simulator;
 import io.balsa.api.StateMachine;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
+import io.balsa.config.SessionConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.journal.Durability;
 import io.balsa.journal.JournalConfig;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxRecordLength bytes of one record of the journal, at least {@link JournalConfig#MIN_RECORD_LENGTH}
  * @param stateMachine    makes an empty one, at the beginning of each life
  * @param snapshots       when they are taken; null for a node that keeps none, and its whole log
+ * @param sessions        how long they last, and their limits
  */
 public record NodeOptions(
         RaftConfig raft,
@@ -26,7 +28,8 @@ public record NodeOptions(
         Durability durability,
         int maxRecordLength,
         Supplier<StateMachine> stateMachine,
-        @Nullable SnapshotConfig snapshots) {
+        @Nullable SnapshotConfig snapshots,
+        SessionConfig sessions) {
     private static final int KIB = 1024;
     /** Enough for short logs. The index has its full size from the start, and a run starts nodes hundreds of times. */
     private static final int INDEX_ENTRIES = KIB;
@@ -67,34 +70,50 @@ public record NodeOptions(
         this(raft, limits, durability, maxRecordLength, stateMachine, null);
     }
 
+    /** With the defaults for sessions. */
+    public NodeOptions(
+            RaftConfig raft,
+            LimitsConfig limits,
+            Durability durability,
+            int maxRecordLength,
+            Supplier<StateMachine> stateMachine,
+            @Nullable SnapshotConfig snapshots) {
+        this(raft, limits, durability, maxRecordLength, stateMachine, snapshots, SessionConfig.DEFAULT);
+    }
+
     /** The same with other times and windows. */
     public NodeOptions raft(RaftConfig other) {
-        return new NodeOptions(other, limits, durability, maxRecordLength, stateMachine, snapshots);
+        return new NodeOptions(other, limits, durability, maxRecordLength, stateMachine, snapshots, sessions);
     }
 
     /** The same with other limits. */
     public NodeOptions limits(LimitsConfig other) {
-        return new NodeOptions(raft, other, durability, maxRecordLength, stateMachine, snapshots);
+        return new NodeOptions(raft, other, durability, maxRecordLength, stateMachine, snapshots, sessions);
     }
 
     /** The same with another durability. */
     public NodeOptions durability(Durability other) {
-        return new NodeOptions(raft, limits, other, maxRecordLength, stateMachine, snapshots);
+        return new NodeOptions(raft, limits, other, maxRecordLength, stateMachine, snapshots, sessions);
     }
 
     /** The same with another length of the longest record. */
     public NodeOptions maxRecordLength(int other) {
-        return new NodeOptions(raft, limits, durability, other, stateMachine, snapshots);
+        return new NodeOptions(raft, limits, durability, other, stateMachine, snapshots, sessions);
     }
 
     /** The same with another state machine. */
     public NodeOptions stateMachine(Supplier<StateMachine> other) {
-        return new NodeOptions(raft, limits, durability, maxRecordLength, other, snapshots);
+        return new NodeOptions(raft, limits, durability, maxRecordLength, other, snapshots, sessions);
     }
 
     /** The same with snapshots, taken as told; null for none. */
     public NodeOptions snapshots(@Nullable SnapshotConfig other) {
-        return new NodeOptions(raft, limits, durability, maxRecordLength, stateMachine, other);
+        return new NodeOptions(raft, limits, durability, maxRecordLength, stateMachine, other, sessions);
+    }
+
+    /** The same with other settings for sessions. */
+    public NodeOptions sessions(SessionConfig other) {
+        return new NodeOptions(raft, limits, durability, maxRecordLength, stateMachine, snapshots, other);
     }
 
     /** Sizes of segments belong to the simulated disk, not to this. */

@@ -62,7 +62,7 @@ public final class SimClient implements OutcomeHandler {
 
     /**
      * Submits a command with a sequence number of the author's choice, which stands in stories and in {@link Operation#sequence}
-     * and nowhere else: the engine has no sessions yet that would know a command again.
+     * and nowhere else: a session numbers its commands by itself.
      */
     public Operation propose(long sequence, byte[] command) {
         lastSequence = Math.max(lastSequence, sequence);

@@ -6,6 +6,7 @@ import io.balsa.api.StateMachine;
 import io.balsa.call.CallForms;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
+import io.balsa.config.SessionConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.RecordJournal;
@@ -45,7 +46,8 @@ public final class Process {
             RaftConfig raft,
             LimitsConfig limits,
             JournalConfig journal,
-            @Nullable SnapshotConfig snapshots) {}
+            @Nullable SnapshotConfig snapshots,
+            SessionConfig sessions) {}
 
     /** Who is told what happens. {@code wake}: there may be something to do. */
     public record Listeners(StateMachine stateMachine, RaftListener listener, JournalObserver journal, Runnable wake) {}
@@ -69,7 +71,7 @@ public final class Process {
         Clocks clocks = new Clocks(machine.clock()::monotonicNs, machine.clock()::wallMs, chance::nextLong);
         int nodeId = settings.identity().nodeId();
         SimTransport transport = new SimTransport(machine.network(), nodeId, listeners.wake());
-        Service service = Service.of(listeners.stateMachine());
+        Service service = Service.of(listeners.stateMachine(), settings.sessions());
         try {
             NodeLoop loop = new NodeLoop(new LoopSetup(
                     settings.identity(),

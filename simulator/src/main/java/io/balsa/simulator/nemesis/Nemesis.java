@@ -21,6 +21,7 @@ public final class Nemesis {
     private static final int MESSAGES = 1 << 12;
     private static final int READMISSIONS = 1 << 13;
     private static final int LEARNERS = 1 << 14;
+    private static final int EXPIRY = 1 << 15;
     private static final long MIN_GAP_MS = 100;
     private static final long MAX_GAP_MS = 6_000;
     /** Of the plans with a minority, those in which something stays wrong before all is healed. */
@@ -57,7 +58,18 @@ public final class Nemesis {
                 .and(new MemberTrouble(new Chance(seed).branch(MEMBERS), plan).draw());
         plan = new LeaseTrouble(new Chance(seed).branch(LEASES), plan).draw();
         plan = plan.and(new ReadmissionTrouble(new Chance(seed).branch(READMISSIONS), plan).draw());
-        return plan.and(new LearnerTrouble(new Chance(seed).branch(LEARNERS), plan).draw());
+        plan = plan.and(new LearnerTrouble(new Chance(seed).branch(LEARNERS), plan).draw());
+        return sessions == 0 ? plan : withShortSessions(plan, new Chance(seed).branch(EXPIRY));
+    }
+
+    /** In one plan of three a session ends after a few election timeouts, so that it does while its client is cut off or waits for a leader. */
+    private static Plan withShortSessions(Plan plan, Chance chance) {
+        if (chance.below(3) != 0) {
+            return plan;
+        }
+        long electionMs = plan.parameters().get(Parameter.ELECTION_MS);
+        long sessionMs = Math.min(chance.between(2 * electionMs, 12 * electionMs), Parameter.SESSION_MS.most());
+        return plan.with(plan.parameters().with(Parameter.SESSION_MS, (int) sessionMs));
     }
 
     private static Plan drawFixedMembers(long seed, int nodes) {

@@ -75,7 +75,9 @@ public enum Parameter {
     /** By how many millionths one clock may be faster than another for leases to hold; 0: no leases. */
     LEASE_DRIFT_PPM(0, 0, 200_000),
     /** 1: the state machine sends messages to sessions, if there are any. */
-    MESSAGES(0, 0, 1);
+    MESSAGES(0, 0, 1),
+    /** After which a session without commands ends; 0: the default, which only a jump of a clock reaches. */
+    SESSION_MS(0, 0, 30_000);
 
     /** Drawn apart from all others: what else a seed gives does not depend on them. */
     static final Set<Parameter> OF_SNAPSHOTS =
@@ -88,6 +90,7 @@ public enum Parameter {
         APART.add(SESSIONS);
         APART.add(LEASE_DRIFT_PPM);
         APART.add(MESSAGES);
+        APART.add(SESSION_MS);
     }
 
     private static final double SIMPLE = 0.4;

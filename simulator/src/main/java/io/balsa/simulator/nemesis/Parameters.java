@@ -3,6 +3,7 @@ package io.balsa.simulator.nemesis;
 import io.balsa.api.StateMachine;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
+import io.balsa.config.SessionConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.journal.Durability;
 import io.balsa.journal.JournalConfig;
@@ -136,7 +137,16 @@ public final class Parameters {
                 .maxRecordLength(recordBytes())
                 .durability(durability)
                 .snapshots(snapshots())
+                .sessions(sessions())
                 .stateMachine(this::stateMachine);
+    }
+
+    private SessionConfig sessions() {
+        SessionConfig usual = SessionConfig.DEFAULT;
+        return get(Parameter.SESSION_MS) == 0
+                ? usual
+                : new SessionConfig(
+                        ns(Parameter.SESSION_MS), usual.maxOpen(), usual.maxCommands(), usual.maxResultBytes());
     }
 
     private StateMachine stateMachine() {

@@ -4,9 +4,6 @@
  *
  * <p>What damages a disk or empties it hits a minority of the nodes, always the same. A damaged node may refuse to start and then counts
  * as lost. A wiped one has forgotten its votes, so it must not come back as itself: it stays away until all else is well.
- *
- * <p>Not drawn yet: changes of membership, and with them wiped nodes that come back as somebody new; clients that repeat a call with
- * an unknown outcome, for which it takes sessions that suppress duplicates.
  */
 @NullMarked
 package io.balsa.simulator.nemesis;

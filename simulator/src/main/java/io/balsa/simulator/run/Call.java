@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a client wants, over all its attempts. Another attempt is made only when the one before certainly had no effect: then it
- * is the same write, with the same value. After an unknown outcome there is none, for no session of the engine suppresses
- * duplicates: who wants it still makes another call, with a value of its own.
+ * is the same write, with the same value. After an unknown outcome there is none, for the engine has sent it again
+ * as far as its session allows: who wants it still makes another call, with a value of its own.
  */
 final class Call {
     /** A value that nothing depends on. */
