@@ -117,14 +117,7 @@ final class Host implements Caller {
         restsOnPages |= isPageCache;
         faults.keepsPages(restsOnPages);
         Process.Machine machine = new Process.Machine(time, simulation.wires(), store, snapshots, pace, clock);
-        Process.Settings settings = new Process.Settings(
-                identity(),
-                node.initialMembers(),
-                options.raft(),
-                options.limits(),
-                options.journal(),
-                options.snapshots(),
-                options.sessions());
+        Process.Settings settings = settings(options);
         Replica made = new Replica(simulation, node, options.stateMachine());
         Observers observers = simulation.observers();
         observers.beforeStart();
@@ -148,6 +141,17 @@ final class Host implements Caller {
             observers.onRefused(node);
         }
         return isUp;
+    }
+
+    private Process.Settings settings(NodeOptions options) {
+        return new Process.Settings(
+                identity(),
+                node.initialMembers(),
+                options.raft(),
+                options.limits(),
+                options.journal(),
+                options.snapshots(),
+                options.sessions());
     }
 
     /** The process of this life hears messages to its session, where the simulation has any. */
