@@ -43,6 +43,9 @@ public record Mutant(
     /** The same, and with other members in the course of time. */
     public static final String CHANGES = "with-changes";
 
+    /** In place of a plan: the same, with sessions that end during a run. */
+    public static final String EXPIRY = "with-expiry";
+
     private static final String SUFFIX = ".mutant";
 
     /** What is replaced in one source. */

@@ -51,6 +51,17 @@ public final class Nemesis {
 
     /** The plan of a seed for a cluster of that many nodes, at first. */
     public static Plan draw(long seed, int nodes) {
+        Plan plan = drawLastingSessions(seed, nodes);
+        boolean hasSessions = plan.parameters().get(Parameter.SESSIONS) != 0;
+        return hasSessions ? withShortSessions(plan, new Chance(seed).branch(EXPIRY)) : plan;
+    }
+
+    /** The plan of a seed, in which sessions last as long as by default. */
+    public static Plan drawLastingSessions(long seed) {
+        return drawLastingSessions(seed, draw(seed).parameters().get(Parameter.NODES));
+    }
+
+    private static Plan drawLastingSessions(long seed, int nodes) {
         Plan plan = drawFixedMembers(seed, nodes);
         int sessions = new Chance(seed).branch(SESSIONS).below(3) == 0 ? 0 : 1;
         int messages = sessions == 1 && new Chance(seed).branch(MESSAGES).below(3) == 0 ? 1 : 0;
@@ -58,8 +69,7 @@ public final class Nemesis {
                 .and(new MemberTrouble(new Chance(seed).branch(MEMBERS), plan).draw());
         plan = new LeaseTrouble(new Chance(seed).branch(LEASES), plan).draw();
         plan = plan.and(new ReadmissionTrouble(new Chance(seed).branch(READMISSIONS), plan).draw());
-        plan = plan.and(new LearnerTrouble(new Chance(seed).branch(LEARNERS), plan).draw());
-        return sessions == 0 ? plan : withShortSessions(plan, new Chance(seed).branch(EXPIRY));
+        return plan.and(new LearnerTrouble(new Chance(seed).branch(LEARNERS), plan).draw());
     }
 
     /** In one plan of three a session ends after a few election timeouts, so that it does while its client is cut off or waits for a leader. */

@@ -37,7 +37,8 @@ final class Mistakes {
         return switch (mutant.plan()) {
             case "" -> Nemesis.drawWholeLogs(seed).toString();
             case Mutant.SNAPSHOTS -> Nemesis.drawFixedMembers(seed).toString();
-            case Mutant.CHANGES -> Nemesis.draw(seed).toString();
+            case Mutant.CHANGES -> Nemesis.drawLastingSessions(seed).toString();
+            case Mutant.EXPIRY -> Nemesis.draw(seed).toString();
             default -> "seed=" + seed + " " + mutant.plan();
         };
     }

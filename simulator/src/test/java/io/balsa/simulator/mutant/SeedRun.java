@@ -25,7 +25,8 @@ public final class SeedRun {
         Plan played = switch (plan) {
             case "" -> Nemesis.drawWholeLogs(seed);
             case Mutant.SNAPSHOTS -> Nemesis.drawFixedMembers(seed);
-            case Mutant.CHANGES -> Nemesis.draw(seed);
+            case Mutant.CHANGES -> Nemesis.drawLastingSessions(seed);
+            case Mutant.EXPIRY -> Nemesis.draw(seed);
             default -> Plan.parse("seed=" + seed + " " + plan);
         };
         Result.Failure failure = judge.isEmpty() ? Run.of(played).failure() : noticedBy(judge, played);
