@@ -114,8 +114,8 @@ final class Reservations {
 
     private void finish(RandomAccessFile file, Path path, long length) {
         try (file) {
-            // A file that is gone belonged to a link or a driver that has ended.
-            for (long offset = 0; offset < length && Files.exists(path); offset += STEP_BYTES) {
+            // Also when its name is gone: a link goes on after somebody deleted the directory.
+            for (long offset = 0; offset < length; offset += STEP_BYTES) {
                 reserveStep(file, offset, Math.min(STEP_BYTES, length - offset));
                 LockSupport.parkNanos(REST_NS);
             }

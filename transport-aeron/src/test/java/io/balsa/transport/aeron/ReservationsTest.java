@@ -79,6 +79,17 @@ class ReservationsTest {
         assertThat(path).doesNotExist();
     }
 
+    /** A link goes on when somebody deletes the directory of its driver. */
+    @Test
+    void aFileThatLosesItsNameMeanwhileGetsAllItsBlocks() throws Exception {
+        Path path = holes("a");
+        Path same = Files.createLink(folder.resolve("same"), path);
+        withFree(Reservations.PLENTY_BYTES).reserve(path);
+        Files.delete(path);
+        later.getFirst().run();
+        assertThat(kibibytesOnDisk(same)).isGreaterThanOrEqualTo(LENGTH / 1024);
+    }
+
     private static long kibibytesOnDisk(Path path) throws Exception {
         Process du = new ProcessBuilder("du", "-k", path.toString()).start();
         String answer = new String(du.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
