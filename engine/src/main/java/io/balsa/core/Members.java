@@ -120,6 +120,11 @@ public final class Members {
         return roles.leader.transfer().begin(target);
     }
 
+    /** The member that this leader told to campaign, while it waits for that; else 0. */
+    public int successor() {
+        return roles.leader.transfer().asked();
+    }
+
     /** Whether a leader hears enough members for one of them to be elected. */
     public boolean canElect() {
         checkLeads();

@@ -45,6 +45,11 @@ final class Transfer {
         return successor != NOBODY;
     }
 
+    /** Who was told to campaign in the transfer under way; 0 for nobody. */
+    int asked() {
+        return isAsked ? successor : NOBODY;
+    }
+
     /**
      * Whether somebody may be elected whom this leader told to campaign, also after it gave up, because the message was late. Who obeys has
      * nothing of what follows the end that the message names. Nobody wins without it once it is committed.

@@ -79,7 +79,7 @@ public final class Clients {
      * has to ask until there is one.
      */
     public void sayWelcome() {
-        int leader = context.leaderId();
+        int leader = leaderToName();
         long term = context.raft().term();
         if (leader != 0 && (leader != toldLeader || term != toldTerm)) {
             toldLeader = leader;
@@ -91,6 +91,12 @@ public final class Clients {
             triedNs = context.clock().nowNs();
             sayWelcomeToOwed();
         }
+    }
+
+    /** A client takes as long to make a link as an election takes. So a leader that hands over sends it to the successor at once. */
+    private int leaderToName() {
+        int successor = context.raft().members().successor();
+        return successor != 0 ? successor : context.leaderId();
     }
 
     private void sayWelcomeToOwed() {
@@ -147,7 +153,7 @@ public final class Clients {
         context.raft().envelope().write(frame, Requester.NONE, WelcomeEncoder.TEMPLATE_ID, WelcomeEncoder.BLOCK_LENGTH);
         WelcomeEncoder.MemberEncoder group = welcome.wrap(frame, Envelope.LENGTH)
                 .nodeId(context.raft().envelope().nodeId())
-                .leaderId(context.leaderId())
+                .leaderId(leaderToName())
                 .term(context.raft().term())
                 .maxCommandLength(context.limits().maxCommandLength())
                 .electionTimeoutNs(context.raftConfig().electionTimeoutNs())

@@ -83,6 +83,41 @@ class RemoteClientsTest {
     }
 
     @Test
+    void aLeaderThatHandsOverNamesItsSuccessorBeforeThatOneIsElected() {
+        Node old = cluster.leader();
+        Node next = cluster.follower();
+        Client client = new Client(old);
+        client.sayHello();
+        cluster.until("a welcome", () -> client.hasHeard(1));
+        cluster.turns(10);
+
+        assertThat(old.loop.raft().members().transfer(next.id)).isNull();
+        old.loop.turn();
+
+        assertThat(old.loop.raft().leaderId()).isEqualTo(old.id);
+        assertThat(client.hears("welcome 99 from " + old.id + ", leader " + next.id + ","))
+                .isTrue();
+    }
+
+    @Test
+    void aLeaderNamesItselfAgainWhenItsSuccessorDoesNotCampaign() {
+        Node old = cluster.leader();
+        Node next = cluster.follower();
+        Client client = new Client(old);
+        client.sayHello();
+        cluster.until("a welcome", () -> client.hasHeard(1));
+        cluster.turns(10);
+
+        assertThat(old.loop.raft().members().transfer(next.id)).isNull();
+        old.loop.turn();
+        cluster.kill(next);
+        cluster.until("the successor's name", () -> client.hears("leader " + next.id + ","));
+        client.heard.clear();
+
+        cluster.until("the leader's name", () -> client.hears("leader " + old.id + ","));
+    }
+
+    @Test
     void theLeaderAppliesAndAnswersTheRequestsOfAFrameTogether() {
         Client client = new Client(cluster.leader());
         client.sayHello();

@@ -15,6 +15,9 @@ import java.util.function.Consumer;
 
 /** Takes a leader away, again and again, from three nodes in processes of their own under a client that sends at a rate. */
 final class FailoverRun {
+    /** Nodes note when they begin to lead. Asking them takes processor time that a handover needs. */
+    private static final long UNASKED_MS = 200;
+
     private final FailoverOptions options;
     private int startedAgain;
 
@@ -74,6 +77,7 @@ final class FailoverRun {
                 cluster.nodes().stream().filter(node -> node != leader).toList();
         long faultNs = System.nanoTime();
         options.fault().inject(cluster, leader);
+        Thread.sleep(UNASKED_MS);
         ProcessCluster.await("another leader", () -> ledSinceNs(others, faultNs) != 0);
         long electedNs = ledSinceNs(others, faultNs);
         load.awaitAnswers(1);
