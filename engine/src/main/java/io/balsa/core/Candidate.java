@@ -22,6 +22,8 @@ final class Candidate extends Role {
     private boolean hasYielded;
     private boolean hasAskedAgain;
     private boolean isSuccessor;
+    /** A removed leader that handed over to this node and was not asked for its vote yet, or 0. */
+    private int predecessor;
 
     Candidate(RaftState state, Roles roles) {
         super(state, roles);
@@ -35,9 +37,10 @@ final class Candidate extends Role {
     }
 
     /** The leader hands over to this node: it asks for votes at once, and of those who hear that leader too (dissertation §3.10). */
-    Candidate succeed() {
+    Candidate succeed(int leader) {
         vote();
         isSuccessor = true;
+        predecessor = state.quorum().isVoter(leader) ? 0 : leader;
         return this;
     }
 
@@ -53,6 +56,7 @@ final class Candidate extends Role {
         hasYielded = false;
         hasAskedAgain = false;
         isSuccessor = false;
+        predecessor = 0;
         state.leaderId(0);
         state.timer.forgetContact();
         votes.clear();
@@ -141,6 +145,10 @@ final class Candidate extends Role {
             if (voter != state.nodeId && !votes.wasAsked(voter) && sendRequest(voter)) {
                 votes.onAsked(voter);
             }
+        }
+        // Its vote does not count. But it keeps its callers waiting until it hears of the next term.
+        if (predecessor != 0 && sendRequest(predecessor)) {
+            predecessor = 0;
         }
     }
 

@@ -152,7 +152,7 @@ final class Follower extends Role {
     @Override
     Role onHandover(long lastLogIndex, int from) {
         boolean isMeant = from == state.leaderId() && lastLogIndex == state.log.lastIndex();
-        return isMeant && state.mayCampaign() ? roles.candidate.succeed() : this;
+        return isMeant && state.mayCampaign() ? roles.candidate.succeed(from) : this;
     }
 
     private void truncateFrom(long index) {

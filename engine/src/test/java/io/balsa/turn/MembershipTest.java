@@ -6,11 +6,15 @@ import io.balsa.api.ClusterOutcome;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
+import io.balsa.api.Outcome;
+import io.balsa.api.RoleName;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.turn.TurnedCluster.Node;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -176,6 +180,62 @@ class MembershipTest {
         Node back = cluster.start(leader.id);
         assertThat(back.loop.raft().membership().find(back.id)).isNull();
         cluster.until("its end", () -> back.removal != null);
+    }
+
+    /** In turns of the loops, so without what a JVM and a shared processor add. */
+    @Test
+    void replacingAMemberPausesCallersNoLongerThanATransfer() {
+        add(1000);
+        Node caller = cluster.follower();
+        int transfer = longestCallDuring(caller, caller.cluster.transfer(other(caller).id, PATIENCE));
+        assertThat(transfer).isGreaterThan(longestCallDuring(caller, caller.cluster.members(PATIENCE)));
+
+        cluster.join(4);
+        MembershipChange follower = change(caller).remove(other(caller).id).put(TurnedCluster.member(4));
+        assertThat(longestCallDuring(caller, caller.cluster.change(follower, PATIENCE)))
+                .isLessThan(transfer);
+
+        cluster.join(5);
+        MembershipChange leader = change(caller).remove(cluster.leader().id).put(TurnedCluster.member(5));
+        assertThat(longestCallDuring(caller, caller.cluster.change(leader, PATIENCE)))
+                .isLessThanOrEqualTo(transfer);
+    }
+
+    private Node other(Node follower) {
+        Node leader = cluster.leader();
+        return cluster.nodes.values().stream()
+                .filter(node -> node != follower && node != leader)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** @return the most turns that a call took, of one in each turn until 100 turns after the request was done */
+    private int longestCallDuring(Node caller, CompletableFuture<ClusterOutcome> request) {
+        List<CompletableFuture<Outcome>> waiting = new ArrayList<>();
+        int longest = 0;
+        for (int after = 0; after < 100; after += request.isDone() ? 1 : 0) {
+            waiting.add(caller.add(1));
+            cluster.turn();
+            longest = Math.max(longest, waiting.size());
+            waiting.removeIf(call -> call.isDone() && call.join().isApplied());
+        }
+        done(request.join());
+        assertThat(waiting).hasSizeLessThan(10);
+        return longest;
+    }
+
+    /** Its callers wait until then. Heartbeats would tell it too, up to an interval later. */
+    @Test
+    void aRemovedLeaderStepsDownAsSoonAsItsSuccessorCampaigns() {
+        Node old = cluster.leader();
+        long term = old.loop.raft().term();
+        old.cluster.change(change(old).remove(old.id), PATIENCE);
+        cluster.until(
+                "another leader",
+                () -> cluster.nodes.values().stream()
+                        .map(node -> node.loop.raft())
+                        .anyMatch(raft -> raft.term() > term && raft.role() == RoleName.LEADER));
+        assertThat(old.loop.raft().role()).isEqualTo(RoleName.FOLLOWER);
     }
 
     /** Its snapshots are later than its removal, and nobody else is there to tell it. */
