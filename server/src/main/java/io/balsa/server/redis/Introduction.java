@@ -40,6 +40,7 @@ final class Introduction implements Runnable {
             Reason reason = Question.query(node.replicated(), size).reason();
             boolean isKnown = reason == null && self.equals(node.roster().get().node(id));
             if (isKnown || reason == Reason.CLOSED || reason == null && isSaid(self)) {
+                node.redirection().rehearse();
                 return;
             }
             LockSupport.parkNanos(PAUSE_NS);

@@ -38,6 +38,12 @@ final class Redirection {
         this.roster = roster;
     }
 
+    /** Goes once through what sends a client away. Else the JVM loads and links it while all clients wait. */
+    void rehearse() {
+        isNeeded();
+        ErrorText.moved(KeySlot.of(new byte[1], 0, 1), String.valueOf(address()));
+    }
+
     /** The node closes. */
     void begin() {
         if (!closing) {

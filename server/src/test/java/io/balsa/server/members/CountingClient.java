@@ -84,20 +84,32 @@ interface CountingClient extends AutoCloseable {
      * Lettuce breaks off a command when it closes the connection to a node that is gone (redis/lettuce#3101). Its user then has to read
      * before the command is sent again.
      */
-    record OfLettuce(RedisClusterClient client, StatefulRedisClusterConnection<String, String> connection)
-            implements CountingClient {
+    final class OfLettuce implements CountingClient {
+        private final RedisClusterClient client;
+        private final StatefulRedisClusterConnection<String, String> connection;
+        private long last;
+
+        OfLettuce(RedisClusterClient client, StatefulRedisClusterConnection<String, String> connection) {
+            this.client = client;
+            this.connection = connection;
+        }
+
         @Override
         public long increment(String key) {
-            String before = read(key);
+            last = incrementFrom(key, last);
+            return last;
+        }
+
+        private long incrementFrom(String key, long before) {
             while (true) {
                 try {
                     return connection.sync().incr(key);
                 } catch (RedisException e) {
                     requireBrokenOff(e);
                 }
-                String present = read(key);
-                if (!Objects.equals(present, before)) {
-                    return Long.parseLong(present);
+                long present = Long.parseLong(Objects.requireNonNullElse(read(key), "0"));
+                if (present != before) {
+                    return present;
                 }
             }
         }

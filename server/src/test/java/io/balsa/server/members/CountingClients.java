@@ -32,12 +32,11 @@ final class CountingClients implements AutoCloseable {
     /**
      * What the clients noticed of something that happened.
      *
-     * @param answeredMs from its beginning until the end of the longest time without any answer
-     * @param silentMs   length of that time
-     * @param jedisMs    longest wait of a client of Jedis for one answer
-     * @param lettuceMs  the same of Lettuce, which looks for other nodes at times of its own
+     * @param silentMs  longest time without any answer
+     * @param jedisMs   longest wait of a client of Jedis for one answer
+     * @param lettuceMs the same of Lettuce, which looks for other nodes at times of its own
      */
-    record Pause(double answeredMs, double silentMs, double jedisMs, double lettuceMs) {}
+    record Pause(double silentMs, double jedisMs, double lettuceMs) {}
 
     /** @param given the nodes whose addresses they get; nobody tells them of others */
     CountingClients(List<NodeProcess> given, int pooled, int ofCluster) {
@@ -120,16 +119,11 @@ final class CountingClients implements AutoCloseable {
                 .toList();
         long beforeNs = beganNs;
         long longestNs = 0;
-        long endNs = beganNs;
         for (Answer answer : since) {
-            if (answer.answeredNs - beforeNs > longestNs) {
-                longestNs = answer.answeredNs - beforeNs;
-                endNs = answer.answeredNs;
-            }
+            longestNs = Math.max(longestNs, answer.answeredNs - beforeNs);
             beforeNs = answer.answeredNs;
         }
-        return new Pause(
-                (endNs - beganNs) / 1e6, longestNs / 1e6, longestWaitMs(since, false), longestWaitMs(since, true));
+        return new Pause(longestNs / 1e6, longestWaitMs(since, false), longestWaitMs(since, true));
     }
 
     private static double longestWaitMs(List<Answer> answers, boolean isOfLettuce) {

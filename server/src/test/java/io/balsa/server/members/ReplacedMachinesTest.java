@@ -6,6 +6,8 @@ import static io.balsa.server.cli.Operator.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.server.cluster.LocalCluster;
+import io.balsa.server.cluster.NodeInfo;
+import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;
 import io.balsa.server.members.CountingClients.Pause;
 import java.time.Duration;
@@ -14,8 +16,8 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three machines make room for three others while clients count that know only the first three. Prints how long they waited, and how long when
- * leadership was only handed over.
+ * Three machines make room for three others while clients count that know only the first three. Prints how long they waited each time, and how
+ * long when leadership was only handed over.
  */
 class ReplacedMachinesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -26,34 +28,56 @@ class ReplacedMachinesTest {
     void clientsFollowToOtherMachinesAndLoseNothing() throws Exception {
         try (LocalCluster cluster = LocalCluster.create("balsa-replaced", 3, "", TestNodes.FLAGS)) {
             List<String> addresses = List.of(cluster.addNode(), cluster.addNode(), cluster.addNode());
-            cluster.startAll();
-            cluster.await("a leader", PATIENCE, () -> cluster.leader() != null);
+            for (int id = 1; id <= 3; id++) {
+                cluster.node(id).start();
+            }
+            cluster.await(
+                    "three nodes with a leader",
+                    PATIENCE,
+                    () -> cluster.nodes().subList(0, 3).stream().allMatch(ReplacedMachinesTest::knowsLeader));
             try (CountingClients clients = new CountingClients(cluster.nodes().subList(0, 3), POOLED, 1)) {
                 awaitAnswers(cluster, clients);
-                long beganNs = System.nanoTime();
                 for (int transfer = 0; transfer < TRANSFERS; transfer++) {
-                    assertThat(run("leader", "transfer", "--config", file(cluster, 1)))
-                            .doesNotContain("balsa: ");
-                    awaitAnswers(cluster, clients);
+                    print("leadership was handed over", transfer(cluster, clients));
                 }
-                print("leadership was handed over, times " + TRANSFERS, clients.pauseSince(beganNs));
-                beganNs = System.nanoTime();
                 for (int old = 1; old <= 3; old++) {
-                    int id = old + 3;
-                    String added = id + "=" + addresses.get(old - 1);
-                    assertThat(run("member", "replace", "--config", file(cluster, 4), Integer.toString(old), added))
-                            .contains(addresses.get(old - 1))
-                            .doesNotContain("balsa: ");
-                    assertThat(cluster.node(old).awaitExit(PATIENCE)).isEqualTo(1);
-                    cluster.node(old).kill();
-                    awaitAnswers(cluster, clients);
+                    print("machine " + old + " was replaced", replace(cluster, clients, old, addresses.get(old - 1)));
                 }
-                print("three machines were replaced", clients.pauseSince(beganNs));
                 clients.stop();
                 assertThat(clients.errors()).isEmpty();
                 assertThat(call(cluster.node(4), "DBSIZE")).isEqualTo(Integer.toString(clients.size()));
             }
         }
+    }
+
+    private static boolean knowsLeader(NodeProcess node) {
+        NodeInfo info = node.info();
+        return info != null && info.leaderId() > 0;
+    }
+
+    private static Pause transfer(LocalCluster cluster, CountingClients clients) throws Exception {
+        long beganNs = System.nanoTime();
+        assertThat(run("leader", "transfer", "--config", file(cluster, 1))).doesNotContain("balsa: ");
+        awaitAnswers(cluster, clients);
+        return clients.pauseSince(beganNs);
+    }
+
+    /** The start of the new JVM does not count: it would take the processors of a machine of its own. */
+    private static Pause replace(LocalCluster cluster, CountingClients clients, int old, String address)
+            throws Exception {
+        NodeProcess joiner = cluster.node(old + 3);
+        joiner.start();
+        cluster.await("the new node", PATIENCE, () -> joiner.info() != null);
+        awaitAnswers(cluster, clients);
+        long beganNs = System.nanoTime();
+        String added = joiner.id() + "=" + address;
+        assertThat(run("member", "replace", "--config", file(cluster, 4), Integer.toString(old), added))
+                .contains(address)
+                .doesNotContain("balsa: ");
+        assertThat(cluster.node(old).awaitExit(PATIENCE)).isEqualTo(1);
+        cluster.node(old).kill();
+        awaitAnswers(cluster, clients);
+        return clients.pauseSince(beganNs);
     }
 
     private static void print(String what, Pause pause) {
