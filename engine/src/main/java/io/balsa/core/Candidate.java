@@ -146,7 +146,7 @@ final class Candidate extends Role {
                 votes.onAsked(voter);
             }
         }
-        // Its vote does not count. But it keeps its callers waiting until it hears of the next term.
+        // The vote of a removed leader does not count. But its callers wait until it hears of the next term.
         if (predecessor != 0 && sendRequest(predecessor)) {
             predecessor = 0;
         }

@@ -120,9 +120,9 @@ public final class Members {
         return roles.leader.transfer().begin(target);
     }
 
-    /** The member that this leader told to campaign, while it waits for that; else 0. */
+    /** The member that this leader told to campaign a moment ago, or 0. */
     public int successor() {
-        return roles.leader.transfer().asked();
+        return roles.leader.transfer().expected();
     }
 
     /** Whether a leader hears enough members for one of them to be elected. */

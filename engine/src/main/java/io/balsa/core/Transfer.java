@@ -18,6 +18,9 @@ final class Transfer {
     /** Version of the schema from which on a node surely knows {@code CampaignNow}, and the request for a vote that follows it. */
     private static final int KNOWN_FROM = 2;
 
+    /** Far less than the 250 ms after which a client gives up the answers that it is owed here, and follows the name. */
+    private static final long EXPECTED_NS = 50_000_000;
+
     private static final int NOBODY = 0;
     private static final int MOST_DOUBLINGS = 10;
     /** Heartbeats that a member leaves unanswered before it counts as closed. */
@@ -32,6 +35,7 @@ final class Transfer {
     private long sinceNs;
     private long askedAtNs;
     private boolean isAsked;
+    private long firstAskedAtNs;
     private long askedAtIndex;
     private int preferred = NOBODY;
     private long preferredSinceNs;
@@ -45,9 +49,9 @@ final class Transfer {
         return successor != NOBODY;
     }
 
-    /** Who was told to campaign in the transfer under way; 0 for nobody. */
-    int asked() {
-        return isAsked ? successor : NOBODY;
+    /** Who was told to campaign a moment ago; 0 for nobody. A successor that takes longer may never do it. */
+    int expected() {
+        return isAsked && state.nowNs() - firstAskedAtNs < EXPECTED_NS ? successor : NOBODY;
     }
 
     /**
@@ -215,6 +219,7 @@ final class Transfer {
         boolean isDue = !isAsked || state.nowNs() - askedAtNs >= state.config.heartbeatIntervalNs();
         if (next != null && isDue && next.matchIndex() == state.log.lastIndex() && isAnswered()) {
             askedAtIndex = state.log.lastIndex();
+            firstAskedAtNs = isAsked ? firstAskedAtNs : state.nowNs();
             isAsked = state.outbox.sendCampaignNow(next.id, state.term(), state.log.lastIndex());
             askedAtNs = state.nowNs();
         }

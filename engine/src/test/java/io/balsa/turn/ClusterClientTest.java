@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 
 /** The client's loop against whole nodes, all turned by one thread. */
 class ClusterClientTest {
-    private final TurnedCluster cluster = new TurnedCluster(3);
+    private final TurnedCluster cluster = new TurnedCluster(
+            3, TestConfigs.raft().toBuilder().electionTimeoutNs(ns(500)).build(), TestConfigs.limits());
     private final CallDesk desk;
     private final ClientLoop client;
 
@@ -62,6 +63,19 @@ class ClusterClientTest {
     private long sum() {
         return outcome(desk.forms().call(CallForms.QUERY, new UnsafeBuffer(new byte[0]), 0, 0))
                 .asLong();
+    }
+
+    /** A client waits 250 ms for answers before it follows the name of another leader. The transfer takes longer to fail. */
+    @Test
+    void whoAsksForATransferHearsThatItFailed() {
+        assertThat(outcome(add(1)).isApplied()).isTrue();
+        TurnedCluster.Node next = cluster.follower();
+        cluster.turns(10);
+        // It stands still: its links stay up.
+        cluster.nodes.remove(next.id);
+
+        assertThat(outcome(new ClusterCalls(desk.forms()).transfer(next.id, Duration.ofMinutes(1))))
+                .isEqualTo(new ClusterOutcome.Refused(ClusterRefusal.NOT_TAKEN_OVER));
     }
 
     @Test

@@ -217,7 +217,8 @@ class MembershipTest {
             waiting.add(caller.add(1));
             cluster.turn();
             longest = Math.max(longest, waiting.size());
-            waiting.removeIf(call -> call.isDone() && call.join().isApplied());
+            assertThat(waiting).allMatch(call -> !call.isDone() || call.join().isApplied());
+            waiting.removeIf(CompletableFuture::isDone);
         }
         done(request.join());
         assertThat(waiting).hasSizeLessThan(10);

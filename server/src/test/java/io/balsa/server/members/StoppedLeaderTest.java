@@ -66,6 +66,7 @@ class StoppedLeaderTest {
             } while (termLine(probe).equals(term) && System.nanoTime() - beganNs < PATIENCE.toNanos());
             write(probe);
             double answeredMs = (System.nanoTime() - beganNs) / 1e6;
+            assertThat(termLine(probe)).isNotEqualTo(term);
             assertThat(ends.get()).as(leader.logTail()).isTrue();
             return answeredMs;
         }
