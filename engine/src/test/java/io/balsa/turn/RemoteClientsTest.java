@@ -86,13 +86,7 @@ class RemoteClientsTest {
     void aLeaderThatHandsOverNamesItsSuccessorBeforeThatOneIsElected() {
         Node old = cluster.leader();
         Node next = cluster.follower();
-        Client client = new Client(old);
-        client.sayHello();
-        cluster.until("a welcome", () -> client.hasHeard(1));
-        cluster.turns(10);
-
-        assertThat(old.loop.raft().members().transfer(next.id)).isNull();
-        old.loop.turn();
+        Client client = clientOfAHandover(old, next);
 
         assertThat(old.loop.raft().leaderId()).isEqualTo(old.id);
         assertThat(client.hears("welcome 99 from " + old.id + ", leader " + next.id + ","))
@@ -103,6 +97,16 @@ class RemoteClientsTest {
     void aLeaderNamesItselfAgainWhenItsSuccessorDoesNotCampaign() {
         Node old = cluster.leader();
         Node next = cluster.follower();
+        Client client = clientOfAHandover(old, next);
+        cluster.kill(next);
+        cluster.until("the successor's name", () -> client.hears("leader " + next.id + ","));
+        client.heard.clear();
+
+        cluster.until("the leader's name", () -> client.hears("leader " + old.id + ","));
+    }
+
+    /** A client of a leader that has just told its successor to campaign. */
+    private Client clientOfAHandover(Node old, Node next) {
         Client client = new Client(old);
         client.sayHello();
         cluster.until("a welcome", () -> client.hasHeard(1));
@@ -110,11 +114,7 @@ class RemoteClientsTest {
 
         assertThat(old.loop.raft().members().transfer(next.id)).isNull();
         old.loop.turn();
-        cluster.kill(next);
-        cluster.until("the successor's name", () -> client.hears("leader " + next.id + ","));
-        client.heard.clear();
-
-        cluster.until("the leader's name", () -> client.hears("leader " + old.id + ","));
+        return client;
     }
 
     @Test
