@@ -34,6 +34,11 @@ final class IdleSleep {
         parkNs = 0;
     }
 
+    /** Whether a yield may let another loop run. It does not on a processor of the loop's own, and beside a busy thread it costs a slice. */
+    boolean gainsByYield(long nowNs) {
+        return config.cpu() < 0 && turnsAwake < NEVER_ASLEEP && !neighbour.isNear(nowNs);
+    }
+
     /** The loop yielded, and was away between these two times. */
     void onYield(long fromNs, long toNs) {
         if (turnsAwake < NEVER_ASLEEP) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Turns a loop on the thread that runs this, until told to stop or until a turn fails.
  *
  * <p>A loop without work stays awake for some turns, then sleeps until something arrives, somebody wakes it, or a time is over.
- * A platform thread yields between those turns. It must sleep in the end: a yield does not let everybody else run. On Linux a thread that
+ * A platform thread yields between those turns, and after a {@link BusyStretch}. It must sleep in the end: a yield does not let everybody else run. On Linux a thread that
  * the kernel needs to pass on what is to be synced may wait for some 5 ms behind one that yields all the time.
  *
  * <p>A virtual thread never yields while idle, for the scheduler would run it again and again before it looks at sleepers; under load it
@@ -35,6 +35,7 @@ public final class LoopRunner implements Runnable, Wakeup {
     private volatile boolean stopping;
     private volatile @Nullable Throwable failure;
     private final IdleSleep rest;
+    private final BusyStretch stretch = new BusyStretch();
     private long ranSinceNs;
     private long sleepNs;
 
@@ -65,7 +66,7 @@ public final class LoopRunner implements Runnable, Wakeup {
             if (config.cpu() >= 0) {
                 CpuPin.pinCurrentThread(config.cpu());
             }
-            ranSinceNs = clock.nanoTime();
+            resume();
             while (!stopping) {
                 idle(turn());
             }
@@ -188,7 +189,8 @@ public final class LoopRunner implements Runnable, Wakeup {
         } else {
             // At once: where loops share a processor, each spin keeps waiting the one that has something to say.
             Thread.yield();
-            rest.onYield(nowNs, clock.nanoTime());
+            resume();
+            rest.onYield(nowNs, ranSinceNs);
         }
     }
 
@@ -196,7 +198,7 @@ public final class LoopRunner implements Runnable, Wakeup {
         if (isAsleep.get() && !loop.arrivals().await(ns)) {
             sleepUntold(ns);
         }
-        ranSinceNs = clock.nanoTime();
+        resume();
     }
 
     /** Nothing tells when something arrives: that is found by looking. */
@@ -208,11 +210,21 @@ public final class LoopRunner implements Runnable, Wakeup {
         }
     }
 
-    /** Virtual threads share a few processors, and none is taken from one that does not give it up. */
     private void letOthersRun() {
-        if (isVirtual && clock.nanoTime() - ranSinceNs > BUSY_BUDGET_NS) {
+        long nowNs = clock.nanoTime();
+        if (!isVirtual) {
+            if (stretch.onTurn(nowNs) && rest.gainsByYield(nowNs)) {
+                pause(nowNs);
+            }
+        } else if (nowNs - ranSinceNs > BUSY_BUDGET_NS) {
+            // Virtual threads share a few processors, and none is taken from one that does not give it up.
             LockSupport.parkNanos(this, MOMENT_NS);
-            ranSinceNs = clock.nanoTime();
+            resume();
         }
+    }
+
+    private void resume() {
+        ranSinceNs = clock.nanoTime();
+        stretch.begin(ranSinceNs);
     }
 }

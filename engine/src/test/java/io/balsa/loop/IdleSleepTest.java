@@ -90,6 +90,16 @@ class IdleSleepTest {
         assertThat(rest.next(true, endNs)).isZero();
     }
 
+    @Test
+    void aLoopWithWorkYieldsNeitherToABusyNeighbourNorOnItsOwnProcessor() {
+        assertThat(rest.gainsByYield(0)).isTrue();
+        loseTwoSlices(rest);
+        assertThat(rest.gainsByYield(BusyNeighbour.SLICE_NS)).isFalse();
+        assertThat(lowLatency(1_000_000_000).gainsByYield(0)).isFalse();
+        LoopConfig pinned = LoopConfig.builder().profile(LoopConfig.Profile.LOW_LATENCY).cpu(1).build();
+        assertThat(new IdleSleep(pinned).gainsByYield(0)).isFalse();
+    }
+
     private static void loseTwoSlices(IdleSleep loop) {
         loop.onYield(-BusyNeighbour.SLICE_NS, 0);
         loop.onYield(0, BusyNeighbour.SLICE_NS);
