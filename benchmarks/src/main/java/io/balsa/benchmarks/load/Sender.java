@@ -180,7 +180,7 @@ public final class Sender {
 
     /** Nothing to do but to wait for more answers than so many. */
     private void rest(long answered) {
-        if (session.bringsAnswers()) {
+        if (session.bringsAnswers() && !session.staysAwake()) {
             recording.sleepUntilMoreThan(answered, REST_NS);
         } else {
             session.rest();

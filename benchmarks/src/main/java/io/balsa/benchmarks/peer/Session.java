@@ -21,6 +21,11 @@ public interface Session extends AutoCloseable {
      */
     boolean bringsAnswers();
 
+    /** Whether a closed loop is to {@link #rest} once more before it sleeps until an answer is brought. */
+    default boolean staysAwake() {
+        return false;
+    }
+
     /** Nothing to do but to wait for answers, where the caller polls for them: lets others run. */
     default void rest() {
         Thread.yield();

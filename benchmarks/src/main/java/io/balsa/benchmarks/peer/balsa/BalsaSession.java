@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class BalsaSession implements Session {
     private static final Duration REST = Duration.ofMillis(1);
     private static final int IDLE_YIELDS = 100;
+    private static final int BALANCED_YIELDS = 20;
 
     private final ReplicatedStateMachine cluster;
     private final @Nullable RaftClient polled;
@@ -73,6 +74,11 @@ final class BalsaSession implements Session {
     @Override
     public boolean bringsAnswers() {
         return bringsAnswers || polled == null && idlePolls > IDLE_YIELDS;
+    }
+
+    @Override
+    public boolean staysAwake() {
+        return idlePolls < BALANCED_YIELDS;
     }
 
     @Override
