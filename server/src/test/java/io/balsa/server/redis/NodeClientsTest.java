@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,6 +61,20 @@ class NodeClientsTest {
                 cluster.await("another leader", PATIENCE, () -> cluster.leader() != null);
                 process.getOutputStream().close();
                 assertThat(output.readLine()).isEqualTo("no error");
+            } finally {
+                process.destroyForcibly();
+            }
+        }
+    }
+
+    @Test
+    @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void keepsTheSessionsOfExpressUntilTheyExpire() throws Exception {
+        assumeInstalled("connect-redis");
+        try (Served served = new Served()) {
+            Process process = node(Redirect.INHERIT, "sessions.js", Integer.toString(served.port()));
+            try (BufferedReader output = process.inputReader()) {
+                assertThat(output.lines().toList()).containsExactly("stored first second", "left a first", "destroyed 0");
             } finally {
                 process.destroyForcibly();
             }
