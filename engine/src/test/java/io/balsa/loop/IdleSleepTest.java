@@ -96,7 +96,10 @@ class IdleSleepTest {
         loseTwoSlices(rest);
         assertThat(rest.gainsByYield(BusyNeighbour.SLICE_NS)).isFalse();
         assertThat(lowLatency(1_000_000_000).gainsByYield(0)).isFalse();
-        LoopConfig pinned = LoopConfig.builder().profile(LoopConfig.Profile.LOW_LATENCY).cpu(1).build();
+        LoopConfig pinned = LoopConfig.builder()
+                .profile(LoopConfig.Profile.LOW_LATENCY)
+                .cpu(1)
+                .build();
         assertThat(new IdleSleep(pinned).gainsByYield(0)).isFalse();
     }
 

@@ -74,7 +74,8 @@ class NodeClientsTest {
         try (Served served = new Served()) {
             Process process = node(Redirect.INHERIT, "sessions.js", Integer.toString(served.port()));
             try (BufferedReader output = process.inputReader()) {
-                assertThat(output.lines().toList()).containsExactly("stored first second", "left a first", "destroyed 0");
+                assertThat(output.lines().toList())
+                        .containsExactly("stored first second", "left a first", "destroyed 0");
             } finally {
                 process.destroyForcibly();
             }
