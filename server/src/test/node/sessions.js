@@ -1,10 +1,10 @@
 // node sessions.js PORT: keeps sessions of express-session in the server through connect-redis, and prints what it finds.
-const { RedisStore } = require('connect-redis');
 const { createClient } = require('redis');
 
 const session = (user, ms) => ({ user, cookie: { expires: new Date(Date.now() + ms) } });
 
 async function main() {
+  const { RedisStore } = await import('connect-redis');
   const client = await createClient({ url: `redis://127.0.0.1:${process.argv[2]}` }).connect();
   const store = new RedisStore({ client });
   await store.set('a', session('first', 3_600_000));

@@ -70,7 +70,7 @@ class NodeClientsTest {
     @Test
     @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void keepsTheSessionsOfExpressUntilTheyExpire() throws Exception {
-        assumeInstalled("connect-redis");
+        assumeInstalled("express-session");
         try (Served served = new Served()) {
             Process process = node(Redirect.INHERIT, "sessions.js", Integer.toString(served.port()));
             try (BufferedReader output = process.inputReader()) {
