@@ -71,8 +71,10 @@ class NodeClientsTest {
     @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void keepsTheSessionsOfExpressUntilTheyExpire() throws Exception {
         assumeInstalled("express-session");
-        try (Served served = new Served()) {
-            Process process = node(Redirect.INHERIT, "sessions.js", Integer.toString(served.port()));
+        try (LocalCluster cluster = LocalCluster.create("balsa-express", 1, "", TestNodes.FLAGS)) {
+            cluster.startAll();
+            int port = cluster.awaitLeader(PATIENCE).address().getPort();
+            Process process = node(Redirect.INHERIT, "sessions.js", Integer.toString(port));
             try (BufferedReader output = process.inputReader()) {
                 assertThat(output.lines().toList())
                         .containsExactly("stored first second", "left a first", "destroyed 0");
