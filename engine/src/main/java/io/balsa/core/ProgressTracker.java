@@ -24,7 +24,10 @@ final class ProgressTracker {
     /** A leadership begins. */
     void reset(Membership membership, long lastIndex, long nowNs) {
         members = new Progress[0];
-        known.forEach(Progress::beginLeadership);
+        // No lambdas on the way to a leadership: the JVM takes a millisecond to link each, while clients wait.
+        for (Progress peer : known) {
+            peer.beginLeadership();
+        }
         follow(membership, lastIndex, nowNs);
     }
 
@@ -46,7 +49,12 @@ final class ProgressTracker {
     }
 
     private static boolean isVoter(Membership membership, int id) {
-        return membership.voters().stream().anyMatch(voter -> voter.id() == id);
+        for (Member voter : membership.voters()) {
+            if (voter.id() == id) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private Progress recall(int id) {

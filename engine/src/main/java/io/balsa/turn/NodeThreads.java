@@ -92,6 +92,7 @@ public final class NodeThreads {
             messages.start("balsa-messages-" + loop.raft().envelope().nodeId());
         }
         loopThread.start();
+        Thread.startVirtualThread(() -> LeaderRehearsal.run(status.membership()));
     }
 
     public CallForms calls() {
