@@ -43,6 +43,11 @@ public interface SegmentBytes extends AutoCloseable {
         return false;
     }
 
+    /** Passes over bytes that were never written and read as zeros, where that is known without reading them. @return {@code offset} or more */
+    default int afterHole(int offset) {
+        return offset;
+    }
+
     @Override
     void close();
 }

@@ -16,6 +16,9 @@ final class TailCheck {
     /** Bytes that are looked through at a time. */
     private static final int PART = 4096;
 
+    /** After so many zeros the file system is asked for the end of a hole. The first question costs a JVM more than to read a few. */
+    private static final int LIKELY_HOLE = 1 << 20;
+
     private static final byte[] ZEROS = new byte[PART];
 
     private final byte[] part = new byte[PART];
@@ -44,18 +47,24 @@ final class TailCheck {
     /** Where a record may begin, at or after {@code from}; beyond {@code last} when none does. */
     private int nextMagic(SegmentBytes bytes, int from, int last) {
         int at = from;
+        int zerosFrom = from;
         while (at <= last) {
             int length = Math.min(PART, last - at + Integer.BYTES);
             int start = bytes.load(at, length);
             DirectBuffer buffer = bytes.buffer();
-            for (int done = zerosAt(buffer, start, length) & ~3;
-                    done <= length - Integer.BYTES;
-                    done += Integer.BYTES) {
+            int zeros = zerosAt(buffer, start, length);
+            for (int done = zeros & ~3; done <= length - Integer.BYTES; done += Integer.BYTES) {
                 if (buffer.getInt(start + done) == RecordView.MAGIC) {
                     return at + done;
                 }
             }
             at += length & ~3;
+            if (zeros < length) {
+                zerosFrom = at;
+            } else if (at - zerosFrom >= LIKELY_HOLE) {
+                at = Math.max(at, bytes.afterHole(at) & ~3);
+                zerosFrom = at;
+            }
         }
         return at;
     }

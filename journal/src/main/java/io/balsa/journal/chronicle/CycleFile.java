@@ -148,6 +148,11 @@ final class CycleFile implements SegmentBytes {
                 && before.holds(sector, buffer, load(first, FormerSectors.SECTOR));
     }
 
+    @Override
+    public int afterHole(int offset) {
+        return (int) Math.min(length, Holes.endOf(file, offset));
+    }
+
     private @Nullable FormerSectors former() {
         if (!isFormerKnown) {
             try {
