@@ -95,10 +95,7 @@ public final class ChronicleRecordStore implements RecordStore {
         this.syncs = syncs;
         this.rewritten = new RewrittenFiles(syncs);
         this.lock = lock;
-        this.pool = new FilePool(
-                config.directory(),
-                config.writeMode() == WriteMode.MAPPED ? 0 : config.poolSize(),
-                CycleWriter.blockSize(config.segmentSize()));
+        this.pool = new FilePool(config.directory(), config.poolSize(), CycleWriter.blockSize(config.segmentSize()));
         this.files = new SegmentFiles(config.directory(), syncs, pool);
         this.mark = new MarkFile(config.directory(), syncs);
         this.firstLength = CycleWriter.firstLength(config.segmentSize(), nodeId);

@@ -289,10 +289,10 @@ final class FilesAhead {
     /** With fsync recovery has to know what a power cut may bring back there, before the first record. */
     private PreparedFile reuse(Path used, long segment, Path path, long fileLength) throws IOException {
         if (config.durability() == Durability.PAGE_CACHE) {
-            return PreparedFile.reuse(used, segment, path, fileLength);
+            return PreparedFile.reuse(used, segment, path, fileLength, config.writeMode());
         }
         FormerSectors.note(used, segmentSize, fileLength);
-        PreparedFile file = PreparedFile.reuse(used, segment, path, fileLength);
+        PreparedFile file = PreparedFile.reuse(used, segment, path, fileLength, config.writeMode());
         try {
             files.syncSpace(file);
             return file;

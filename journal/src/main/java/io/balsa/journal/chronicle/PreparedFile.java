@@ -1,5 +1,6 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.journal.WriteMode;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -62,8 +63,12 @@ final class PreparedFile {
         }
     }
 
-    /** Gives a file that was written before another name, and zeros at its beginning, so that it holds no record. Its space is allocated. */
-    static PreparedFile reuse(Path used, long segment, Path path, long fileLength) throws IOException {
+    /**
+     * Gives a file that was written before another name, and zeros at its beginning, so that it holds no record. Its space is allocated.
+     *
+     * @param mode with {@code mapped} zeros are written ahead all the same: Chronicle Queue takes other bytes for the header of its next record
+     */
+    static PreparedFile reuse(Path used, long segment, Path path, long fileLength, WriteMode mode) throws IOException {
         RandomAccessFile file = new RandomAccessFile(used.toFile(), "rw");
         boolean isMoved = false;
         try {
@@ -76,7 +81,7 @@ final class PreparedFile {
             while (zeros.hasRemaining()) {
                 file.getChannel().write(zeros, zeros.position());
             }
-            return new PreparedFile(segment, path, file.getChannel(), false, true);
+            return new PreparedFile(segment, path, file.getChannel(), mode == WriteMode.MAPPED, true);
         } catch (IOException failure) {
             file.close();
             if (isMoved) {

@@ -3,6 +3,7 @@ package io.balsa.journal.chronicle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.balsa.journal.WriteMode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -83,7 +84,7 @@ class PreparedFileTest {
         Path path = directory.resolve("file");
         Thread.currentThread().interrupt();
         try {
-            assertThatIOException().isThrownBy(() -> PreparedFile.reuse(used, 1, path, LENGTH));
+            assertThatIOException().isThrownBy(() -> PreparedFile.reuse(used, 1, path, LENGTH, WriteMode.CHANNEL));
         } finally {
             assertThat(Thread.interrupted()).isTrue();
         }

@@ -2,6 +2,7 @@ package io.balsa.journal.chronicle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.journal.WriteMode;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -25,7 +26,7 @@ class ReusedPagesTest {
         Arrays.fill(old, (byte) 1);
         Path used = Files.write(directory.resolve("used"), old);
         Path path = directory.resolve("segment");
-        PreparedFile file = PreparedFile.reuse(used, 1, path, LENGTH);
+        PreparedFile file = PreparedFile.reuse(used, 1, path, LENGTH, WriteMode.CHANNEL);
         Random random = new Random(1);
         try (ChannelWriter writer = new ChannelWriter();
                 RandomAccessFile reader = new RandomAccessFile(path.toFile(), "r")) {
