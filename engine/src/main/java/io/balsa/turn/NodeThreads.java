@@ -87,12 +87,12 @@ public final class NodeThreads {
                 Long.toString(status.term()),
                 Long.toString(status.lastIndex()),
                 status.durability());
+        LeaderRehearsal.begin(status.membership());
         completerThread.start();
         if (messages != null) {
             messages.start("balsa-messages-" + loop.raft().envelope().nodeId());
         }
         loopThread.start();
-        Thread.startVirtualThread(() -> LeaderRehearsal.run(status.membership()));
     }
 
     public CallForms calls() {
