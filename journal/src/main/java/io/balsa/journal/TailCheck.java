@@ -16,7 +16,7 @@ final class TailCheck {
     /** Bytes that are looked through at a time. */
     private static final int PART = 4096;
 
-    /** After so many zeros the file system is asked for the end of a hole. The first question costs a JVM more than to read a few. */
+    /** After so many zeros the file system is asked for the end of a hole. Linking that call costs more than reading so many bytes. */
     private static final int LIKELY_HOLE = 1 << 20;
 
     private static final byte[] ZEROS = new byte[PART];

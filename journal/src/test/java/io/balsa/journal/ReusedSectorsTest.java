@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A power cut brings back the old bytes of a real file that is written again, in the middle of a record that nobody synced. */
 class ReusedSectorsTest {
+    private static final int SYNCED_ZEROS = 64 * 1024;
     private static final String OLD = "o".repeat(30_000);
     private static final String LOST = "l".repeat(8 * TailCheck.SECTOR);
 
@@ -50,6 +51,9 @@ class ReusedSectorsTest {
                     .pollInSameThread()
                     .pollInterval(Duration.ofMillis(1))
                     .until(() -> writesAgain(journal, config));
+            // The zeros at the beginning of the file were synced, so no power cut brings old bytes back there.
+            write(journal, OLD);
+            write(journal, OLD);
             EntryBatch.from(last + 1).commands(1, LOST).appendTo(journal);
             Path file = fileWith(config, LOST);
             Directories.copy(config.directory(), image);
@@ -63,11 +67,8 @@ class ReusedSectorsTest {
 
     /** Writes an entry, and purges. @return whether it is the first one in a file that held another segment before */
     private boolean writesAgain(RecordJournal journal, JournalConfig config) throws IOException {
-        String payload = "entry " + ++last + OLD;
-        EntryBatch.from(last).commands(1, payload).appendTo(journal);
-        journal.flush();
-        threads.syncIfAsked();
-        journal.poll(events);
+        String payload = "entry " + last + OLD;
+        write(journal, payload);
         Path file = fileWith(config, payload);
         Former before = former.get(keyOf(file));
         if (before != null && !before.name().equals(file)) {
@@ -80,9 +81,17 @@ class ReusedSectorsTest {
         return false;
     }
 
+    private void write(RecordJournal journal, String payload) {
+        EntryBatch.from(++last).commands(1, payload).appendTo(journal);
+        journal.flush();
+        threads.syncIfAsked();
+        journal.poll(events);
+    }
+
     private static void loseSector(Path file, byte[] before) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         int sector = (text(bytes).indexOf(LOST) / TailCheck.SECTOR + 2) * TailCheck.SECTOR;
+        assertThat(sector).isGreaterThan(SYNCED_ZEROS);
         assertThat(before[sector + TailCheck.SECTOR - 1]).isNotZero();
         System.arraycopy(before, sector, bytes, sector, TailCheck.SECTOR);
         Files.write(file, bytes);

@@ -33,7 +33,7 @@ final class Holes {
     /**
      * Where the hole ends in which {@code offset} lies.
      *
-     * @return {@code offset} when it lies in none, or when the system does not tell; {@link Long#MAX_VALUE} when no data follows
+     * @return {@code offset} when it lies in none, or when the system does not tell; the present end of the file when no data follows
      */
     static long endOf(Path file, long offset) {
         if (LSEEK == null) {
@@ -45,7 +45,7 @@ final class Holes {
             long data = (long) LSEEK.invokeExact(state, number(opened.getFD()), offset, SEEK_DATA);
             boolean isLast =
                     data < 0 && state.get(JAVA_INT, STATE.byteOffset(PathElement.groupElement("errno"))) == NO_DATA;
-            return isLast ? Long.MAX_VALUE : Math.max(offset, data);
+            return Math.max(offset, isLast ? opened.length() : data);
         } catch (Throwable unknown) {
             // The caller reads the bytes then, and reports what is wrong with the file.
             return offset;

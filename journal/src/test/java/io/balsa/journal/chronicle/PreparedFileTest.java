@@ -77,6 +77,23 @@ class PreparedFileTest {
         file.close(0);
     }
 
+    @Test
+    void aFileThatIsWrittenAgainThroughAMappingGetsZerosAhead() throws IOException {
+        byte[] old = new byte[LENGTH];
+        Arrays.fill(old, (byte) 1);
+        Path used = Files.write(directory.resolve("used"), old);
+        PreparedFile file = PreparedFile.reuse(used, 1, directory.resolve("file"), LENGTH, WriteMode.MAPPED);
+
+        file.fillSlice(LENGTH);
+        file.fillSlice(LENGTH);
+
+        int filled = 2 * PreparedFile.SLICE;
+        assertThat(file.filled()).isEqualTo(filled);
+        assertThat(Arrays.mismatch(Files.readAllBytes(file.path()), new byte[LENGTH]))
+                .isEqualTo(filled);
+        file.close(0);
+    }
+
     /** What makes the write fail here is an interrupt; a full disk does the same. */
     @Test
     void aFileThatCannotBeWrittenAgainLeavesItsNewNameFree() throws IOException {
