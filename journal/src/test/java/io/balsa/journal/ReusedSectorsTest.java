@@ -15,9 +15,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** A power cut brings back the old bytes of a real file that is written again, in the middle of a record that nobody synced. */
 class ReusedSectorsTest {
@@ -37,12 +36,9 @@ class ReusedSectorsTest {
 
     private record Former(Path name, byte[] bytes) {}
 
-    @ParameterizedTest
-    @EnumSource(WriteMode.class)
-    void theRecordIsTornAndNotDamaged(WriteMode mode) throws IOException {
-        JournalConfig config = Directories.config(directory.resolve("live"))
-                .withDurability(Durability.FSYNC)
-                .withWriteMode(mode);
+    @Test
+    void theRecordIsTornAndNotDamaged() throws IOException {
+        JournalConfig config = Directories.config(directory.resolve("live")).withDurability(Durability.FSYNC);
         Path image = directory.resolve("image");
         ChronicleRecordStore store = ChronicleRecordStore.open(config);
         try (RecordJournal journal = new RecordJournal(store, Directories.IDENTITY, config, threads)) {

@@ -95,7 +95,8 @@ public final class ChronicleRecordStore implements RecordStore {
         this.syncs = syncs;
         this.rewritten = new RewrittenFiles(syncs);
         this.lock = lock;
-        this.pool = new FilePool(config.directory(), config.poolSize(), CycleWriter.blockSize(config.segmentSize()));
+        this.pool =
+                new FilePool(config.directory(), FilePool.sizeFor(config), CycleWriter.blockSize(config.segmentSize()));
         this.files = new SegmentFiles(config.directory(), syncs, pool);
         this.mark = new MarkFile(config.directory(), syncs);
         this.firstLength = CycleWriter.firstLength(config.segmentSize(), nodeId);

@@ -1,5 +1,8 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.journal.Durability;
+import io.balsa.journal.JournalConfig;
+import io.balsa.journal.WriteMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +46,12 @@ final class FilePool {
                 paths.filter(file -> file.toString().endsWith(SUFFIX)).sorted().forEach(files::add);
             }
         }
+    }
+
+    /** None with {@code mapped} and {@code fsync}: a node commits half as much in files that it writes again that way as in new ones. */
+    static long sizeFor(JournalConfig config) {
+        boolean isSlower = config.writeMode() == WriteMode.MAPPED && config.durability() == Durability.FSYNC;
+        return isSlower ? 0 : config.poolSize();
     }
 
     /**
