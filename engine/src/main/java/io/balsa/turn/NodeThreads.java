@@ -14,6 +14,7 @@ import io.balsa.message.MessageThread;
 import io.balsa.metrics.FlightEvents;
 import io.balsa.metrics.NodeMetrics;
 import io.balsa.node.Counters;
+import io.balsa.node.LeaderRehearsal;
 import java.util.concurrent.CountDownLatch;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +88,7 @@ public final class NodeThreads {
                 Long.toString(status.term()),
                 Long.toString(status.lastIndex()),
                 status.durability());
-        LeaderRehearsal.begin(status.membership());
+        LeaderRehearsal.begin(status.membership(), ListenerThread::rehearse);
         completerThread.start();
         if (messages != null) {
             messages.start("balsa-messages-" + loop.raft().envelope().nodeId());

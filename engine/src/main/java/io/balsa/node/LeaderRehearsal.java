@@ -1,9 +1,6 @@
-package io.balsa.turn;
+package io.balsa.node;
 
 import io.balsa.api.Membership;
-import io.balsa.api.RaftListener;
-import io.balsa.api.RoleName;
-import io.balsa.listener.ListenerThread;
 import io.balsa.membership.MembershipCodec;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -12,7 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Loads the code that only a candidate or a leader runs. Without a class archive that takes a JVM some 20 ms. A follower would spend them on its
  * loop during its first election, while every client waits.
  */
-final class LeaderRehearsal {
+public final class LeaderRehearsal {
     /** By name, because most are private to their packages. {@code -Xlog:class+load} during {@code bench failover} shows what is missing. */
     static final List<String> CLASSES = List.of(
             "io.balsa.api.PeerState",
@@ -32,20 +29,21 @@ final class LeaderRehearsal {
 
     private LeaderRehearsal() {}
 
-    /** Begins on a thread of its own, once for all nodes of a JVM. */
-    static void begin(Membership membership) {
+    /**
+     * Begins on a thread of its own, once for all nodes of a JVM.
+     *
+     * @param more what other packages rehearse on that thread
+     */
+    public static void begin(Membership membership, Runnable more) {
         if (!IS_BEGUN.getAndSet(true)) {
-            Thread.ofPlatform().daemon().name("balsa-rehearsal").start(() -> run(membership));
+            Thread.ofPlatform().daemon().name("balsa-rehearsal").start(() -> run(membership, more));
         }
     }
 
-    private static void run(Membership membership) {
+    private static void run(Membership membership, Runnable more) {
         try {
             MembershipCodec.encode(membership);
-            ListenerThread nobody =
-                    new ListenerThread(new RaftListener() {}, Thread.ofVirtual().factory(), 1);
-            nobody.onRole(RoleName.LEADER, 0);
-            nobody.end();
+            more.run();
             for (String name : CLASSES) {
                 Class.forName(name);
             }

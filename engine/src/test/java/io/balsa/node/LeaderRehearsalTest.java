@@ -1,4 +1,4 @@
-package io.balsa.turn;
+package io.balsa.node;
 
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
