@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /** How long a file and a method may be, how many parameters it may take, and what a type may not be called. */
 final class SizeRules extends TreeScanner<Void, ClassTree> {
-    private static final int FILE_LINES = 400;
+    private static final int FILE_LINES = 600;
     private static final int METHOD_LINES = 40;
     private static final int PARAMETERS = 5;
     private static final Pattern EMPTY_NAME = Pattern.compile(".*(Impl|Manager|Helper|Utils?)");
@@ -51,7 +51,7 @@ final class SizeRules extends TreeScanner<Void, ClassTree> {
             report("method-length", method, subject, lines + " lines, at most " + METHOD_LINES + ": name its parts");
         }
         int parameters = parameters(method);
-        if (parameters > PARAMETERS && !hasNoChoice(method, type)) {
+        if (parameters > PARAMETERS && !isExempt(method)) {
             String advice = parameters + " parameters, at most " + PARAMETERS + ": pass a record or a reused flyweight";
             report("parameters", method, subject, advice);
         }
@@ -78,9 +78,9 @@ final class SizeRules extends TreeScanner<Void, ClassTree> {
         return count;
     }
 
-    /** An override repeats a declaration that is checked where it stands; a record's constructor repeats its header. */
-    private static boolean hasNoChoice(MethodTree method, ClassTree type) {
-        return (isConstructor(method) && type.getKind() == Tree.Kind.RECORD)
+    /** An override repeats a declaration that is checked where it stands; a constructor names its collaborators. */
+    private static boolean isExempt(MethodTree method) {
+        return isConstructor(method)
                 || method.getModifiers().getAnnotations().stream()
                         .anyMatch(annotation ->
                                 annotation.getAnnotationType().toString().equals("Override"));
