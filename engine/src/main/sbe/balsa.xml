@@ -12,7 +12,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.balsa.codec"
                    id="8112"
-                   version="4"
+                   version="5"
                    semanticVersion="1.0"
                    description="Balsa Raft protocol"
                    byteOrder="littleEndian">
