@@ -8,6 +8,9 @@ final class Session extends KeptCommands {
     private static final int HEADER_LENGTH = 3 * Long.BYTES;
 
     final long id;
+    /** Its key in the queue of {@link Sessions}: never later than {@link #endsAtMs}. Not replicated. */
+    long queuedEndMs;
+
     private final long timeoutMs;
     private long activeMs;
     private long messages;

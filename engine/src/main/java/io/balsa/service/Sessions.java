@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -19,11 +20,19 @@ final class Sessions {
     private static final long TRIM_INTERVAL_MS = 60_000;
 
     private final Long2ObjectHashMap<Session> byId = new Long2ObjectHashMap<>();
+    /**
+     * Every open session, by the time at which it would have ended when it was queued. A command only moves that time on, so it does not touch
+     * the queue: a session that reaches the head and is still alive is queued again.
+     */
+    private final PriorityQueue<Session> byEnd =
+            new PriorityQueue<>(Comparator.comparingLong(session -> session.queuedEndMs));
+
     private @Nullable Session recent;
     /** No session ends before, and none has slots to give back. */
     private long nextLookMs = Long.MAX_VALUE;
 
     private long trimmedAtMs;
+    private long visits;
 
     int size() {
         return byId.size();
@@ -44,7 +53,13 @@ final class Sessions {
 
     private void add(Session session) {
         byId.put(session.id, session);
+        enqueue(session);
         nextLookMs = Math.min(nextLookMs, session.endsAtMs());
+    }
+
+    private void enqueue(Session session) {
+        session.queuedEndMs = session.endsAtMs();
+        byEnd.add(session);
     }
 
     /** Ends the sessions whose time is over. @return whether there were any */
@@ -53,15 +68,34 @@ final class Sessions {
             return false;
         }
         recent = null;
-        boolean haveEnded = byId.values().removeIf(session -> session.endsAtMs() <= nowMs);
+        int before = byId.size();
+        while (nextEndMs() <= nowMs && !byEnd.isEmpty()) {
+            Session first = byEnd.remove();
+            visits++;
+            if (first.endsAtMs() <= nowMs) {
+                byId.remove(first.id);
+            } else {
+                enqueue(first);
+            }
+        }
         if (nowMs - trimmedAtMs >= TRIM_INTERVAL_MS) {
             trimmedAtMs = nowMs;
+            visits += byId.size();
             byId.values().forEach(Session::trim);
         }
-        long nextEndMs =
-                byId.values().stream().mapToLong(Session::endsAtMs).min().orElse(Long.MAX_VALUE);
-        nextLookMs = Math.min(nextEndMs, trimmedAtMs + TRIM_INTERVAL_MS);
-        return haveEnded;
+        nextLookMs = Math.min(nextEndMs(), trimmedAtMs + TRIM_INTERVAL_MS);
+        return byId.size() < before;
+    }
+
+    /** No session ends before this time. */
+    private long nextEndMs() {
+        Session first = byEnd.peek();
+        return first == null ? Long.MAX_VALUE : first.queuedEndMs;
+    }
+
+    /** How often {@link #reach} has looked at a session: the measure of its work. */
+    long visits() {
+        return visits;
     }
 
     /** All of them as bytes, in the order of their ids; none for none. */
