@@ -3,6 +3,7 @@ package io.balsa.server.cli;
 import io.balsa.server.console.Table;
 import io.balsa.server.survey.ClusterReport;
 import io.balsa.server.survey.MemberReport;
+import io.balsa.server.survey.Survey;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -25,8 +26,10 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ClusterReport report = options.take(options.survey());
+        Survey survey = options.survey();
+        ClusterReport report = options.take(survey);
         if (report == null) {
+            options.explainSilence(survey);
             return ExitCode.SOFTWARE;
         }
         PrintWriter out = options.spec().commandLine().getOut();

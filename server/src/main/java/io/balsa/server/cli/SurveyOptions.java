@@ -5,6 +5,7 @@ import io.balsa.server.console.StillBusy;
 import io.balsa.server.doctor.Doctor;
 import io.balsa.server.survey.ClusterReport;
 import io.balsa.server.survey.Survey;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +36,8 @@ final class SurveyOptions {
             description = "table or json (default: ${DEFAULT-VALUE}).")
     private ClusterCall.Output output = ClusterCall.Output.TABLE;
 
+    private List<BalsaConfig> nodes = List.of();
+
     boolean isJson() {
         return output == ClusterCall.Output.JSON;
     }
@@ -45,7 +48,8 @@ final class SurveyOptions {
 
     /** Made once, and asked as often as you like. */
     Survey survey() {
-        List<BalsaConfig> nodes = files.stream().map(NodeFile::load).toList();
+        nodes = files.stream().map(NodeFile::load).toList();
+        requireOneCluster();
         Map<Integer, Doctor> doctors = new HashMap<>();
         nodes.forEach(config -> doctors.put(config.cluster().nodeId(), new Doctor(config)));
         return Survey.of(nodes, id -> {
@@ -54,18 +58,39 @@ final class SurveyOptions {
         });
     }
 
-    /** Null when no member answers, which it says. */
+    private void requireOneCluster() {
+        String first = nodes.getFirst().cluster().name();
+        for (int i = 1; i < nodes.size(); i++) {
+            String name = nodes.get(i).cluster().name();
+            if (!name.equals(first)) {
+                throw new UserError(files.getFirst() + " is of the cluster " + first + ", " + files.get(i) + " of "
+                        + name + "; name the files of one cluster");
+            }
+        }
+    }
+
+    /** Null when no member answers; {@link #explainSilence} then says why. */
     @Nullable
     ClusterReport take(Survey survey) {
         try (StillBusy busy = new StillBusy(spec.commandLine().getErr(), "asking the members")) {
-            ClusterReport report = survey.take();
-            if (report == null) {
-                spec.commandLine()
-                        .getErr()
-                        .println("balsa: no node answers where its file says; name the files of others too: --config"
-                                + " node1.conf node2.conf");
-            }
-            return report;
+            return survey.take();
         }
+    }
+
+    /** Prints what is known of the node of each file. */
+    void explainSilence(Survey survey) {
+        PrintWriter err = spec.commandLine().getErr();
+        List<Integer> ids =
+                nodes.stream().map(node -> node.cluster().nodeId()).distinct().toList();
+        boolean namesAll = nodes.stream()
+                .flatMap(node -> node.cluster().initialMembers().all().stream())
+                .allMatch(member -> ids.contains(member.id()));
+        err.println("balsa: no node answers where its file says"
+                + (namesAll ? "" : "; name the files of others too: --config node1.conf node2.conf"));
+        ids.forEach(id -> err.println("  node " + id + ": " + survey.whySilent(id)));
+        err.println(
+                "See the end of each node's log, and balsa doctor on its machine. A node that is embedded in another"
+                        + " program has no Redis port: ask it with balsa member list.");
+        err.flush();
     }
 }

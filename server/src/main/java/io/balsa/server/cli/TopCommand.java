@@ -63,6 +63,11 @@ final class TopCommand implements Callable<Integer> {
                 rates.note(report, System.nanoTime());
                 out.print(options.isJson() ? json(report) : picture(report, isTerminal));
                 out.flush();
+            } else {
+                // The last picture must not stay on the screen as if it were still true.
+                out.print(isTerminal && !options.isJson() ? HOME_AND_CLEAR : "");
+                out.flush();
+                options.explainSilence(survey);
             }
         }
         return isWell ? ExitCode.OK : ExitCode.SOFTWARE;

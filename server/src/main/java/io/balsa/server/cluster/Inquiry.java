@@ -3,6 +3,7 @@ package io.balsa.server.cluster;
 import io.balsa.server.client.ErrorReply;
 import io.balsa.server.client.RedisClient;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
@@ -22,6 +23,8 @@ public record Inquiry(Outcome outcome, @Nullable NodeInfo info) {
         ANSWERED,
         /** Nothing takes connections there, or it ended while it was asked. */
         NOBODY,
+        /** The host is unknown, has no route, or ignores connections. A node may run there all the same. */
+        UNREACHABLE,
         /** A process took the connection, and sent nothing in time. */
         STANDS_STILL,
         /** A server that works has all the clients that it takes. */
@@ -34,8 +37,10 @@ public record Inquiry(Outcome outcome, @Nullable NodeInfo info) {
     public static Inquiry at(InetSocketAddress address, Duration patience) {
         try (RedisClient client = new RedisClient(address, patience)) {
             return of(client);
-        } catch (IOException e) {
+        } catch (ConnectException e) {
             return new Inquiry(Outcome.NOBODY, null);
+        } catch (IOException e) {
+            return new Inquiry(Outcome.UNREACHABLE, null);
         }
     }
 

@@ -58,7 +58,7 @@ record OwnNode(State state, @Nullable MemberReport report, Map<Integer, Long> cl
             case ANSWERED -> isOwn(config, inquiry.info()) ? State.RUNS : State.ENDED;
             case FULL -> State.FULL;
             case STANDS_STILL -> State.STANDS_STILL;
-            case NOBODY, FOREIGN -> State.ENDED;
+            case NOBODY, UNREACHABLE, FOREIGN -> State.ENDED;
         };
     }
 

@@ -15,27 +15,44 @@ final class Diagnosis {
     private static final long MIB = 1L << 20;
     static final String LOOK_THERE =
             "see that it runs, what its log says last, and what balsa doctor says on its machine";
+    static final String IS_DOWN = "it is down; see what its log says last, and what balsa doctor says on its machine";
+    /** The least time between two looks. */
+    static final long PAUSE_MS = 500;
     /** Of a member that works. */
     static final String TAKES_NO_MORE = "it has as many clients as balsa.server.max-connections allows";
 
     private static final String LOST_DATA = ": see \"Lost data\" in docs/operating.md";
 
     private final List<Place> members;
+    private final Map<Integer, NodeInfo> before;
     private final Map<Integer, NodeInfo> answers;
+    private final long pauseMs;
     private final @Nullable NodeInfo leader;
     private final long committedBefore;
     private final Function<Place, String> ends;
 
-    /**
-     * @param before  answers by id, half a second old, or the same as {@code answers}
-     * @param answers by id, of those that answered
-     * @param ends    why a member that does not answer may have ended, empty when nobody knows
-     */
     Diagnosis(
             List<Place> members,
             Map<Integer, NodeInfo> before,
             Map<Integer, NodeInfo> answers,
             Function<Place, String> ends) {
+        this(members, before, answers, ends, PAUSE_MS);
+    }
+
+    /**
+     * @param before  answers by id from an earlier look, or the same as {@code answers}
+     * @param answers by id, of those that answered
+     * @param ends    why a member that does not answer may have ended, empty when nobody knows
+     * @param pauseMs between the two looks; several heartbeats long
+     */
+    Diagnosis(
+            List<Place> members,
+            Map<Integer, NodeInfo> before,
+            Map<Integer, NodeInfo> answers,
+            Function<Place, String> ends,
+            long pauseMs) {
+        this.before = before;
+        this.pauseMs = pauseMs;
         this.ends = ends;
         this.members = members;
         this.answers = answers;
@@ -62,6 +79,13 @@ final class Diagnosis {
                 .anyMatch(member -> seenByLeader(member.id(), "lag") != 0 || isApplying(answers.get(member.id())));
     }
 
+    /** Whether a member does not answer although others still count on it. It may just have ended, so another look decides. */
+    boolean hasSuspect() {
+        return members.stream()
+                .map(Place::id)
+                .anyMatch(id -> !answers.containsKey(id) && (isHeard(id) || followers(id) > 0));
+    }
+
     private boolean isApplying(@Nullable NodeInfo member) {
         return leader != null && member != null && member.appliedIndex() < leader.commitIndex();
     }
@@ -76,7 +100,8 @@ final class Diagnosis {
             int followed = followed();
             String summary = followed == 0
                     ? withoutLeader()
-                    : "node " + followed + " leads in term " + term + ", as the others say, and takes no more clients; "
+                    : "node " + followed + " leads in term " + term + ", as the others say, and "
+                            + (takesNoMore(followed) ? "takes no more clients; " : "does not answer clients; ")
                             + unwell + " of " + members.size() + " members need help";
             return new ClusterReport(false, followed, term, commit, summary, reports);
         }
@@ -86,15 +111,35 @@ final class Diagnosis {
         return new ClusterReport(unwell == 0, id, leader.term(), commit, summary, reports);
     }
 
-    /** Id of a leader that works and has no room for this question; 0 for none. A majority has to name it, itself included. */
+    /** Id of a leader that works and does not answer this question; 0 for none. A majority has to name it, itself included. */
     private int followed() {
         return members.stream()
                 .filter(member -> !answers.containsKey(member.id()))
                 .filter(member -> followers(member.id()) >= members.size() / 2)
-                .filter(member -> ends.apply(member).equals(TAKES_NO_MORE))
+                .filter(member -> takesNoMore(member.id()) || isHeardByFollower(member.id()))
                 .mapToInt(Place::id)
                 .findFirst()
                 .orElse(0);
+    }
+
+    private boolean takesNoMore(int id) {
+        return members.stream()
+                .anyMatch(member -> member.id() == id && ends.apply(member).equals(TAKES_NO_MORE));
+    }
+
+    private boolean isHeardByFollower(int id) {
+        return answers.values().stream().anyMatch(own -> own.leaderId() == id && heardBetweenLooks(own, id));
+    }
+
+    /**
+     * Whether a member that did not answer the first look has been heard since. {@code answers=yes} alone proves nothing: it
+     * stays for several election timeouts after a member has died.
+     */
+    private boolean heardBetweenLooks(NodeInfo witness, int id) {
+        Map<String, String> seen = seen(witness, id);
+        long silentMs = Long.parseLong(seen.getOrDefault("silent_ms", "-1"));
+        // The last frames of a dead member may have arrived a little after the first look.
+        return !before.containsKey(id) && silentMs >= 0 && silentMs < pauseMs * 4 / 5;
     }
 
     private long followers(int id) {
@@ -155,16 +200,28 @@ final class Diagnosis {
     }
 
     private String silent(Place member) {
-        if (leader != null && isHeard(member.id())) {
+        String end = ends.apply(member);
+        if (leader != null && heardBetweenLooks(leader, member.id())) {
             return member.clients() == null
                     ? "is heard by the leader, and has not told yet where its clients are"
-                    : "is heard by the leader, but does not answer clients";
+                    : "is heard by the leader, but does not answer clients: " + whyNotClients(member, end);
         }
-        String end = ends.apply(member);
+        if (leader == null && isHeardByFollower(member.id())) {
+            return "is heard by its followers, but does not answer clients: " + whyNotClients(member, end);
+        }
         if (!end.isEmpty()) {
             return "does not answer: " + end;
         }
         return member.clients() == null ? "could not be asked" : "does not answer: " + LOOK_THERE;
+    }
+
+    private static String whyNotClients(Place member, String end) {
+        if (end.equals(TAKES_NO_MORE)) {
+            return end;
+        }
+        return member.clients() == null
+                ? "name its file too"
+                : "see balsa.server.address, and that TCP gets through to " + member.shownClients();
     }
 
     private String note(Place member, NodeInfo own) {
@@ -193,7 +250,7 @@ final class Diagnosis {
     /** The same of a member that has ended since. */
     static String lastShortage(NodeInfo last) {
         return hasFullDisk(last)
-                ? LOOK_THERE + "; its disk had " + last.number("disk_free") / MIB + " MiB left when it last answered"
+                ? "its disk had " + last.number("disk_free") / MIB + " MiB left when it last answered"
                 : "";
     }
 
@@ -241,12 +298,14 @@ final class Diagnosis {
 
     /** What the leader says of a member: {@code answers=yes,silent_ms=12,lag=0}. */
     private Map<String, String> seen(int id) {
+        return leader == null ? Map.of() : seen(leader, id);
+    }
+
+    private static Map<String, String> seen(NodeInfo witness, int id) {
         Map<String, String> values = new HashMap<>();
-        if (leader != null) {
-            for (String pair : leader.text("member" + id).split(",")) {
-                String[] parts = pair.split("=", 2);
-                values.put(parts[0], parts[parts.length - 1]);
-            }
+        for (String pair : witness.text("member" + id).split(",")) {
+            String[] parts = pair.split("=", 2);
+            values.put(parts[0], parts[parts.length - 1]);
         }
         return values;
     }

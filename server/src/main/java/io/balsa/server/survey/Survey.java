@@ -18,23 +18,24 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Asks every member of a cluster how it stands. One thread. */
 public final class Survey {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
-    /** Who lacks what was committed so long ago lags; under load everybody lacks the newest. */
-    private static final long LATE_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int HEARTBEATS_BETWEEN_LOOKS = 3;
 
     private final String cluster;
     private final Map<Integer, InetSocketAddress> given;
     private final Set<InetSocketAddress> entries;
     private final IntFunction<String> disks;
+    /** Between two looks. A member lags if it lacks what was committed before, and is alive if it was heard since. */
+    private final long pauseMs;
+
     private final Map<Integer, NodeInfo> lastWords = new HashMap<>();
     /** What came of the last question to each. */
-    private final Map<InetSocketAddress, Inquiry.Outcome> outcomes = new ConcurrentHashMap<>();
+    private final Map<InetSocketAddress, Inquiry> inquiries = new ConcurrentHashMap<>();
 
     /**
      * Asks nobody yet.
@@ -57,6 +58,16 @@ public final class Survey {
             Map<Integer, InetSocketAddress> members,
             Collection<InetSocketAddress> others,
             IntFunction<String> disks) {
+        this(cluster, members, others, disks, 0);
+    }
+
+    private Survey(
+            String cluster,
+            Map<Integer, InetSocketAddress> members,
+            Collection<InetSocketAddress> others,
+            IntFunction<String> disks,
+            long heartbeatMs) {
+        this.pauseMs = Math.max(Diagnosis.PAUSE_MS, HEARTBEATS_BETWEEN_LOOKS * heartbeatMs);
         this.disks = disks;
         this.cluster = cluster;
         this.given = Map.copyOf(members);
@@ -84,7 +95,9 @@ public final class Survey {
                 others.add(new InetSocketAddress(Place.hostOf(member.address()), server.port()));
             }
         }
-        return new Survey(nodes.getFirst().cluster().name(), own, others, disks);
+        BalsaConfig first = nodes.getFirst();
+        long heartbeatMs = TimeUnit.NANOSECONDS.toMillis(first.raft().heartbeatIntervalNs());
+        return new Survey(first.cluster().name(), own, others, disks, heartbeatMs);
     }
 
     /** Where a node is reached from its own machine. */
@@ -109,6 +122,17 @@ public final class Survey {
     public @Nullable ClusterReport take() {
         Found found = find();
         return found.members.isEmpty() ? null : report(found.members, found.places);
+    }
+
+    /** Why the node of a given file did not answer the last {@link #take}, as far as it can be seen from here. */
+    public String whySilent(int id) {
+        InetSocketAddress clients = given.get(id);
+        if (clients == null) {
+            return withDisk(id, "its file sets balsa.server.port = 0, so its port is not known");
+        }
+        Place place = new Place(id, "", clients);
+        String found = foundAt(place);
+        return withDisk(id, found.isEmpty() ? "nothing listens at " + place.shownClients() : found);
     }
 
     /**
@@ -158,39 +182,76 @@ public final class Survey {
 
     private ClusterReport report(List<Place> known, Map<Integer, InetSocketAddress> places) {
         Map<Integer, NodeInfo> before = askAll(known);
-        Diagnosis early = new Diagnosis(known, before, before, this::endOf);
+        Diagnosis early = new Diagnosis(known, before, before, member -> endOf(member, before));
         NodeInfo leader = early.leader();
         // Who was asked first may be cut off, and know other members than the leader does.
         List<Place> members = leader == null ? known : placed(Place.of(leader, null), places);
-        if (members.equals(known) && !early.hasLag()) {
+        if (members.equals(known) && !early.hasLag() && !early.hasSuspect()) {
             return early.report();
         }
-        LockSupport.parkNanos(LATE_NS);
-        return new Diagnosis(members, before, askAll(members), this::endOf).report();
+        pause();
+        Map<Integer, NodeInfo> answers = askAll(members);
+        return new Diagnosis(members, before, answers, member -> endOf(member, answers), pauseMs).report();
+    }
+
+    private void pause() {
+        try {
+            Thread.sleep(pauseMs);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Why a member may have ended; empty when nobody knows. */
-    private String endOf(Place member) {
+    private String endOf(Place member, Map<Integer, NodeInfo> answers) {
+        String found = foundAt(member);
+        if (found.equals(Diagnosis.TAKES_NO_MORE)) {
+            return found;
+        }
+        if (found.isEmpty() && member.clients() != null) {
+            // Without a leader that misses it too, a closed port may only mean that it listens elsewhere.
+            found = answers.values().stream().anyMatch(NodeInfo::isLeader) ? Diagnosis.IS_DOWN : Diagnosis.LOOK_THERE;
+        }
+        return withDisk(member.id(), found);
+    }
+
+    /** What is in the member's place instead of it; empty when nothing listens there, or the place is not known. */
+    private String foundAt(Place member) {
         InetSocketAddress clients = member.clients();
-        Inquiry.Outcome outcome = clients == null ? Inquiry.Outcome.NOBODY : outcomes.get(clients);
-        if (outcome == Inquiry.Outcome.STANDS_STILL) {
-            return "its process takes connections at " + member.shownClients()
-                    + " and stands still: see that nobody stopped it, and what its log says last";
+        Inquiry inquiry = clients == null ? null : inquiries.get(clients);
+        if (inquiry == null) {
+            return "";
         }
-        if (outcome == Inquiry.Outcome.FULL) {
-            return Diagnosis.TAKES_NO_MORE;
+        String at = member.shownClients();
+        NodeInfo info = inquiry.info();
+        if (info != null) {
+            String other = info.isOf(cluster) ? "" : " of the cluster " + info.text("cluster_name");
+            return "node " + info.number("node_id") + other + " answers at " + at + " instead";
         }
-        String seen = disks.apply(member.id());
-        if (!seen.isEmpty()) {
-            return Diagnosis.LOOK_THERE + "; " + seen;
+        return switch (inquiry.outcome()) {
+            case STANDS_STILL ->
+                "its process takes connections at " + at
+                        + " and stands still: see that nobody stopped it, and what its log says last";
+            case FULL -> Diagnosis.TAKES_NO_MORE;
+            case FOREIGN -> "a program that is not a Balsa node answers at " + at;
+            case UNREACHABLE -> at + " cannot be reached from here: check the host name, the machine and the network";
+            case NOBODY, ANSWERED -> "";
+        };
+    }
+
+    /** Adds what is known of the member's disk. */
+    private String withDisk(int id, String reason) {
+        String disk = disks.apply(id);
+        NodeInfo last = lastWords.get(id);
+        if (disk.isEmpty() && last != null) {
+            disk = Diagnosis.lastShortage(last);
         }
-        NodeInfo last = lastWords.get(member.id());
-        return last == null ? "" : Diagnosis.lastShortage(last);
+        return reason.isEmpty() || disk.isEmpty() ? reason + disk : reason + "; " + disk;
     }
 
     private @Nullable NodeInfo ask(InetSocketAddress address) {
         Inquiry inquiry = Inquiry.at(address, PATIENCE);
-        outcomes.put(address, inquiry.outcome());
+        inquiries.put(address, inquiry);
         NodeInfo info = inquiry.info();
         return info != null && info.isOf(cluster) ? info : null;
     }

@@ -1,28 +1,39 @@
 package io.balsa.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.server.SaysWhySkipped;
 import io.balsa.server.client.RedisClient;
+import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
+import io.balsa.server.cluster.SmallDisk;
 import io.balsa.server.cluster.TestNodes;
 import io.balsa.server.survey.ClusterReport;
 import io.balsa.server.survey.MemberReport;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import tools.jackson.databind.json.JsonMapper;
 
 /** What an operator is told of a cluster of real processes while one thing after the other goes wrong. */
+@ExtendWith(SaysWhySkipped.class)
 class StatusCommandTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** Log is given back soon, and a member that needs a snapshot gets it slowly. */
@@ -50,7 +61,11 @@ class StatusCommandTest {
 
             NodeProcess follower = cluster.node(leader.id() % 3 + 1);
             follower.kill();
-            await(file, follower, "does not answer: see that it runs");
+            assertThat(report(file).members().get(follower.id() - 1).note())
+                    .as("at once, while the leader still counts it as answering")
+                    .startsWith("does not answer")
+                    .doesNotContain("is heard");
+            await(file, follower, "does not answer: it is down");
             assertThat(run("status", "--config", file.toString()).exitCode).isOne();
 
             write(leader);
@@ -84,12 +99,48 @@ class StatusCommandTest {
 
     @Test
     void whoAsksANodeThatDoesNotRunIsToldWhatToDo() throws Exception {
-        try (LocalCluster cluster = LocalCluster.create("balsa-status", 1, "", List.of())) {
+        try (LocalCluster cluster = LocalCluster.create("balsa-status", 2, "", List.of())) {
             Answer nobody = run(
                     "status", "--config", cluster.folder().resolve("node1.conf").toString());
             assertThat(nobody.err).contains("name the files of others too");
             assertThat(nobody.exitCode).isOne();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"status", "top --count 1"})
+    void fullDisksAreNamedWhenNoNodeAnswers(String command, @TempDir Path folder) throws Exception {
+        assumeTrue(SmallDisk.canMount(), "no disk can be mounted here");
+        Path data = Files.createDirectory(folder.resolve("data"));
+        Path file = Files.writeString(folder.resolve("node.conf"), alone("test"));
+        List<String> words = new ArrayList<>(List.of(command.split(" ")));
+        words.addAll(List.of("--config", file.toString()));
+        try (SmallDisk disk = SmallDisk.mount(data, 1)) {
+            Process process = new ProcessBuilder(disk.balsa(words))
+                    .redirectErrorStream(true)
+                    .start();
+            assertThat(process.getInputStream())
+                    .asString(StandardCharsets.UTF_8)
+                    .contains("node 1: nothing listens at ", "; only 1 MiB are left on the disk of " + data)
+                    .doesNotContain("name the files of others");
+            assertThat(process.waitFor()).isOne();
+        }
+    }
+
+    @Test
+    void filesOfTwoClustersAreRefused(@TempDir Path folder) throws IOException {
+        Path first = Files.writeString(folder.resolve("a.conf"), alone("red"));
+        Path second = Files.writeString(folder.resolve("b.conf"), alone("blue"));
+        Answer answer = run("status", "--config", first.toString(), second.toString());
+        assertThat(answer.err).contains("a.conf is of the cluster red", "b.conf of blue");
+        assertThat(answer.exitCode).isEqualTo(2);
+    }
+
+    private static String alone(String cluster) throws IOException {
+        return """
+            balsa.cluster { name = %s, members = [{ id = 1, address = "127.0.0.1:1" }] }
+            balsa { node.id = 1, journal.directory = data, server.port = %d }
+            """.formatted(cluster, FreePorts.tcp(1).getFirst());
     }
 
     private static void write(NodeProcess node) throws IOException {

@@ -38,7 +38,7 @@ class FullDiskTest {
 
     @Test
     void itIsToldBeforeItEndsTheNodeAndAfterwards() throws Exception {
-        assumeTrue(canMount(), "no disk can be mounted here");
+        assumeTrue(SmallDisk.canMount(), "no disk can be mounted here");
         try (LocalCluster cluster = LocalCluster.create("balsa-full", 3, SETTINGS, TestNodes.FLAGS)) {
             Path data = Files.createDirectories(cluster.folder().resolve("node3"));
             try (SmallDisk disk = SmallDisk.mount(data, DISK_MIB)) {
@@ -109,14 +109,6 @@ class FullDiskTest {
                     missing -= "OK".equals(client.receive()) ? 1 : 0;
                 }
             }
-        }
-    }
-
-    private static boolean canMount() {
-        try (SmallDisk any = SmallDisk.mount(Path.of("/mnt"), 1)) {
-            return true;
-        } catch (IOException e) {
-            return false;
         }
     }
 

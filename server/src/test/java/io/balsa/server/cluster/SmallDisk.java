@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A disk in memory, which only processes see that are started on it. It is gone when they have ended and this was closed. */
-final class SmallDisk implements AutoCloseable {
+public final class SmallDisk implements AutoCloseable {
     private final Process holder;
 
     private SmallDisk(Process holder) {
@@ -16,7 +16,7 @@ final class SmallDisk implements AutoCloseable {
     }
 
     /** @throws IOException when this user may mount nothing */
-    static SmallDisk mount(Path folder, int mib) throws IOException {
+    public static SmallDisk mount(Path folder, int mib) throws IOException {
         String script = "mount -t tmpfs -o size=" + mib + "m tmpfs \"$0\" && echo mounted && exec cat";
         Process holder = new ProcessBuilder("unshare", "-m", "sh", "-c", script, folder.toString())
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -28,11 +28,24 @@ final class SmallDisk implements AutoCloseable {
         return new SmallDisk(holder);
     }
 
+    public static boolean canMount() {
+        try (SmallDisk any = mount(Path.of("/mnt"), 1)) {
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /** The same command, for a process that sees the disk. */
     List<String> on(List<String> command) {
         List<String> all = new ArrayList<>(List.of("nsenter", "-m", "-t", Long.toString(holder.pid())));
         all.addAll(command);
         return all;
+    }
+
+    /** A command of {@code balsa}, for a process that sees the disk. */
+    public List<String> balsa(List<String> arguments) {
+        return on(JavaCommand.of("io.balsa.server.Main", TestNodes.FLAGS, arguments));
     }
 
     @Override

@@ -35,7 +35,7 @@ class DiagnosisTest {
                 "member1",
                 "answers=yes,silent_ms=0,lag=0",
                 "member2",
-                "answers=" + answers + ",silent_ms=2,lag=0"));
+                "answers=" + answers + ",silent_ms=" + (answers.equals("yes") ? 2 : 9000) + ",lag=0"));
     }
 
     private static NodeInfo follower(long applied) {
@@ -101,8 +101,7 @@ class DiagnosisTest {
                         .members()
                         .getLast()
                         .note())
-                .startsWith("does not answer: see that it runs")
-                .endsWith("; its disk had 1 MiB left when it last answered");
+                .isEqualTo("does not answer: its disk had 1 MiB left when it last answered");
     }
 
     /** The leader still knows how far its log reached. */
@@ -146,6 +145,59 @@ class DiagnosisTest {
                         .report()
                         .summary())
                 .as("a leader that may have ended")
+                .startsWith("there is no leader");
+    }
+
+    private static NodeInfo hearing(NodeInfo witness, int member, long silentMs) {
+        Map<String, String> fields = new HashMap<>(witness.fields());
+        fields.put("member" + member, "answers=yes,silent_ms=" + silentMs + ",lag=0");
+        return new NodeInfo(fields);
+    }
+
+    private static String noteOfSecond(Map<Integer, NodeInfo> before, long silentMs, long pauseMs) {
+        List<Place> members = List.of(new Place(1, "a:1", CLIENTS), new Place(2, "b:1", CLIENTS));
+        Map<Integer, NodeInfo> answers = Map.of(1, hearing(leader(100), 2, silentMs));
+        return new Diagnosis(members, before, answers, member -> Diagnosis.IS_DOWN, pauseMs)
+                .report()
+                .members()
+                .getLast()
+                .note();
+    }
+
+    @Test
+    void aKilledMemberIsDownWhileTheLeaderStillCountsItAsAnswering() {
+        Map<Integer, NodeInfo> before = Map.of(1, leader(100));
+        assertThat(diagnosis(before, before).hasSuspect()).isTrue();
+        assertThat(noteOfSecond(before, 502, 500)).startsWith("does not answer: it is down");
+        assertThat(noteOfSecond(answers(100, 100), 2, 500))
+                .as("killed between the two looks")
+                .startsWith("does not answer: it is down");
+    }
+
+    @Test
+    void aMemberThatWasHeardAfterItFailedToAnswerIsAlive() {
+        Map<Integer, NodeInfo> before = Map.of(1, leader(100));
+        assertThat(noteOfSecond(before, 30, 500))
+                .isEqualTo("is heard by the leader, but does not answer clients: see balsa.server.address, and that TCP"
+                        + " gets through to a:2");
+        assertThat(noteOfSecond(before, 900, 3000)).as("with slow heartbeats").startsWith("is heard by the leader");
+    }
+
+    @Test
+    void aLeaderWhoseRedisPortIsBlockedStillLeads() {
+        NodeInfo follower = new NodeInfo(Map.of("node_id", "2", "role", "follower", "term", "7", "leader_id", "1"));
+        List<Place> members = List.of(new Place(1, "a:1", CLIENTS), new Place(2, "b:1", CLIENTS));
+        Map<Integer, NodeInfo> heard = Map.of(2, hearing(follower, 1, 20));
+        Diagnosis blocked = new Diagnosis(members, heard, heard, member -> "");
+        assertThat(blocked.hasSuspect()).isTrue();
+        assertThat(blocked.report().summary())
+                .startsWith("node 1 leads in term 7, as the others say, and does not answer clients");
+        assertThat(blocked.report().members()).extracting(MemberReport::isWell).containsExactly(false, true);
+
+        assertThat(new Diagnosis(members, heard, Map.of(2, hearing(follower, 1, 520)), member -> "")
+                        .report()
+                        .summary())
+                .as("killed, and not replaced yet")
                 .startsWith("there is no leader");
     }
 }

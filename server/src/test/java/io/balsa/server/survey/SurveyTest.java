@@ -106,6 +106,24 @@ class SurveyTest {
         }
     }
 
+    @Test
+    void whenNobodyAnswersEachNodeHasItsReason() throws IOException {
+        try (RunningNode stranger = alone(1)) {
+            Map<Integer, InetSocketAddress> members = Map.of(
+                    1, stranger.address(),
+                    2, new InetSocketAddress("127.0.0.1", FreePorts.tcp(1).getFirst()),
+                    3, InetSocketAddress.createUnresolved("mistyped", 7003));
+            Survey survey = new Survey("other", members, List.of(), id -> id == 2 ? "3 MiB are left" : "");
+            assertThat(survey.take()).isNull();
+            assertThat(survey.whySilent(1)).startsWith("node 1 of the cluster test answers at ");
+            assertThat(survey.whySilent(2))
+                    .startsWith("nothing listens at 127.0.0.1:")
+                    .endsWith("; 3 MiB are left");
+            assertThat(survey.whySilent(3)).startsWith("mistyped:7003 cannot be reached from here");
+            assertThat(survey.whySilent(4)).contains("balsa.server.port = 0");
+        }
+    }
+
     private static @Nullable ClusterReport take(String cluster, InetSocketAddress first, InetSocketAddress second) {
         return new Survey(cluster, Map.of(1, first, 2, second), List.of()).take();
     }
