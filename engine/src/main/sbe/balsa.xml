@@ -327,14 +327,16 @@
     <!-- In the journal: templates from 30 on. A record is RecordHeader, one of the others, and a trailing copy of the checksum. -->
 
     <sbe:message name="RecordHeader" id="30" blockLength="40" description="Before every record; `magic` is stored last where it is stored through a mapping">
-        <field name="magic" id="1" type="int32"/>
-        <field name="checksum" id="2" type="int32" description="CRC32C of the bytes from `length` to before the trailer"/>
+        <field name="magic" id="1" type="int32" description="Fixed in SEGMENT records and with formatVersion 2; else `saltLow` of the segment"/>
+        <field name="checksum" id="2" type="int32" description="CRC32C of the bytes from `length` to before the trailer; mixed with the segment's salt where the magic is not fixed"/>
         <field name="length" id="3" type="int32" description="Of the whole record with header and trailer"/>
         <field name="previous" id="4" type="int32" description="Checksum of the record before this one"/>
         <field name="position" id="5" type="int64" description="Of the stream, before this record"/>
         <field name="durable" id="6" type="int64" description="Position of the stream that was durable when this was written"/>
         <field name="recordType" id="7" type="RecordType"/>
         <field name="formatVersion" id="8" type="uint8"/>
+        <field name="saltHigh" id="9" type="uint16" sinceVersion="5" description="SEGMENT with formatVersion 3: bits 32 to 47 of the salt of the segment's other records; else 0"/>
+        <field name="saltLow" id="10" type="int32" sinceVersion="5" description="Its bits 0 to 31"/>
     </sbe:message>
 
     <sbe:message name="SegmentRecord" id="31" blockLength="88" description="Replay may begin here">

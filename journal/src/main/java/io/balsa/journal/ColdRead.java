@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class ColdRead {
     private final long token;
     private final long segment;
+    private final Salt salt;
     private final int startOffset;
     private final long fromIndex;
     private final long toIndex;
@@ -29,6 +30,7 @@ final class ColdRead {
     ColdRead(EntryIndex index, int mark, Request request) {
         this.token = request.token();
         this.segment = index.segmentOf(mark);
+        this.salt = index.saltOf(segment);
         this.startOffset = index.offsetOf(mark);
         this.fromIndex = request.fromIndex();
         this.toIndex = Math.min(request.toIndex(), index.lastIndexFrom(mark));
@@ -50,6 +52,7 @@ final class ColdRead {
     /** Collects the frames. */
     void run(SegmentBytes bytes) {
         RecordView record = new RecordView();
+        record.expect(salt);
         for (int offset = startOffset; nextIndex <= toIndex && !full; offset = bytes.recordAt(record.end())) {
             if (offset == SegmentBytes.NONE || !record.wrap(bytes, offset)) {
                 throw new JournalException("no intact record at offset " + offset

@@ -22,6 +22,9 @@ final class EntryIndex {
     private boolean borderNext = true;
     private long spacing = FIRST_SPACING;
     private long sinceMark;
+    private Salt salt = Salt.NONE;
+    /** The first segment with that salt. Those before it are of an earlier release. */
+    private long saltedFrom;
 
     EntryIndex(int maxMarks) {
         this.maxMarks = maxMarks;
@@ -31,7 +34,11 @@ final class EntryIndex {
     }
 
     /** A segment begins; its entries will start at {@code nextIndex} unless it truncates. */
-    void segmentBegins(long segment, long nextIndex) {
+    void segmentBegins(long segment, Salt ofSegment, long nextIndex) {
+        if (salt.isNone()) {
+            salt = ofSegment;
+            saltedFrom = segment;
+        }
         if (segmentCount == segments.length) {
             segments = Arrays.copyOf(segments, segmentCount * 2);
             lowestIndexes = Arrays.copyOf(lowestIndexes, segmentCount * 2);
@@ -39,6 +46,10 @@ final class EntryIndex {
         segments[segmentCount] = segment;
         lowestIndexes[segmentCount++] = nextIndex;
         borderNext = true;
+    }
+
+    Salt saltOf(long segment) {
+        return segment < saltedFrom ? Salt.NONE : salt;
     }
 
     /** A record of entries was added to the current segment. */

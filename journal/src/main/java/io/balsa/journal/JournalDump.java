@@ -161,7 +161,7 @@ public final class JournalDump {
             int offset = bytes.recordAt(0);
             // Behind the last one may lie those of a segment that was in the same file before.
             while (offset != SegmentBytes.NONE
-                    && record.wrap(bytes, offset)
+                    && (records == 0 ? record.wrapFirst(bytes) : record.wrap(bytes, offset))
                     && (records == 0
                             ? record.type() != RecordType.SEGMENT
                                     || SegmentStart.read(record).segment() == segment
@@ -186,7 +186,7 @@ public final class JournalDump {
         long lastOfSnapshots = newest == null ? 0 : newest.index();
         Recovery recovery = new Recovery(
                 store, note.identity(), JournalConfig.of(Path.of("")).indexEntries(), () -> lastOfSnapshots);
-        recovery.run(note.incarnation() > 0);
+        recovery.run(note.incarnation());
         return recovery.state().recovered(note.incarnation(), recovery.position());
     }
 

@@ -96,7 +96,7 @@ public final class RecordJournal implements Journal {
     private Recovery recover(IdentityNote note, LateSnapshots beside) {
         for (int looks = 0; looks < MOST_LOOKS; looks++) {
             Recovery recovery = new Recovery(store, note.identity(), config.indexEntries(), beside::lastIndex);
-            recovery.run(note.incarnation() > 0);
+            recovery.run(note.incarnation());
             if (recovery.settle(!pageCache)) {
                 return recovery;
             }

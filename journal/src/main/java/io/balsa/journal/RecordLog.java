@@ -16,6 +16,7 @@ final class RecordLog {
     private final NodeIdentity identity;
     private final LogState state;
     private final EntryIndex index;
+    private final Salt salt;
     private final RecordWriter writer;
     private final EntriesRecordEncoder entries = new EntriesRecordEncoder();
     private final TruncateRecordEncoder truncate = new TruncateRecordEncoder();
@@ -40,7 +41,9 @@ final class RecordLog {
         this.nextSegment = recovery.nextSegment();
         // An open that was cut short may have used up lower numbers.
         this.lowestSegment = segment == 0 ? nextSegment : recovery.lowestSegment();
-        this.writer = new RecordWriter(store, recovery.position(), segment == 0 ? seedOf(identity) : recovery.chain());
+        this.salt = recovery.salt().isNone() ? Salt.from(store.newSalt()) : recovery.salt();
+        this.writer =
+                new RecordWriter(store, salt, recovery.position(), segment == 0 ? seedOf(identity) : recovery.chain());
     }
 
     /** The life that writes, and how. */
@@ -74,7 +77,7 @@ final class RecordLog {
         SegmentStart start = new SegmentStart(nextSegment, previousSegment, lowestSegment, incarnation, pageCache);
         start.write(writer, identity, state, durable.getAsLong());
         segment = nextSegment++;
-        index.segmentBegins(segment, state.lastIndex() + 1);
+        index.segmentBegins(segment, salt, state.lastIndex() + 1);
     }
 
     /** Begins the next segment unless this one has room for a record with a body of that length. Returns whether it did. */

@@ -23,7 +23,7 @@ final class RecordReplay implements StreamWalk.Visitor {
 
     @Override
     public void start(RecordView record, SegmentStart start, boolean isBeginning) {
-        index.segmentBegins(start.segment(), SegmentStart.nextIndex(record));
+        index.segmentBegins(start.segment(), record.salt(), SegmentStart.nextIndex(record));
         if (isBeginning) {
             SegmentStart.restore(record, state);
             index.purgeBelow(start.segment());

@@ -1,6 +1,7 @@
 package io.balsa.journal;
 
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -31,6 +32,14 @@ public interface RecordStore extends AutoCloseable {
      */
     default boolean isReady(int length) {
         return true;
+    }
+
+    /**
+     * Bits that no client can predict, from which a journal that has no salt yet makes one. Only a simulation or a test has a reason to
+     * override this. With 0 the journal is written without a salt, as before data format 6.
+     */
+    default long newSalt() {
+        return new SecureRandom().nextLong();
     }
 
     /** Segments that are there, lowest number first, whatever state a crash left them in. */

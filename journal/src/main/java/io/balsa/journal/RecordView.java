@@ -11,10 +11,16 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Not thread safe.
  */
 final class RecordView {
-    /** Stored last, so that a record whose filling in a mapping was cut short by the end of the process has none. */
+    /**
+     * Of records without a {@link Salt}. A magic is stored last, so that a record whose filling in a mapping was cut short by the end of the
+     * process has none.
+     */
     static final int MAGIC = 0x4c41_4244;
 
-    static final byte FORMAT_VERSION = 2;
+    /** Of the records of a segment that has a salt. */
+    static final byte FORMAT_VERSION = 3;
+
+    static final byte UNSALTED_VERSION = 2;
     static final int HEADER_LENGTH = RecordHeaderDecoder.BLOCK_LENGTH;
     /** A copy of the checksum, so that the last sector of a whole record does not end in zeros. */
     static final int TRAILER_LENGTH = 4;
@@ -28,6 +34,7 @@ final class RecordView {
     private final RecordHeaderDecoder header = new RecordHeaderDecoder();
     private final Checksum checksum = new Checksum();
     private DirectBuffer buffer = new UnsafeBuffer(0, 0);
+    private Salt salt = Salt.NONE;
     private int at;
     private int offset;
     private int length;
@@ -37,6 +44,27 @@ final class RecordView {
     private long durable;
     private short type;
     private short formatVersion;
+
+    /** From now on only records with that salt are whole. */
+    void expect(Salt ofSegment) {
+        salt = ofSegment;
+    }
+
+    /** The salt that is expected. */
+    Salt salt() {
+        return salt;
+    }
+
+    /** As {@link #wrap(SegmentBytes, int)}, for the first record of a segment. If that is whole, the salt in it is expected from now on. */
+    boolean wrapFirst(SegmentBytes bytes) {
+        salt = Salt.NONE;
+        int first = bytes.recordAt(0);
+        if (first == SegmentBytes.NONE || !wrap(bytes, first)) {
+            return false;
+        }
+        salt = Salt.of(header.saltHigh(), header.saltLow());
+        return true;
+    }
 
     /**
      * Looks at what lies at {@code offset} of a segment, reading nothing beyond its end.
@@ -65,7 +93,7 @@ final class RecordView {
     private boolean hasHeader(SegmentBytes bytes, int offset, int available) {
         int start = bytes.load(offset, HEADER_LENGTH);
         header.wrap(bytes.buffer(), start, HEADER_LENGTH, RecordHeaderDecoder.SCHEMA_VERSION);
-        return header.magic() == MAGIC && isLengthPossible(available);
+        return header.magic() == salt.magic() && isLengthPossible(available);
     }
 
     private boolean endsAsItBegins(SegmentBytes bytes, int offset, int claimed) {
@@ -78,7 +106,7 @@ final class RecordView {
         buffer = from;
         at = start;
         header.wrap(buffer, at, HEADER_LENGTH, RecordHeaderDecoder.SCHEMA_VERSION);
-        if (header.magic() != MAGIC || !isLengthPossible(limit) || !isIntact()) {
+        if (header.magic() != salt.magic() || !isLengthPossible(limit) || !isIntact()) {
             return false;
         }
         keep(offsetInSegment);
@@ -104,13 +132,13 @@ final class RecordView {
 
     private boolean isIntact() {
         int end = header.length() - TRAILER_LENGTH;
-        int computed = checksum.of(buffer, at + CHECKED_FROM, end - CHECKED_FROM);
+        int computed = salt.checksum(checksum.of(buffer, at + CHECKED_FROM, end - CHECKED_FROM));
         return computed == header.checksum() && computed == buffer.getInt(at + end);
     }
 
     /** Whether this version of the code can read it. */
     boolean isKnownFormat() {
-        return formatVersion == FORMAT_VERSION;
+        return formatVersion == FORMAT_VERSION || formatVersion == UNSALTED_VERSION;
     }
 
     RecordType type() {

@@ -10,14 +10,16 @@ final class RecordWriter {
     private final RecordHeaderEncoder header = new RecordHeaderEncoder();
     private final Checksum checksum = new Checksum();
     private final RecordStore store;
+    private final Salt salt;
     private long position;
     private int chain;
     private int claimed;
     private int offset;
     private int claimedLength;
 
-    RecordWriter(RecordStore store, long position, int chain) {
+    RecordWriter(RecordStore store, Salt salt, long position, int chain) {
         this.store = store;
+        this.salt = salt;
         this.position = position;
         this.chain = chain;
     }
@@ -71,12 +73,17 @@ final class RecordWriter {
                 .position(position)
                 .durable(durable)
                 .recordType(type)
-                .formatVersion(RecordView.FORMAT_VERSION);
-        chain = checksum.of(buffer, claimed + RecordView.CHECKED_FROM, end - RecordView.CHECKED_FROM);
+                .formatVersion(salt.isNone() ? RecordView.UNSALTED_VERSION : RecordView.FORMAT_VERSION);
+        Salt applied = salt;
+        if (type == RecordType.SEGMENT) {
+            header.saltHigh(salt.high()).saltLow(salt.low());
+            applied = Salt.NONE;
+        }
+        chain = applied.checksum(checksum.of(buffer, claimed + RecordView.CHECKED_FROM, end - RecordView.CHECKED_FROM));
         header.checksum(chain);
         buffer.putInt(claimed + end, chain);
         java.lang.invoke.VarHandle.releaseFence();
-        header.magic(RecordView.MAGIC);
+        header.magic(applied.magic());
         store.commit(claimedLength);
         position += claimedLength;
         return position;

@@ -38,14 +38,18 @@ final class Recovery {
     /**
      * Replays and decides; changes nothing in the store.
      *
-     * @param livedBefore whether an earlier life completed an open, so that at least one segment must be intact
+     * @param lastIncarnation the last that completed an open, so that the first record of its first segment must be intact; 0 for none
      */
-    void run(boolean livedBefore) {
+    void run(long lastIncarnation) {
         try {
             while (intact < segments.size() && walk.replay(segments.get(intact))) {
                 intact++;
             }
-            requireNothingLost(livedBefore);
+            requireNothingLost(lastIncarnation > 0);
+            // Where the first salted record is lost, so is the salt that would show the records behind it.
+            if (walk.salt().isNone() && walk.incarnation() < lastIncarnation) {
+                throw damage(0);
+            }
         } catch (IOException | InternalError failure) {
             throw new JournalException(
                     "the journal could not be read (" + failure.getMessage() + "); check the disk under it", failure);
@@ -75,8 +79,10 @@ final class Recovery {
         long durable = store.mark();
         for (int at = Math.max(0, intact - 1); at < segments.size(); at++) {
             try (SegmentBytes bytes = store.read(segments.get(at))) {
-                int from = at < intact ? walk.stopOffset() : 0;
-                durable = Math.max(durable, tail.durableAccordingTo(bytes, from));
+                long found = at < intact
+                        ? tail.durableBehind(bytes, walk.salt(), walk.stopOffset(), walk.position())
+                        : tail.durableIn(bytes, walk.salt());
+                durable = Math.max(durable, found);
             }
         }
         return durable;
@@ -102,15 +108,14 @@ final class Recovery {
 
     private boolean mayBeTorn(long segment, int offset) throws IOException {
         try (SegmentBytes bytes = store.read(segment)) {
-            return tail.mayBeEnd(bytes, offset);
+            return tail.mayBeEnd(bytes, walk.salt(), offset);
         }
     }
 
     /** A whole segment may follow a hole that a power cut left; what nobody knew to be durable goes with the hole. */
     private boolean mayBeginTorn(long segment) throws IOException {
         try (SegmentBytes bytes = store.read(segment)) {
-            int offset = bytes.recordAt(0);
-            return offset == SegmentBytes.NONE || tail.isIntact(bytes, offset) || tail.mayBeTorn(bytes, offset);
+            return tail.mayBeBeginning(bytes);
         }
     }
 
@@ -186,6 +191,11 @@ final class Recovery {
 
     long position() {
         return walk.position();
+    }
+
+    /** Of the newest segment; none in a new journal, and in one of an earlier release. */
+    Salt salt() {
+        return walk.salt();
     }
 
     int chain() {

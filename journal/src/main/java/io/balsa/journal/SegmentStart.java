@@ -48,7 +48,7 @@ record SegmentStart(long segment, long previousSegment, long lowestSegment, long
         return "begins segment " + start.segment + ", " + start.before(record) + ", lowest kept " + start.lowestSegment
                 + ", incarnation " + start.incarnation + ", durability "
                 + (start.pageCache ? Durability.PAGE_CACHE : Durability.FSYNC).label() + ", next index "
-                + nextIndex(record);
+                + nextIndex(record) + (record.salt().isNone() ? ", not salted" : ", salted");
     }
 
     private String before(RecordView record) {

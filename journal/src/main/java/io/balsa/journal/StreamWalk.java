@@ -15,6 +15,7 @@ final class StreamWalk {
     private final Visitor visitor;
     private final RecordView record = new RecordView();
     private final List<Part> parts = new ArrayList<>();
+    private Salt salt = Salt.NONE;
     private long position;
     private int chain;
     private long durable;
@@ -59,8 +60,7 @@ final class StreamWalk {
      */
     boolean replay(long segment) throws IOException {
         try (SegmentBytes bytes = store.read(segment)) {
-            int offset = bytes.recordAt(0);
-            if (offset == SegmentBytes.NONE || !isStart(bytes, offset)) {
+            if (!isStart(bytes)) {
                 return false;
             }
             SegmentStart start = SegmentStart.read(record);
@@ -69,6 +69,7 @@ final class StreamWalk {
             }
             visitor.start(record, start, lastSegment == 0 || start.beginsAnew());
             lastSegment = segment;
+            salt = record.salt();
             incarnation = start.incarnation();
             isPageCache = start.pageCache();
             position = record.position();
@@ -79,11 +80,11 @@ final class StreamWalk {
         }
     }
 
-    private boolean isStart(SegmentBytes bytes, int offset) {
-        if (!record.wrap(bytes, offset)) {
+    private boolean isStart(SegmentBytes bytes) {
+        if (!record.wrapFirst(bytes)) {
             return false;
         }
-        requireFormat(offset);
+        requireFormat(record.offset());
         return record.type() == RecordType.SEGMENT && requireOwn();
     }
 
@@ -118,11 +119,11 @@ final class StreamWalk {
             stopReason = "no intact record";
             return false;
         }
-        requireFormat(offset);
         if (record.position() != position || record.previous() != chain) {
             stopReason = "a record that does not continue the one before, which ends at offset " + end;
             return false;
         }
+        requireFormat(offset);
         return true;
     }
 
@@ -153,6 +154,11 @@ final class StreamWalk {
     /** Position after the last intact record. */
     long position() {
         return position;
+    }
+
+    /** Of the segment that was replayed last. */
+    Salt salt() {
+        return salt;
     }
 
     /** What was replayed, in order. */

@@ -26,11 +26,66 @@ final class TailCheck {
     private final RecordHeaderDecoder header = new RecordHeaderDecoder();
 
     /**
-     * Looks for intact records at or after {@code from}, of whatever chain.
+     * The highest position that a record behind the end of the stream, in the segment where it ends, knew to be durable; 0 for none.
      *
-     * @return the highest position that one of them knew to be durable; 0 for none
+     * @param from     offset at which the next record would be
+     * @param position of the stream there
      */
-    long durableAccordingTo(SegmentBytes bytes, int from) {
+    long durableBehind(SegmentBytes bytes, Salt salt, int from, long position) {
+        candidate.expect(salt);
+        return salt.isNone() ? followLengths(bytes, from, position) : search(bytes, from);
+    }
+
+    /**
+     * The same for a segment that lies wholly behind the end of the stream.
+     *
+     * @param known the salt of the stream; without one, that in the first record of this segment counts
+     */
+    long durableIn(SegmentBytes bytes, Salt known) {
+        int first = bytes.recordAt(0);
+        long durable = candidate.wrapFirst(bytes) ? candidate.durable() : 0;
+        Salt salt = known.isNone() ? candidate.salt() : known;
+        if (!salt.isNone()) {
+            candidate.expect(salt);
+            return Math.max(durable, search(bytes, 0));
+        }
+        return loadHeader(bytes, first) ? followLengths(bytes, first, header.position()) : 0;
+    }
+
+    /**
+     * For a segment without a salt, where a search would find records in the values of clients. Goes from header to header instead, past
+     * damaged bodies, as long as each header has the position that follows from the one before.
+     */
+    private long followLengths(SegmentBytes bytes, int from, long position) {
+        long durable = 0;
+        long expected = position;
+        int at = from;
+        while (loadHeader(bytes, at) && header.magic() == RecordView.MAGIC && header.position() == expected) {
+            int length = header.length();
+            if (length < RecordView.OVERHEAD || length > bytes.length() - at) {
+                break;
+            }
+            if (candidate.wrap(bytes, at)) {
+                durable = Math.max(durable, candidate.durable());
+            }
+            expected += length;
+            at = bytes.recordAt(at + length);
+        }
+        return durable;
+    }
+
+    /** Returns false where no record has room. */
+    private boolean loadHeader(SegmentBytes bytes, int offset) {
+        if (offset == SegmentBytes.NONE || bytes.length() - offset < RecordView.OVERHEAD) {
+            return false;
+        }
+        int start = bytes.load(offset, RecordView.HEADER_LENGTH);
+        header.wrap(bytes.buffer(), start, RecordView.HEADER_LENGTH, RecordHeaderDecoder.SCHEMA_VERSION);
+        return true;
+    }
+
+    /** Looks for intact records with the expected salt at or after {@code from}, of whatever chain. */
+    private long search(SegmentBytes bytes, int from) {
         long durable = 0;
         int last = bytes.length() - RecordView.OVERHEAD;
         for (int at = nextMagic(bytes, from & ~3, last); at <= last; at = nextMagic(bytes, at, last)) {
@@ -48,13 +103,14 @@ final class TailCheck {
     private int nextMagic(SegmentBytes bytes, int from, int last) {
         int at = from;
         int zerosFrom = from;
+        int magic = candidate.salt().magic();
         while (at <= last) {
             int length = Math.min(PART, last - at + Integer.BYTES);
             int start = bytes.load(at, length);
             DirectBuffer buffer = bytes.buffer();
             int zeros = zerosAt(buffer, start, length);
             for (int done = zeros & ~3; done <= length - Integer.BYTES; done += Integer.BYTES) {
-                if (buffer.getInt(start + done) == RecordView.MAGIC) {
+                if (buffer.getInt(start + done) == magic) {
                     return at + done;
                 }
             }
@@ -77,26 +133,22 @@ final class TailCheck {
     }
 
     /** Whether what lies at {@code offset} may be left when a power cut takes the end of the stream, or is there since before it was written. */
-    boolean mayBeEnd(SegmentBytes bytes, int offset) {
-        return isIntact(bytes, offset) ? bytes.isAsBefore(offset) : mayBeTorn(bytes, offset);
+    boolean mayBeEnd(SegmentBytes bytes, Salt salt, int offset) {
+        candidate.expect(salt);
+        return candidate.wrap(bytes, offset) ? bytes.isAsBefore(offset) : mayBeTorn(bytes, offset);
     }
 
-    /** Whether a whole record lies at {@code offset}. */
-    boolean isIntact(SegmentBytes bytes, int offset) {
-        return candidate.wrap(bytes, offset);
+    /** Whether the first record of a segment is whole, torn or not there. */
+    boolean mayBeBeginning(SegmentBytes bytes) {
+        return candidate.wrapFirst(bytes) || mayBeTorn(bytes, bytes.recordAt(0));
     }
 
     /** Whether what lies at {@code offset} can be a record of which something never reached the disk. */
-    boolean mayBeTorn(SegmentBytes bytes, int offset) {
-        if (bytes.length() - offset < RecordView.OVERHEAD) {
+    private boolean mayBeTorn(SegmentBytes bytes, int offset) {
+        if (!loadHeader(bytes, offset) || header.magic() == 0) {
             return true;
         }
-        int start = bytes.load(offset, RecordView.HEADER_LENGTH);
-        header.wrap(bytes.buffer(), start, RecordView.HEADER_LENGTH, RecordHeaderDecoder.SCHEMA_VERSION);
-        if (header.magic() == 0) {
-            return true;
-        }
-        if (header.magic() != RecordView.MAGIC) {
+        if (header.magic() != candidate.salt().magic()) {
             return bytes.isAsBefore(offset);
         }
         long end = offset + Math.max(RecordView.OVERHEAD, (long) header.length());

@@ -46,19 +46,23 @@ final class TailRewrite {
 
     private boolean rewrite(StreamWalk.Part part, long durable) throws IOException {
         try (SegmentBytes bytes = store.read(part.segment())) {
-            int offset = bytes.recordAt(0);
-            do {
-                if (offset == SegmentBytes.NONE || !record.wrap(bytes, offset)) {
-                    return false;
-                }
+            boolean isWhole = record.wrapFirst(bytes);
+            // The first record holds the salt of the others, and has none itself.
+            copied.expect(Salt.NONE);
+            while (isWhole) {
                 if (record.endPosition() > durable && !rewrite(part.segment())) {
                     return false;
                 }
                 chain = record.checksum();
                 position = record.endPosition();
-                offset = bytes.recordAt(record.end());
-            } while (position < part.end());
-            return position == part.end();
+                if (position >= part.end()) {
+                    return position == part.end();
+                }
+                copied.expect(record.salt());
+                int offset = bytes.recordAt(record.end());
+                isWhole = offset != SegmentBytes.NONE && record.wrap(bytes, offset);
+            }
+            return false;
         }
     }
 

@@ -49,7 +49,9 @@ class ChannelWriterTest {
         int beginnings = cycles.size();
         assertThat(Excerpts.firstWords(cycles.getFirst().getParent()))
                 .hasSize(written + beginnings)
-                .containsOnly(RecordView.MAGIC);
+                .containsOnly(
+                        RecordView.MAGIC,
+                        Directories.salt(data(), Directories.IDENTITY).magic());
     }
 
     /** A write that SIGKILL interrupts ends at some page. */

@@ -57,9 +57,18 @@ final class Directories {
             }
             Recovery recovery = new Recovery(store, IDENTITY, 1024);
             note.requireOwnedBy(IDENTITY);
-            recovery.run(note.incarnation() > 0);
+            recovery.run(note.incarnation());
             Recovered recovered = recovery.state().recovered(note.incarnation(), recovery.position());
             return new Held(recovered, payloads(store, recovery.index(), recovered));
+        }
+    }
+
+    /** That of the newest segment. */
+    static Salt salt(Path directory, NodeIdentity identity) {
+        try (ChronicleRecordStore store = ChronicleRecordStore.open(config(directory))) {
+            Recovery recovery = new Recovery(store, identity, 1024);
+            recovery.run(0);
+            return recovery.salt();
         }
     }
 

@@ -41,6 +41,11 @@ final class HookedStore implements RecordStore {
     }
 
     @Override
+    public long newSalt() {
+        return store.newSalt();
+    }
+
+    @Override
     public List<Long> segments() {
         return store.segments();
     }

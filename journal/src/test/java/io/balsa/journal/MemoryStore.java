@@ -34,6 +34,7 @@ final class MemoryStore implements RecordStore {
     private final List<Long> marks = new ArrayList<>(List.of(0L));
     private final Deque<Segment> deleted = new ArrayDeque<>();
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
+    private long salt = 0x5a17_0123_4567L;
     private boolean reuses;
     private long current;
     private int end;
@@ -212,6 +213,17 @@ final class MemoryStore implements RecordStore {
     void forgetMark() {
         marks.clear();
         marks.add(0L);
+    }
+
+    /** What {@link #newSalt} returns, but not that of a copy. With 0 a new journal is written as by an earlier release. */
+    MemoryStore salted(long bits) {
+        salt = bits;
+        return this;
+    }
+
+    @Override
+    public long newSalt() {
+        return salt;
     }
 
     @Override

@@ -45,11 +45,15 @@ class RandomCrashTest {
         private RecordJournal journal;
         private final ModelLog model;
         private final boolean reuses;
+        /** So many more lives write without a salt, as an earlier release. */
+        private int unsaltedLives;
+
         private long durable;
 
         Run(int seed, Durability durability) {
             random = new Random(seed);
             reuses = seed % 2 == 1;
+            unsaltedLives = seed / 2 % 4;
             config = JournalConfig.of(Path.of("unused"))
                     .withDurability(durability)
                     .withSizes(JournalConfig.MIN_SEGMENT_SIZE, JournalConfig.MIN_RECORD_LENGTH, 64 * 1024);
@@ -61,6 +65,10 @@ class RandomCrashTest {
             threads = new ManualThreads();
             if (reuses) {
                 store.reusesDeleted();
+            }
+            if (unsaltedLives > 0) {
+                unsaltedLives--;
+                store.salted(0);
             }
             return new RecordJournal(store, IDENTITY, config, threads);
         }

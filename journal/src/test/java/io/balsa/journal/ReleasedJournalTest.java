@@ -16,21 +16,27 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Journals that the first released version wrote open whole, and go on. They are never made anew: they stand for those of users. */
+/** Journals that earlier releases wrote open whole, and go on. They are never made anew: they stand for those of users. */
 class ReleasedJournalTest {
     @TempDir
     private Path directory;
 
     @BeforeEach
     void unpack() throws IOException {
-        try (InputStream packed = getClass().getResourceAsStream("/released-journals.zip");
+        unpack("/released-journals.zip");
+    }
+
+    private void unpack(String resource) throws IOException {
+        try (InputStream packed = getClass().getResourceAsStream(resource);
                 ZipInputStream zip = new ZipInputStream(packed)) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path file = directory.resolve(entry.getName());
@@ -76,6 +82,36 @@ class ReleasedJournalTest {
         assertThat(log.commands).containsExactlyElementsOf(expected);
     }
 
+    /** Of 714a34a6, the last release without salts: a server that led and was killed, with snapshots and a purged beginning. */
+    @Test
+    void aKilledServersDirectoryIsWhole() throws IOException {
+        unpack("/released-server-node.zip");
+        Path node = directory.resolve("node-1");
+        Log log = openAndAppend(new NodeIdentity("released", 0, 1), node);
+        assertThat(log.recovered.firstIndex()).isEqualTo(1380);
+        assertThat(log.recovered.lastIndex()).isEqualTo(3211);
+        assertThat(String.join(" ", log.commands)).contains("log:key:0", "log:key:1499");
+        assertThat(JournalDump.print(node, true, new StringBuilder())).isTrue();
+    }
+
+    /** For archives that are too large for the repository: {@code -Dreleased.data=DIR} names a folder where they are unpacked. */
+    @Test
+    @EnabledIfSystemProperty(named = "released.data", matches = ".+")
+    void everyDirectoryInAGivenFolderIsWhole() throws IOException {
+        Path copy = directory.resolve("given");
+        Directories.copy(Path.of(System.getProperty("released.data")), copy);
+        List<Path> notes;
+        try (Stream<Path> files = Files.walk(copy)) {
+            notes = files.filter(file -> file.endsWith(IdentityNote.NAME)).toList();
+        }
+        assertThat(notes).isNotEmpty();
+        for (Path note : notes) {
+            Path node = note.resolveSibling("");
+            NodeIdentity identity = JournalDump.read(node, new JournalHistory.Listener() {});
+            assertThat(openAndAppend(identity, node).commands).isNotEmpty();
+        }
+    }
+
     /** What it holds, read entry by entry; then appends, opens it once more, and expects the same and one more. */
     private static Log openAndAppend(NodeIdentity identity, Path journal) {
         Log before;
@@ -92,6 +128,7 @@ class ReleasedJournalTest {
                     .endsWith("one more");
             assertThat(after.commands).hasSize(before.commands.size() + 1);
         }
+        assertThat(Directories.salt(journal, identity)).isNotEqualTo(Salt.NONE);
         return before;
     }
 
@@ -121,7 +158,7 @@ class ReleasedJournalTest {
             for (int at = offset; at < offset + length; at += frame.frameLength()) {
                 frame.wrap(frames, at);
                 assertThat(frame.index()).isEqualTo(next++);
-                if (frame.type() == EntryType.COMMAND) {
+                if (frame.type() == EntryType.COMMAND || frame.type() == EntryType.ONCE) {
                     commands.add(frames.getStringWithoutLengthUtf8(frame.offset(), frame.length()));
                 }
             }

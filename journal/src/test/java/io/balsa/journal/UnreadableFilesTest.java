@@ -118,8 +118,10 @@ class UnreadableFilesTest {
             RecordView record = new RecordView();
             int offset = bytes.recordAt(0);
             cut(file);
-            while (offset != SegmentBytes.NONE && record.wrap(bytes, offset)) {
+            boolean isWhole = record.wrapFirst(bytes);
+            while (isWhole) {
                 offset = bytes.recordAt(record.end());
+                isWhole = offset != SegmentBytes.NONE && record.wrap(bytes, offset);
             }
             return "nothing was missed";
         } catch (JournalException told) {

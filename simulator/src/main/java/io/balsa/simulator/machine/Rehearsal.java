@@ -14,7 +14,7 @@ import java.util.List;
  * loses the whole page cache, or, with durability page-cache, the end of the process alone.
  */
 public final class Rehearsal {
-    private static final JournalThreads NONE = new JournalThreads() {
+    static final JournalThreads NO_THREADS = new JournalThreads() {
         @Override
         public void start(Sync sync) {}
 
@@ -43,7 +43,7 @@ public final class Rehearsal {
         List<Recovered> recovered = new ArrayList<>();
         while (recovered.size() < lives) {
             copy.losePower(fate);
-            recovered.add(new RecordJournal(copy, identity, config, NONE).recovered());
+            recovered.add(new RecordJournal(copy, identity, config, NO_THREADS).recovered());
         }
         return recovered;
     }

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimStore implements RecordStore {
     private static final int MARKS = 8;
+    private static final int SALT = 1;
 
     private static final FailedNote[] FAILED_NOTES = FailedNote.values();
 
@@ -192,6 +193,12 @@ public final class SimStore implements RecordStore {
     @Override
     public List<Long> segments() {
         return new ArrayList<>(segments.keySet());
+    }
+
+    /** Draws nothing from the disk's own source, so that a seed has the same faults with and without a salt. */
+    @Override
+    public long newSalt() {
+        return chance.branch(SALT).nextLong();
     }
 
     @Override

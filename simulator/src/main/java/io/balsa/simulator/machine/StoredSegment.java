@@ -48,10 +48,13 @@ final class StoredSegment {
         this.stored = stored;
     }
 
-    /** A segment in the file of one that was deleted. */
+    /** A segment in the file of one that was deleted. One of the values in that file looked like a record. */
     static StoredSegment again(StoredSegment used, int maxSize) {
         StoredSegment segment = new StoredSegment(maxSize, new byte[used.stored.length], used.stored.clone());
-        segment.before = used.stored.clone();
+        if (used.forced >= SECTOR) {
+            LookAlike.putInto(segment.stored, (used.forced / SECTOR - 1) * SECTOR);
+        }
+        segment.before = segment.stored.clone();
         return segment;
     }
 
