@@ -1,11 +1,14 @@
 package io.balsa.config;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's configuration: a HOCON file over the {@code reference.conf} of every module on the class path, read and checked as a
@@ -17,11 +20,19 @@ import java.util.Map;
  */
 public final class BalsaConfig {
     private final Written written;
+    private final Reference reference;
+    private final boolean skipsForeign;
+    private final Config values;
     private final Map<Class<?>, Record> sections;
 
-    private BalsaConfig(Written written) {
+    /** @param skipped null when a section that is not on the class path is an error */
+    BalsaConfig(Written written, Reference reference, @Nullable Consumer<String> skipped) {
         this.written = written;
-        this.sections = new Reading(written).sections();
+        this.reference = reference;
+        this.skipsForeign = skipped != null;
+        this.values =
+                skipped == null ? written.over(reference.unresolved()) : written.withoutForeign(reference, skipped);
+        this.sections = new Reading(written, reference, values).sections();
     }
 
     /**
@@ -30,7 +41,18 @@ public final class BalsaConfig {
      * @throws ConfigException with every error of the file and of the system properties
      */
     public static BalsaConfig load(Path file) {
-        return new BalsaConfig(Written.file(file).withSystemProperties());
+        return new BalsaConfig(Written.file(file).withSystemProperties(), Reference.CLASS_PATH, null);
+    }
+
+    /**
+     * As {@link #load(Path)}, for a tool that reads the file of another program and lacks that program's {@link ConfigSection}s. An unknown section
+     * directly under {@code balsa} is skipped, unless it looks like a misspelling of a known one. An unknown key in a known section is still an error.
+     *
+     * @param skipped receives the path of each section that is skipped, such as {@code balsa.book}
+     * @throws ConfigException with every error of the file and of the system properties
+     */
+    public static BalsaConfig loadSkippingUnknownSections(Path file, Consumer<String> skipped) {
+        return new BalsaConfig(Written.file(file).withSystemProperties(), Reference.CLASS_PATH, skipped);
     }
 
     /**
@@ -40,7 +62,7 @@ public final class BalsaConfig {
      * @throws ConfigException with every error of the text
      */
     public static BalsaConfig parse(String hocon, String originName) {
-        return new BalsaConfig(Written.text(hocon, originName));
+        return new BalsaConfig(Written.text(hocon, originName), Reference.CLASS_PATH, null);
     }
 
     /**
@@ -49,12 +71,12 @@ public final class BalsaConfig {
      * @throws ConfigException with every error; those of the new values are said to be in {@code override}
      */
     public BalsaConfig with(String hocon) {
-        return new BalsaConfig(written.with(hocon));
+        return new BalsaConfig(written.with(hocon), reference, skipsForeign ? path -> {} : null);
     }
 
     /** Every value in force, ordered by key, and where it comes from. */
     public List<Setting> settings() {
-        return written.over(Reference.UNRESOLVED).withOnlyPath("balsa").entrySet().stream()
+        return reference.keysOf(values).entrySet().stream()
                 .map(entry -> setting(entry.getKey(), entry.getValue()))
                 .sorted(Comparator.comparing(Setting::key))
                 .toList();

@@ -8,7 +8,7 @@ package io.balsa.config;
  * @param <T> what the section becomes
  */
 public interface ConfigSection<T extends Record> {
-    /** Where the section's keys lie, such as {@code balsa.journal}. */
+    /** Where the section's keys lie, such as {@code balsa.journal}, or {@code book} outside Balsa's keys. */
     String path();
 
     /** The record that {@link BalsaConfig#section} finds it by. */

@@ -2,8 +2,10 @@ package io.balsa.config;
 
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class KnownKeys {
     static final String DOTS_IN_QUOTES =
             "is one name because of its quotes, which no key has; write it without quotes, or each part as a section";
+
+    private static final int MOST_SLIPS = 3;
 
     private final Set<String> keys;
     private final Set<String> sections = new LinkedHashSet<>();
@@ -59,6 +63,34 @@ final class KnownKeys {
                 errors.add(value.origin(), path, "is a section; write " + entry.getKey() + " { key = value }");
             }
         }
+    }
+
+    /** Whether this is an unknown section that is no misspelling of a known one, and so belongs to another program. */
+    boolean isForeign(String path, ConfigValue value) {
+        return value instanceof ConfigObject
+                && !keys.contains(path)
+                && !sections.contains(path)
+                && sections.stream().noneMatch(section -> isMistyped(leaf(path), value, section));
+    }
+
+    /**
+     * Whether a name was meant to be that of a known section: it is one slip away, or a few slips away and holds a key of that section.
+     * The name alone would not do: {@code book} is two letters from {@code loop}, and {@code kafka} three from {@code balsa}.
+     */
+    boolean isMistyped(String name, ConfigValue value, String section) {
+        String written = name.toLowerCase(Locale.ROOT);
+        String meant = leaf(section);
+        int distance = Spelling.distance(written, meant);
+        if (distance <= 1 || distance == 2 && hasSameLetters(written, meant)) {
+            return true;
+        }
+        return distance <= MOST_SLIPS
+                && value instanceof ConfigObject inner
+                && of(inner, section + ".").stream().anyMatch(keys::contains);
+    }
+
+    private static boolean hasSameLetters(String a, String b) {
+        return Arrays.equals(a.chars().sorted().toArray(), b.chars().sorted().toArray());
     }
 
     private String advice(String path) {

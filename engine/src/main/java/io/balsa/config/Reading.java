@@ -7,13 +7,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One pass over what was written: every section on the class path read, every error collected. */
 final class Reading {
-    private static final String ROOT = "balsa";
+    private static final String ROOT = Reference.ROOT;
     /** Between what a caller hands over and what the ring or the log holds: headers and padding. */
     private static final int OVERHEAD = 128;
 
@@ -23,17 +22,16 @@ final class Reading {
     private final Map<Class<?>, Record> sections = new HashMap<>();
 
     /** @throws ConfigException when there was any error */
-    Reading(Written written) {
-        Config defaults = Reference.RESOLVED;
-        Config values = written.over(Reference.UNRESOLVED);
+    Reading(Written written, Reference reference, Config values) {
+        Config defaults = reference.resolved();
         known = new KnownKeys(KnownKeys.of(defaults.root(), ""));
         errors = new Errors(written.origin());
         source = new Source(
                 values.root(), "", new Source.Context(defaults.root(), known.keys(), errors, written.directory()));
 
-        known.reject(values.withOnlyPath(ROOT).root(), "", errors);
-        rejectMistypedRoot(values);
-        sectionsOnClassPath().forEach(this::read);
+        known.reject(reference.keysOf(values).root(), "", errors);
+        rejectMistypedRoot(values, reference);
+        reference.sections().forEach(this::read);
         source.rejectUnknownInMembers();
         checkAcrossSections();
         errors.throwIfAny();
@@ -53,27 +51,12 @@ final class Reading {
         return source.asked();
     }
 
-    private static List<ConfigSection<?>> sectionsOnClassPath() {
-        List<ConfigSection<?>> found = new ArrayList<>(List.of(
-                new ClusterSection(),
-                new RaftSection(),
-                new LimitsSection(),
-                new LoopSection(),
-                new SnapshotSection(),
-                new SessionSection()));
-        for (ConfigSection<?> section : ServiceLoader.load(ConfigSection.class, Reading.class.getClassLoader())) {
-            found.add(section);
-        }
-        return found;
-    }
-
     /** The embedder may keep keys of its own in the same file, but hardly under a name this close to ours. */
-    private void rejectMistypedRoot(Config values) {
-        KnownKeys roots = new KnownKeys(Set.of(ROOT));
+    private void rejectMistypedRoot(Config values, Reference reference) {
         values.root().forEach((name, value) -> {
             if (name.startsWith(ROOT + ".")) {
                 errors.add(value.origin(), name, KnownKeys.DOTS_IN_QUOTES);
-            } else if (!name.equals(ROOT) && roots.nearest(name) != null) {
+            } else if (!reference.hasRoot(name) && known.isMistyped(name, value, ROOT)) {
                 errors.add(value.origin(), name, "is not a known key; did you mean \"" + ROOT + "\"?");
             }
         });

@@ -8,38 +8,86 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
+import java.util.ServiceLoader;
 
 /**
- * The defaults: every {@code reference.conf} on the class path that knows Balsa. They are read here and not by the library, which would ask
- * for types and dates of the files, and looks at each letter of their comments. Both takes long in a JVM that has just started.
+ * The sections on a class path and their defaults, from every {@code reference.conf} that mentions one of them. The files are read here and not by the
+ * library, which would ask for types and dates of the files, and looks at each letter of their comments. Both takes long in a JVM that has just started.
+ *
+ * @param sections   Balsa's own, then those of the class path
+ * @param paths      that hold all keys of the sections: {@code balsa}, and the path of each section outside it
+ * @param unresolved so that a default may be made of a value that the file sets
+ * @param resolved   the defaults on their own
  */
-final class Reference {
-    private static final String ROOT = "balsa";
+record Reference(List<ConfigSection<?>> sections, List<String> paths, Config unresolved, Config resolved) {
+    static final String ROOT = "balsa";
+
     private static final ConfigParseOptions OPTIONS =
             ConfigParseOptions.defaults().setAllowMissing(false).setOriginDescription(Origins.REFERENCE);
 
-    /** So that a default may be made of a value that the file sets. */
-    static final Config UNRESOLVED = read(Reference.class.getClassLoader());
+    static final Reference CLASS_PATH = of(Reference.class.getClassLoader());
 
-    static final Config RESOLVED = UNRESOLVED.resolve();
+    static Reference of(ClassLoader loader) {
+        List<ConfigSection<?>> sections = new ArrayList<>(List.of(
+                new ClusterSection(),
+                new RaftSection(),
+                new LimitsSection(),
+                new LoopSection(),
+                new SnapshotSection(),
+                new SessionSection()));
+        for (ConfigSection<?> section : ServiceLoader.load(ConfigSection.class, loader)) {
+            sections.add(section);
+        }
+        List<String> paths = new ArrayList<>(List.of(ROOT));
+        for (ConfigSection<?> section : sections) {
+            if (!rootOf(section.path()).equals(ROOT) && !paths.contains(section.path())) {
+                paths.add(section.path());
+            }
+        }
+        Config defaults = only(paths, read(loader, paths));
+        return new Reference(List.copyOf(sections), List.copyOf(paths), defaults, defaults.resolve());
+    }
 
-    private Reference() {}
+    /** The values that belong to a section. */
+    Config keysOf(Config values) {
+        return only(paths, values);
+    }
+
+    /** Whether a section lies at or under this name at the top of a file. */
+    boolean hasRoot(String name) {
+        return paths.stream().anyMatch(path -> rootOf(path).equals(name));
+    }
+
+    private static String rootOf(String path) {
+        int dot = path.indexOf('.');
+        return dot < 0 ? path : path.substring(0, dot);
+    }
+
+    private static Config only(List<String> paths, Config values) {
+        Config kept = ConfigFactory.empty();
+        for (String path : paths) {
+            kept = values.withOnlyPath(path).withFallback(kept);
+        }
+        return kept;
+    }
 
     /** What comes first on the class path counts. */
-    private static Config read(ClassLoader loader) {
+    private static Config read(ClassLoader loader, List<String> paths) {
         Config defaults = ConfigFactory.empty();
         try {
             for (URL file : Collections.list(loader.getResources(Origins.REFERENCE))) {
                 String text = text(file);
-                if (text.contains(ROOT)) {
+                if (paths.stream().anyMatch(path -> text.contains(rootOf(path)))) {
                     defaults = defaults.withFallback(ConfigFactory.parseString(withoutComments(text), OPTIONS));
                 }
             }
         } catch (IOException e) {
             throw new UncheckedIOException(Origins.REFERENCE + " cannot be read from the class path", e);
         }
-        return defaults.withOnlyPath(ROOT);
+        return defaults;
     }
 
     private static String text(URL file) throws IOException {

@@ -4,14 +4,20 @@ import static java.lang.System.Logger.Level.INFO;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigSyntax;
+import com.typesafe.config.ConfigValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +90,54 @@ record Written(Config values, String origin, Path directory) {
     /** All values in force: what was written over the defaults, with every substitution made. */
     Config over(Config defaults) {
         return checked(origin, () -> values.withFallback(defaults).resolve());
+    }
+
+    /**
+     * As {@link #over}, without what belongs to other programs. A substitution that only they need may stay unresolved, such as a password from
+     * the environment of the embedder's process.
+     *
+     * @param skipped receives the path of each section under {@code balsa} that is left out
+     */
+    Config withoutForeign(Reference reference, Consumer<String> skipped) {
+        KnownKeys known = new KnownKeys(KnownKeys.of(reference.resolved().root(), ""));
+        return checked(origin, () -> {
+            Config all = values.withFallback(reference.unresolved())
+                    .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+            try {
+                return withoutForeign(all.root(), reference, known, skipped)
+                        .toConfig()
+                        .resolve();
+            } catch (com.typesafe.config.ConfigException.NotResolved e) {
+                // A whole section is made of something missing, so its keys cannot be listed. This names what is
+                // missing.
+                return all.resolve();
+            }
+        });
+    }
+
+    private static ConfigObject withoutForeign(
+            ConfigObject all, Reference reference, KnownKeys known, Consumer<String> skipped) {
+        ConfigObject kept = all;
+        for (Map.Entry<String, ConfigValue> entry : all.entrySet()) {
+            String name = entry.getKey();
+            boolean isOurs = reference.hasRoot(name)
+                    || name.startsWith(Reference.ROOT + ".")
+                    || known.isMistyped(name, entry.getValue(), Reference.ROOT);
+            kept = isOurs ? kept : kept.withoutKey(name);
+        }
+        if (all.get(Reference.ROOT) instanceof ConfigObject balsa) {
+            ConfigObject own = balsa;
+            for (Map.Entry<String, ConfigValue> entry : new TreeMap<>(balsa).entrySet()) {
+                String name = entry.getKey();
+                String path = Reference.ROOT + "." + name;
+                if (name.indexOf('.') < 0 && known.isForeign(path, entry.getValue())) {
+                    own = own.withoutKey(name);
+                    skipped.accept(path);
+                }
+            }
+            kept = kept.withValue(Reference.ROOT, own);
+        }
+        return kept;
     }
 
     private static Config parse(String hocon, String origin, ConfigParseOptions options) {

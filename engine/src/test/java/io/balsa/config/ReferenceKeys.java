@@ -13,7 +13,9 @@ public abstract class ReferenceKeys {
 
     @Test
     void everyKeyOfTheReferenceIsReadAndEveryKeyReadIsInTheReference() {
-        Reading reading = new Reading(Written.text(required(), "n.conf"));
+        Written written = Written.text(required(), "n.conf");
+        Reference reference = Reference.CLASS_PATH;
+        Reading reading = new Reading(written, reference, written.over(reference.unresolved()));
         assertThat(reading.asked()).containsExactlyInAnyOrderElementsOf(reading.known());
     }
 }

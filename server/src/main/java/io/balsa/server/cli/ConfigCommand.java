@@ -60,7 +60,7 @@ final class ConfigCommand {
      */
     record Verdict(boolean isRight, int nodeId, String cluster, long valuesSet, List<String> errors) {}
 
-    private static Verdict verdict(Path file) {
+    private Verdict verdict(Path file) {
         try {
             return right(file);
         } catch (UserError wrong) {
@@ -73,8 +73,8 @@ final class ConfigCommand {
     }
 
     /** @throws UserError with every error */
-    private static Verdict right(Path file) {
-        BalsaConfig config = NodeFile.load(file);
+    private Verdict right(Path file) {
+        BalsaConfig config = load(file);
         try {
             RunningNode.check(config);
         } catch (JournalException | IllegalArgumentException e) {
@@ -99,7 +99,7 @@ final class ConfigCommand {
                             defaultValue = "table",
                             description = "table or json (default: ${DEFAULT-VALUE}).")
                     ClusterCall.Output output) {
-        List<Setting> settings = NodeFile.load(file).settings().stream()
+        List<Setting> settings = load(file).settings().stream()
                 .filter(setting -> !set || !setting.isDefault())
                 .toList();
         if (output == ClusterCall.Output.JSON) {
@@ -110,6 +110,14 @@ final class ConfigCommand {
             print(table.toString());
         }
         return ExitCode.OK;
+    }
+
+    private BalsaConfig load(Path file) {
+        PrintWriter err = spec.commandLine().getErr();
+        return NodeFile.load(file, warning -> {
+            err.println("balsa: " + warning);
+            err.flush();
+        });
     }
 
     private void print(String text) {

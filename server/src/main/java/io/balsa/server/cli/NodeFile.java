@@ -3,14 +3,22 @@ package io.balsa.server.cli;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ConfigException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /** Reads a node's configuration for a command. */
 final class NodeFile {
     private NodeFile() {}
 
+    /** The file may be an embedder's, whose own sections no command of {@code balsa} knows. */
     static BalsaConfig load(Path file) {
+        return load(file, warning -> {});
+    }
+
+    /** @param warnings receives a sentence for each section that is ignored */
+    static BalsaConfig load(Path file, Consumer<String> warnings) {
         try {
-            return BalsaConfig.load(file);
+            return BalsaConfig.loadSkippingUnknownSections(
+                    file, path -> warnings.accept(file + ": " + path + " is not a section of Balsa, and is ignored"));
         } catch (ConfigException e) {
             throw new UserError(e.getMessage(), e);
         }

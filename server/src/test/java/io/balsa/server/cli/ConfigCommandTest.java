@@ -96,4 +96,14 @@ class ConfigCommandTest {
         assertThat(wrong.errors()).hasSize(2);
         assertThat(wrong.errors().getFirst()).contains("node.conf:3", "balsa.server.port");
     }
+
+    @Test
+    void anEmbeddersSectionsAreIgnoredWithANote() throws IOException {
+        assertThat(run(RIGHT + "balsa.book.depth = 5\nbook.depth = 6\n", "check"))
+                .isZero();
+        assertThat(out.toString()).contains("balsa.book is not a section of Balsa, and is ignored", "4 values set");
+        assertThat(run(RIGHT + "balsa.book.depth = 5\nbalsa.jurnal.directory = x\n", "check"))
+                .isEqualTo(2);
+        assertThat(out.toString()).contains("balsa.jurnal: is not a known key");
+    }
 }
