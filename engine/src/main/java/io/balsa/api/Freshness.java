@@ -4,7 +4,8 @@ import java.time.Duration;
 
 /**
  * How new the state must be that answers a query. Less than {@link #LATEST} lets a node answer at once, without asking others, and while there is
- * no leader. Where the node's state is not new enough, the query is linearizable.
+ * no leader. Where the node's state is not new enough, the query is linearizable. Index and age must both hold. A query for an index that
+ * the cluster has not committed ends with {@link Reason#FAILED}.
  *
  * @param index the state reflects the log up to there at least; 0 for anywhere
  * @param ageNs the state reflects every command that was acknowledged before so long ago; 0 for no such promise

@@ -18,7 +18,10 @@ public enum Reason {
     CLOSED(7),
     /** The leader changed, or the way to it was lost, while the command was under way. */
     LEADER_LOST(8),
-    /** The state machine threw while it answered the query. The node's log says more. */
+    /**
+     * The state machine threw while it answered the query; the node's log says more. Or the query's {@link Freshness} names an index that the
+     * cluster has not committed.
+     */
     FAILED(9),
     /** The node that a client reaches belongs to another cluster; the client's log names both. */
     OTHER_CLUSTER(10),

@@ -120,7 +120,13 @@ public interface ReplicatedStateMachine {
      * @return as {@link #query(byte[])}
      */
     default CompletableFuture<Outcome> query(byte[] query, Freshness freshness, Duration timeout) {
-        return query(query, timeout);
+        CompletableFuture<Outcome> newest = query(query, timeout);
+        if (freshness.index() == 0) {
+            return newest;
+        }
+        return newest.thenApply(outcome -> outcome instanceof Outcome.Applied read && read.index() < freshness.index()
+                ? new Outcome.NotAppended(Reason.FAILED)
+                : outcome);
     }
 
     /** As {@link #query(byte[])}, and blocks as {@link #submitAndWait(byte[], Duration)} does. */

@@ -31,7 +31,7 @@ public final class CallIntake implements CallDesk.Taker {
     @Override
     public void onCall(long token, int kind, DirectBuffer payload, int offset, int length) {
         boolean isTaken = switch (kind) {
-            case CallForms.QUERY -> query(token, payload, offset, length);
+            case CallForms.QUERY -> query(token, 0, payload, offset, length);
             case CallForms.READ -> read(token, payload, offset, length);
             default -> submit(token, kind, payload, offset, length);
         };
@@ -40,8 +40,8 @@ public final class CallIntake implements CallDesk.Taker {
         }
     }
 
-    private boolean query(long token, DirectBuffer query, int offset, int length) {
-        return queries.add(requester.local(token), desk.deadlineNs(token, 0), query, offset, length);
+    private boolean query(long token, long leastIndex, DirectBuffer query, int offset, int length) {
+        return queries.add(requester.local(token), desk.deadlineNs(token, 0), leastIndex, query, offset, length);
     }
 
     private boolean read(long token, DirectBuffer call, int offset, int length) {
@@ -85,7 +85,7 @@ public final class CallIntake implements CallDesk.Taker {
             queries.answerNow(requester.local(token), call, query, queryLength);
             return true;
         }
-        return query(token, call, query, queryLength);
+        return query(token, index, call, query, queryLength);
     }
 
     private boolean submit(long token, int kind, DirectBuffer command, int offset, int length) {

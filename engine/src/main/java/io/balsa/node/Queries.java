@@ -24,7 +24,8 @@ public final class Queries {
     private static final int DEADLINE_OFFSET = 16;
     private static final int KIND_OFFSET = 24;
     private static final int LENGTH_OFFSET = 28;
-    private static final int HEADER_LENGTH = 32;
+    private static final int LEAST_INDEX_OFFSET = 32;
+    private static final int HEADER_LENGTH = 40;
     private static final long NEVER = Long.MIN_VALUE;
 
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(128);
@@ -64,8 +65,13 @@ public final class Queries {
         this.questions = new ReadQuestions(backlogs.maxReadRounds());
     }
 
-    /** Takes a read over. @return false when there is no room */
-    boolean add(Requester from, long deadlineNs, DirectBuffer query, int offset, int length) {
+    /**
+     * Takes a read over.
+     *
+     * @param leastIndex that the state must reflect; 0 for any
+     * @return false when there is no room
+     */
+    boolean add(Requester from, long deadlineNs, long leastIndex, DirectBuffer query, int offset, int length) {
         if (waiting >= context.limits().maxPendingReads()) {
             return false;
         }
@@ -78,6 +84,7 @@ public final class Queries {
         buffer.putLong(at + SOURCE_OFFSET, from.source);
         buffer.putLong(at + CORRELATION_OFFSET, from.correlationId);
         buffer.putLong(at + DEADLINE_OFFSET, deadlineNs);
+        buffer.putLong(at + LEAST_INDEX_OFFSET, leastIndex);
         buffer.putInt(at + KIND_OFFSET, from.kind);
         buffer.putInt(at + LENGTH_OFFSET, length);
         buffer.putBytes(at + HEADER_LENGTH, query, offset, length);
@@ -85,10 +92,14 @@ public final class Queries {
         return true;
     }
 
-    /** Whether the state reflects that index, or was the newest so long ago; 0 for neither. */
+    /** Whether the state reflects that index and was the newest so long ago. 0 is no demand; without any, only the newest state will do. */
     boolean isNewEnough(long index, long ageNs) {
-        boolean isRecent = freshAtNs != NEVER && context.clock().nowNs() - freshAtNs <= ageNs;
-        return index > 0 && appliedIndex >= index || ageNs > 0 && isRecent;
+        if (ageNs == 0) {
+            return index > 0 && appliedIndex >= index;
+        }
+        // Not the time of the turn: the process may have been paused since, and the query be younger than that.
+        long nowNs = context.clock().nowNs() + context.clock().elapsedNs();
+        return appliedIndex >= index && freshAtNs != NEVER && nowNs - freshAtNs <= ageNs;
     }
 
     /** Whether this turn may answer another read that needs no leader: it has the time, and the state is that of a whole entry. */
@@ -255,6 +266,9 @@ public final class Queries {
         boolean isTooLate = from.kind != Requester.LOCAL && isOver(position);
         if (isTooLate) {
             answers.notAppended(from, Reason.DEADLINE);
+        } else if (reads.buffer().getLong(reads.offset(position) + LEAST_INDEX_OFFSET) > appliedIndex) {
+            // The state is the newest, so this cluster has not committed that index.
+            answers.notAppended(from, Reason.FAILED);
         } else if (!answers.hasRoomFor(from)) {
             answers.unknown(from, Reason.BUSY);
         } else if (answers.isWanted(from)) {

@@ -114,7 +114,7 @@ public final class RemoteRequests {
         long deadlineNs = context.clock().nowNs() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         if (!context.isLeader()) {
             answers.notAppended(from, Reason.NOT_LEADER);
-        } else if (!queries.add(from, deadlineNs, submission.buffer, submission.offset, submission.length)) {
+        } else if (!queries.add(from, deadlineNs, 0, submission.buffer, submission.offset, submission.length)) {
             answers.notAppended(from, Reason.BUSY);
         }
     }

@@ -69,4 +69,37 @@ class FreshnessTest {
                 .as("not there yet")
                 .isEqualTo(new Outcome.NotAppended(Reason.NO_LEADER));
     }
+
+    @Test
+    void aRecentStateThatLacksTheIndexDoesNotAnswer() {
+        Node leader = cluster.leader();
+        cluster.outcome(follower.sum());
+        cluster.network.isolate(follower.id);
+        Outcome.Applied applied = (Outcome.Applied) cluster.outcome(leader.add(5));
+
+        CompletableFuture<Outcome> read = sum(applied.index(), 60_000 * MS);
+        cluster.turns(10);
+        assertThat(read).isNotDone();
+        cluster.network.heal();
+        assertThat(cluster.outcome(read).asLong()).isEqualTo(5);
+    }
+
+    @Test
+    void anOldStateThatHasTheIndexDoesNotAnswer() {
+        Outcome.Applied applied =
+                (Outcome.Applied) cluster.outcome(cluster.leader().add(5));
+        cluster.outcome(follower.sum());
+        cluster.network.isolate(follower.id);
+        cluster.turns(100);
+
+        assertThat(cluster.outcome(sum(applied.index(), 200 * MS)).asLong()).isEqualTo(5);
+        assertThat(cluster.outcome(sum(applied.index(), 50 * MS))).isEqualTo(new Outcome.NotAppended(Reason.NO_LEADER));
+    }
+
+    @Test
+    void anIndexThatIsNotCommittedIsRefused() {
+        long beyond = cluster.leader().loop.raft().lastIndex() + 1;
+
+        assertThat(cluster.outcome(sum(beyond, 0))).isEqualTo(new Outcome.NotAppended(Reason.FAILED));
+    }
 }
