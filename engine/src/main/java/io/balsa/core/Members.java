@@ -120,6 +120,11 @@ public final class Members {
         return roles.leader.transfer().begin(target);
     }
 
+    /** This node shuts down. It still votes and replicates, but does not campaign, not even when a leader hands over to it. */
+    public void declineLeadership() {
+        state.isStopping = true;
+    }
+
     /** The member that this leader told to campaign a moment ago, or 0. */
     public int successor() {
         return roles.leader.transfer().expected();

@@ -52,6 +52,9 @@ final class RaftState {
     /** Who led since {@link Transfer} last looked. */
     final IntHashSet haveLed = new IntHashSet();
 
+    /** The node shuts down, and does not campaign any more. */
+    boolean isStopping;
+
     private int priority;
     private int stepsBelowHighestPriority;
     private IntPredicate isSilent = id -> false;
@@ -168,7 +171,7 @@ final class RaftState {
      */
     boolean mayCampaign() {
         int openingLength = MembershipCodec.encode(membership()).length;
-        return own.mayVote() && isNeeded() && log.takes(EntryFrame.frameLength(openingLength));
+        return !isStopping && own.mayVote() && isNeeded() && log.takes(EntryFrame.frameLength(openingLength));
     }
 
     /**

@@ -3,6 +3,7 @@ package io.balsa.core;
 import io.balsa.api.ClusterRefusal;
 import io.balsa.api.PeerState;
 import io.balsa.membership.Quorum;
+import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,9 @@ final class Transfer {
     private final Quorum.Score present = this::answers;
     private final RaftState state;
     private final ProgressTracker progress;
+    /** Members that were told to campaign in this transfer, and went on following. */
+    private final IntHashSet declined = new IntHashSet();
+
     private int successor = NOBODY;
     private boolean mayBeAnybody;
     private long sinceNs;
@@ -68,6 +72,7 @@ final class Transfer {
         if (isUnderWay()) {
             return ClusterRefusal.TRANSFER_UNDER_WAY;
         }
+        declined.clear();
         Progress next = target == ANYBODY ? best() : progress.find(target);
         if (next == null || next.priority < 0) {
             boolean isKnown = target == ANYBODY
@@ -103,7 +108,8 @@ final class Transfer {
     private @Nullable Progress best() {
         Progress best = null;
         for (Progress peer : progress.all()) {
-            if (peer.priority >= 0 && isPresent(peer) && mayFollow(peer) && hasKeptUp(peer) && isBetter(peer, best)) {
+            boolean isWilling = peer.priority >= 0 && !declined.contains(peer.id);
+            if (isWilling && isPresent(peer) && mayFollow(peer) && hasKeptUp(peer) && isBetter(peer, best)) {
                 best = peer;
             }
         }
@@ -169,6 +175,9 @@ final class Transfer {
         if (isUnderWay()) {
             if (state.nowNs() - sinceNs > state.config.electionTimeoutNs()) {
                 end();
+            } else if (mayBeAnybody && hasDeclined()) {
+                declined.add(successor);
+                chooseAnother();
             } else if (mayBeAnybody && !isPresent(progress.find(successor))) {
                 chooseAnother();
             }
@@ -177,7 +186,15 @@ final class Transfer {
         }
     }
 
-    /** The successor closed before it was told, or just after. */
+    /** A successor that campaigns answers no more appends of this term. One that still does is shutting down, or may not campaign. */
+    private boolean hasDeclined() {
+        Progress next = progress.find(successor);
+        return isAsked
+                && next != null
+                && next.heardAtNs() - firstAskedAtNs > MOST_UNANSWERED * state.config.heartbeatIntervalNs();
+    }
+
+    /** The successor has declined, or closed before it was told or just after. */
     private void chooseAnother() {
         Progress next = best();
         if (next != null) {

@@ -27,11 +27,16 @@ final class Resignation {
     /** The loop was told to stop. */
     void begin() {
         isStopping = true;
+        context.raft().members().declineLeadership();
         if (context.raft().role() == RoleName.LEADER) {
-            isResigning = true;
-            sinceNs = context.clock().nowNs();
-            context.raft().members().transfer(Members.ANYBODY);
+            resign();
         }
+    }
+
+    private void resign() {
+        isResigning = true;
+        sinceNs = context.clock().nowNs();
+        context.raft().members().transfer(Members.ANYBODY);
     }
 
     /** Once a turn. */
@@ -45,7 +50,10 @@ final class Resignation {
         }
         hasLed = true;
         ledAtNs = context.clock().nowNs();
-        if (isResigning && context.raft().takesCommands() && !isInVain()) {
+        if (isStopping && !isResigning) {
+            // It won an election that had begun before it was told to stop.
+            resign();
+        } else if (isResigning && context.raft().takesCommands() && !isInVain()) {
             // The member that could take over had to catch up first.
             context.raft().members().transfer(Members.ANYBODY);
         }

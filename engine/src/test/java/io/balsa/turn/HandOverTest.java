@@ -7,9 +7,11 @@ import io.balsa.api.ClusterRefusal;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
+import io.balsa.api.RoleName;
 import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.core.Raft;
 import io.balsa.frame.ReceivedFrame;
+import io.balsa.node.Counter;
 import io.balsa.turn.TurnedCluster.Node;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -182,5 +184,44 @@ class HandOverTest {
     private static boolean isAppendReply(UnsafeBuffer frame) {
         ReceivedFrame received = new ReceivedFrame();
         return received.wrap(frame, 0, frame.capacity()) && received.template() == AppendReplyDecoder.TEMPLATE_ID;
+    }
+
+    @Test
+    void twoMembersThatStopTogetherHandOverToTheThird() {
+        // The leader prefers the longer log, so it asks the member that stops first.
+        cluster.network.link(leader.id, third.id).hold();
+        cluster.outcome(leader.add(1));
+        long term = leader.loop.raft().term();
+        leader.loop.onStopping();
+        next.loop.onStopping();
+        cluster.network.heal();
+
+        cluster.turns(150);
+
+        assertThat(next.count(Counter.LEADERSHIPS)).isZero();
+        assertThat(third.isLeader()).as("within an election timeout").isTrue();
+        assertThat(third.loop.raft().term()).isEqualTo(term + 1);
+    }
+
+    @Test
+    void membersThatAllStopElectNobody() {
+        long term = leader.loop.raft().term();
+        cluster.nodes.values().forEach(node -> node.loop.onStopping());
+
+        cluster.turns(1000);
+
+        assertThat(cluster.nodes.values()).allMatch(node -> node.loop.raft().term() == term && node.loop.isQuiet());
+    }
+
+    @Test
+    void aCandidateThatIsStoppedAndWinsHandsOver() {
+        leader.loop.raft().members().transfer(next.id);
+        cluster.until("its campaign", () -> next.loop.raft().role() == RoleName.CANDIDATE);
+        next.loop.onStopping();
+
+        cluster.turns(100);
+
+        assertThat(next.count(Counter.LEADERSHIPS)).isOne();
+        assertThat(leader.isLeader() || third.isLeader()).isTrue();
     }
 }
