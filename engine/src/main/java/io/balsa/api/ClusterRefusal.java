@@ -29,7 +29,10 @@ public enum ClusterRefusal {
     NOT_TAKEN_OVER(11),
     /** No leader took the request before the caller's timeout: nothing was changed. */
     NOT_ASKED(12),
-    /** Too few of those who would be left answer, so that nothing could be committed any more. Start them, or remove them first. */
+    /**
+     * Too few members answer to commit the change: it needs a majority of the present voters and of the future ones. A member that gets another
+     * address, or is readmitted, does not count. Start the missing members or remove them first, and move one member at a time.
+     */
     NO_MAJORITY(13),
     /**
      * A member runs a release that does not know what was asked for, or the leader has not heard which one it runs. Upgrade it, start it, or

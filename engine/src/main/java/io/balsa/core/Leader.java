@@ -46,7 +46,7 @@ final class Leader extends Role {
         progress = new ProgressTracker(state.nodeId, state.config);
         replicator = new Replicator(state, progress, reads);
         transfer = new Transfer(state, progress);
-        reconfiguration = new Reconfiguration(state, progress, transfer);
+        reconfiguration = new Reconfiguration(state, progress, transfer, reads);
         lease = new Lease(state, progress);
     }
 

@@ -16,6 +16,7 @@ final class Readmission {
 
     private final RaftState state;
     private final ProgressTracker progress;
+    private final QuorumCheck quorumCheck;
     private int member = NOBODY;
     private long attempt;
     /** The process that answered, as an envelope addresses it; 0 before. */
@@ -31,9 +32,10 @@ final class Readmission {
     private @Nullable ChangeState end;
     private @Nullable ClusterRefusal refusal;
 
-    Readmission(RaftState state, ProgressTracker progress) {
+    Readmission(RaftState state, ProgressTracker progress, QuorumCheck quorumCheck) {
         this.state = state;
         this.progress = progress;
+        this.quorumCheck = quorumCheck;
     }
 
     /** @return why it does not begin, or null */
@@ -46,6 +48,7 @@ final class Readmission {
             return ClusterRefusal.NO_MAJORITY;
         }
         clear();
+        quorumCheck.reset();
         member = id;
         attempt++;
         sinceNs = state.nowNs();
@@ -65,12 +68,16 @@ final class Readmission {
 
     /** The others have to commit the configuration alone. */
     private boolean isMajorityWithout(int id) {
-        return state.quorum().reached(voter -> voter != id && answers(progress.find(voter)) ? 1 : 0) >= 1;
+        return quorumCheck.isPossible(state.configurations.membership(), id);
     }
 
-    /** @param peer null for this node */
-    private boolean answers(@Nullable Progress peer) {
-        return peer == null || state.nowNs() - peer.heardAtNs() <= state.config.electionTimeoutNs();
+    /** Whether the others have just answered, so that the configuration may be appended. Gives up when they do not. */
+    boolean isConfirmed() {
+        QuorumCheck.Result result = quorumCheck.confirm(state.configurations.membership(), member);
+        if (result == QuorumCheck.Result.FAILED) {
+            giveUp(ClusterRefusal.NO_MAJORITY);
+        }
+        return result == QuorumCheck.Result.CONFIRMED;
     }
 
     boolean isUnderWay() {

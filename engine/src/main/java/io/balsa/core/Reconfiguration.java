@@ -11,6 +11,7 @@ import io.balsa.membership.ChangePlan;
 import io.balsa.membership.ChangeState;
 import io.balsa.membership.Configurations;
 import io.balsa.membership.MembershipCodec;
+import io.balsa.membership.ReadRounds;
 import io.balsa.spi.EntryFrame;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ final class Reconfiguration {
     private final Transfer transfer;
     private final Learners learners;
     private final Readmission readmission;
+    private final QuorumCheck quorumCheck;
     private final UnsafeBuffer payload = new UnsafeBuffer(0, 0);
     private @Nullable List<Member> wanted;
     private List<Member> wantedLearners = List.of();
@@ -43,12 +45,13 @@ final class Reconfiguration {
     private long decidedTerm;
     private long settledIndex;
 
-    Reconfiguration(RaftState state, ProgressTracker progress, Transfer transfer) {
+    Reconfiguration(RaftState state, ProgressTracker progress, Transfer transfer, ReadRounds rounds) {
         this.state = state;
         this.progress = progress;
         this.transfer = transfer;
         this.learners = new Learners(state, progress);
-        this.readmission = new Readmission(state, progress);
+        this.quorumCheck = new QuorumCheck(state, progress, rounds);
+        this.readmission = new Readmission(state, progress, quorumCheck);
     }
 
     /** Begins a change. @return why it does not, or null */
@@ -65,13 +68,14 @@ final class Reconfiguration {
         if (plan.refusal() != null) {
             return plan.refusal();
         }
-        if (!haveMajority(plan.voters())) {
+        if (!quorumCheck.isPossible(joint(plan.voters(), plan.learners()), QuorumCheck.NOBODY)) {
             return ClusterRefusal.NO_MAJORITY;
         }
         refusal = null;
         decidedAt = 0;
         hasGivenWay = false;
         readmission.clear();
+        quorumCheck.reset();
         wanted = plan.voters();
         wantedLearners = plan.learners();
         learners.begin(plan.catchingUp(), !wantedLearners.isEmpty());
@@ -120,15 +124,8 @@ final class Reconfiguration {
                 : new ClusterOutcome.Done(present.index(), state.membership(), state.leaderId());
     }
 
-    /** Whether these could commit what comes, as far as is known: a joint configuration that they cannot commit blocks the cluster. */
-    private boolean haveMajority(List<Member> voters) {
-        int answering = 0;
-        for (Member voter : voters) {
-            Progress peer = progress.find(voter.id());
-            boolean isSilent = peer != null && state.nowNs() - peer.heardAtNs() > state.config.electionTimeoutNs();
-            answering += isSilent ? 0 : 1;
-        }
-        return answering > voters.size() / 2;
+    private Membership joint(List<Member> voters, List<Member> nonVoters) {
+        return new Membership(voters, state.configurations.membership().voters(), nonVoters);
     }
 
     /** Takes the next step, if it is time. Once a turn of a leader. */
@@ -197,32 +194,49 @@ final class Reconfiguration {
     /** The voters stay, so no joint configuration is needed: the old life is in no majority from here on, and the new one not yet. */
     private void retireOldLife() {
         if (!readmission.isDue() || !isCommitted()) {
+            quorumCheck.reset();
             return;
         }
         Map<Integer, Integer> generations = new TreeMap<>(state.configurations.generations());
         generations.put(readmission.member(), readmission.generation());
         byte[] configuration = encode(state.configurations.membership(), generations);
-        if (hasRoomFor(configuration)) {
+        if (!hasRoomFor(configuration)) {
+            quorumCheck.reset();
+        } else if (readmission.isConfirmed()) {
             readmission.onAppended(append(configuration));
         }
     }
 
     private void learn(List<Member> voters) {
-        Membership joint =
-                new Membership(voters, state.configurations.membership().voters(), wantedLearners);
+        Membership joint = joint(voters, wantedLearners);
         boolean areReady = learners.haveCaughtUp();
-        ClusterRefusal failure = areReady && !haveMajority(voters) ? ClusterRefusal.NO_MAJORITY : learners.failure();
+        ClusterRefusal failure = areReady && !quorumCheck.isPossible(joint, QuorumCheck.NOBODY)
+                ? ClusterRefusal.NO_MAJORITY
+                : learners.failure();
         if (failure != null) {
-            refusal = failure;
-            forget();
-        } else if (areReady && isCommitted() && hasRoomFor(joint)) {
-            if (!givesWay(voters)) {
-                wanted = null;
-                learners.promote();
-                decidedAt = append(joint);
-                decidedTerm = state.term();
-            }
+            refuse(failure);
+        } else if (areReady && isCommitted() && hasRoomFor(joint) && !givesWay(voters)) {
+            appendOnceConfirmed(joint);
+        } else {
+            quorumCheck.reset();
         }
+    }
+
+    private void appendOnceConfirmed(Membership joint) {
+        QuorumCheck.Result result = quorumCheck.confirm(joint, QuorumCheck.NOBODY);
+        if (result == QuorumCheck.Result.FAILED) {
+            refuse(ClusterRefusal.NO_MAJORITY);
+        } else if (result == QuorumCheck.Result.CONFIRMED) {
+            wanted = null;
+            learners.promote();
+            decidedAt = append(joint);
+            decidedTerm = state.term();
+        }
+    }
+
+    private void refuse(ClusterRefusal why) {
+        refusal = why;
+        forget();
     }
 
     /** This node leads no more, or gives the change up. What was appended goes its way. */

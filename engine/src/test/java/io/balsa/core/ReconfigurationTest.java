@@ -32,6 +32,13 @@ class ReconfigurationTest {
         leader.turn();
     }
 
+    /** These answer the round that precedes the joint configuration (Rule 32). */
+    private static void confirm(Scripted node, Integer... peers) {
+        node.turn();
+        List.of(peers).forEach(node::acknowledge);
+        node.turn();
+    }
+
     /** These answer a few heartbeats. */
     private void hear(Integer... peers) {
         for (int i = 0; i < 3; i++) {
@@ -63,6 +70,7 @@ class ReconfigurationTest {
     void aLearnerThatHasCaughtUpIsPromotedByItself() {
         begin(change().put(FOUR));
         hear(4);
+        confirm(leader, 2);
         Membership joint = leader.raft.membership();
         assertThat(ids(joint.voters())).containsExactly(1, 2, 3, 4);
         assertThat(ids(joint.outgoing())).containsExactly(1, 2, 3);
@@ -77,6 +85,7 @@ class ReconfigurationTest {
     void aLearnerThatIsPromotedKeepsWhatItAcknowledged() {
         begin(change().put(FOUR));
         leader.acknowledge(4).turn();
+        confirm(leader, 2, 4);
         assertThat(leader.raft.membership().isJoint()).isTrue();
         assertThat(leader.raft.peers())
                 .filteredOn(peer -> peer.nodeId() == 4)
@@ -88,6 +97,7 @@ class ReconfigurationTest {
     void aJointConfigurationNeedsAMajorityOfBothHalves() {
         begin(change().put(FOUR).put(FIVE).remove(2, 3));
         hear(4, 5);
+        confirm(leader, 2);
         long joint = leader.raft.members().configurationIndex();
         assertThat(leader.raft.membership().isJoint()).isTrue();
         hear(4, 5);
@@ -127,6 +137,8 @@ class ReconfigurationTest {
         next.turns(2);
         assertThat(next.raft.membership()).isEqualTo(Scripted.members(3));
         next.acknowledge(2).turns(2);
+        confirm(next, 2);
+        next.turn();
         assertThat(next.raft.membership().isJoint()).isTrue();
         next.acknowledge(2).turns(2);
         next.acknowledge(2).turns(2);
@@ -136,6 +148,7 @@ class ReconfigurationTest {
     @Test
     void aChangeIsToldAsJointUntilItsEndIsCommitted() {
         begin(change().remove(3));
+        confirm(leader, 2);
         long joint = leader.raft.members().configurationIndex();
         while (leader.raft.membership().isJoint()) {
             leader.pass(Scripted.HEARTBEAT_MS).acknowledge(2).turn();
@@ -231,6 +244,7 @@ class ReconfigurationTest {
     @Test
     void aLeaderThatIsReplacedLearnsWhatBecameOfItsJointConfiguration() {
         begin(change().remove(3));
+        confirm(leader, 2);
         long joint = leader.raft.members().configurationIndex();
         long term = leader.raft.term() + 1;
         leader.hears(2, Message.Append.of(term).after(joint - 1, term - 1).entries(term));
@@ -260,6 +274,7 @@ class ReconfigurationTest {
     @Test
     void aLeaderThatRemovesItselfLeadsUntilThatIsCommittedAndHandsOver() {
         begin(change().remove(1));
+        confirm(leader, 2, 3);
         hear(2, 3);
         assertThat(leader.raft.members().changeState()).isEqualTo(ChangeState.DONE);
         assertThat(leader.raft.role()).isEqualTo(RoleName.LEADER);

@@ -132,7 +132,9 @@ final class ClusterCall {
                         + " or runs the first release";
             case NOT_TAKEN_OVER -> "the member did not take over in time; the leader goes on";
             case NOT_ASKED -> "no leader could be asked; see that a majority of the nodes runs";
-            case NO_MAJORITY -> "too few of those who would be left answer; start them, or remove them first";
+            case NO_MAJORITY ->
+                "too few answer to commit the change, and a member that moves or is readmitted does not count;"
+                        + " start the missing members or remove them first, and move one member at a time";
             case EARLIER_RELEASE ->
                 "a member runs a release that does not know this, or the leader has not heard it since its own start:"
                         + " upgrade it, start it, or remove it";

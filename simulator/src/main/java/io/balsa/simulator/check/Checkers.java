@@ -52,6 +52,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             WithinLimits::new,
             LatestConfiguration::new,
             JointChanges::new,
+            ChangesKeepMajority::new,
             TransferEnds::new,
             RemovedStayOut::new,
             LivesApart::new);

@@ -51,7 +51,7 @@ public final class SimClientTransport implements ClientTransport {
     @Override
     public void connect(String address) {
         unlink();
-        node = nodeAt(address);
+        node = address.startsWith(SimTransport.NOWHERE) ? NOBODY : nodeAt(address);
     }
 
     @Override

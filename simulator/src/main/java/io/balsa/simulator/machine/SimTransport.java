@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A node's end of a {@link SimNetwork}, in one life of its process. */
 public final class SimTransport implements Transport {
+    /** Nobody listens at an address that begins so. Any other address leads to the member that has it. */
+    public static final String NOWHERE = "nowhere:";
+
     /** More that was not taken yet is lost, as by a socket's buffer. */
     private static final int MOST_WAITING = 4096;
 
@@ -44,7 +47,7 @@ public final class SimTransport implements Transport {
     public void connect(Membership membership) {
         peers.clear();
         for (Member member : membership.all()) {
-            if (member.id() != nodeId) {
+            if (member.id() != nodeId && !member.address().startsWith(NOWHERE)) {
                 peers.put(member.id(), network.link(nodeId, member.id()));
             }
         }

@@ -65,6 +65,14 @@ public sealed interface MemberAction extends Action {
         }
     }
 
+    /** A member is moved to an address where nobody listens. Asked for once; unless that is refused, the member is moved back. */
+    record Mistype(int node) implements MemberAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.operator().mistype(node);
+        }
+    }
+
     /** A member begins a new life, whether it lost its data or not. It counts as one that lost it, and stays away after healing. */
     record Readmit(int node) implements MemberAction {
         @Override

@@ -22,6 +22,7 @@ public final class Nemesis {
     private static final int READMISSIONS = 1 << 13;
     private static final int LEARNERS = 1 << 14;
     private static final int EXPIRY = 1 << 15;
+    private static final int MISTYPED_ADDRESSES = 1 << 20;
     private static final long MIN_GAP_MS = 100;
     private static final long MAX_GAP_MS = 6_000;
     /** Of the plans with a minority, those in which something stays wrong before all is healed. */
@@ -52,6 +53,7 @@ public final class Nemesis {
     /** The plan of a seed for a cluster of that many nodes, at first. */
     public static Plan draw(long seed, int nodes) {
         Plan plan = drawLastingSessions(seed, nodes);
+        plan = plan.and(MemberMistakes.draw(new Chance(seed).branch(MISTYPED_ADDRESSES), plan));
         boolean hasSessions = plan.parameters().get(Parameter.SESSIONS) != 0;
         return hasSessions ? withShortSessions(plan, new Chance(seed).branch(EXPIRY)) : plan;
     }

@@ -2,12 +2,14 @@ package io.balsa.simulator.nemesis;
 
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.ClusterRefusal;
+import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
 import io.balsa.simulator.ClusterCall;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.SimulationOptions;
+import io.balsa.simulator.machine.SimTransport;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -37,6 +39,7 @@ final class Operator {
     private final Simulation simulation;
     private int questions;
     private int open;
+    private int mistyped;
     private boolean isAway;
 
     Operator(Stage stage) {
@@ -71,6 +74,54 @@ final class Operator {
     boolean changeFrom(long index, List<Integer> added, List<Integer> removed) {
         added.forEach(stage::join);
         return ask(node -> node.changeMembers(change(index, added, removed), PATIENCE), outcome -> {});
+    }
+
+    /** Moves a member to an address where nobody listens, and back again. */
+    boolean mistype(int id) {
+        Member wrong = new Member(id, SimTransport.NOWHERE + id, Member.DEFAULT_PRIORITY);
+        return ask(node -> node.members(PATIENCE), members -> {
+            if (members instanceof ClusterOutcome.Done now && now.membership().find(id) != null) {
+                MembershipChange move = MembershipChange.from(now.index()).put(wrong);
+                boolean isAsked = !isAway
+                        && ask(node -> node.changeMembers(move, PATIENCE), outcome -> {
+                            if (outcome instanceof ClusterOutcome.Refused) {
+                                mistyped--;
+                            } else {
+                                correct(id);
+                            }
+                        });
+                mistyped += isAsked ? 1 : 0;
+            }
+        });
+    }
+
+    /** Goes on after healing too: nothing else brings the member back. */
+    private void correct(int id) {
+        Runnable again = () -> simulation.in(PAUSE, () -> correct(id));
+        Consumer<ClusterOutcome> corrected = outcome -> {
+            if (outcome.isDone()) {
+                mistyped--;
+            } else {
+                again.run();
+            }
+        };
+        boolean isAsked = ask(node -> node.members(PATIENCE), members -> {
+            if (members instanceof ClusterOutcome.Done now) {
+                MembershipChange back = MembershipChange.from(now.index()).put(SimulationOptions.member(id));
+                if (ask(node -> node.changeMembers(back, PATIENCE), corrected)) {
+                    return;
+                }
+            }
+            again.run();
+        });
+        if (!isAsked) {
+            again.run();
+        }
+    }
+
+    /** Whether a member may still have a mistyped address. */
+    boolean hasMistyped() {
+        return mistyped > 0;
     }
 
     /** Has a member lead, or the best when it is 0; asks once. */

@@ -50,7 +50,7 @@ final class ReadmissionTrouble {
     }
 
     /** Whether the plan counts on a majority that one more lost node may break. */
-    private static boolean needsAll(Action action) {
+    static boolean needsAll(Action action) {
         return switch (action) {
             case MemberAction member -> !(member instanceof MemberAction.Transfer);
             case DemandAction demand -> true;

@@ -129,6 +129,11 @@ public final class Stage {
         return operator.isQuiet();
     }
 
+    /** Whether a member may still have a mistyped address, which the operator is correcting. */
+    public boolean hasMistypedMember() {
+        return operator.hasMistyped();
+    }
+
     /** How long a change may take, as the configuration says. */
     public long changesNs() {
         return plan.nodeOptions(plan).raft().changes().learnerTimeoutNs();

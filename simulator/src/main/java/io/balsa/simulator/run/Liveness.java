@@ -68,6 +68,9 @@ final class Liveness {
     /** Begins right after healing. */
     void check() {
         stage.requireAllUp();
+        within(
+                () -> CHANGES_WITHIN * electionNs + stage.changesNs() + patienceWithLogsNs(stage.leading()),
+                () -> stage.hasMistypedMember() ? Demand.NO_CHANGE_UNDER_WAY : null);
         becomeEqual();
         endChanges();
         // Before others: a call that a lost message keeps open holds its node's place until the patience ends, and
