@@ -38,5 +38,8 @@ public interface ClientTransport extends Arrivals, AutoCloseable {
     @FunctionalInterface
     interface FrameHandler {
         void onFrame(DirectBuffer frame, int offset, int length);
+
+        /** More of a frame has arrived, and the rest has not: the node is not silent, however long the frame takes. */
+        default void onProgress() {}
     }
 }

@@ -7,6 +7,17 @@ public interface TransportHandler {
     /** A frame on the members' stream; who sent it is in the frame, if it is to be believed. */
     void onPeerFrame(DirectBuffer frame, int offset, int length);
 
+    /**
+     * More of a frame on the members' stream has arrived, and the rest has not. A transport that delivers in order calls this at most once for each
+     * link in a poll, so that a slow link is not taken for a dead one.
+     *
+     * @param length of what is at hand from the beginning of the frame; the engine needs its first 256 bytes
+     */
+    default void onPeerProgress(DirectBuffer frame, int offset, int length) {}
+
+    /** As {@link #onPeerProgress}, for a frame from a client. */
+    default void onClientProgress(long clientLink) {}
+
     /** A frame from a client. The link is the transport's own number, never reused in its life. */
     void onClientFrame(long clientLink, DirectBuffer frame, int offset, int length);
 

@@ -119,8 +119,7 @@ public final class AeronClientTransport implements ClientTransport {
         int frames = 0;
         for (int i = 0; i < inbound.size() && frames < limit; i++) {
             Inbound next = inbound.get(i);
-            next.image.poll(next, Math.min(config.links().fragmentsPerPoll(), limit - frames));
-            frames += next.takeDelivered();
+            frames += next.poll(Math.min(config.links().fragmentsPerPoll(), limit - frames));
         }
         return work + frames;
     }
@@ -232,11 +231,15 @@ public final class AeronClientTransport implements ClientTransport {
     }
 
     private final class Inbound extends FrameAssembler {
-        private final Image image;
-
         Inbound(Image image) {
-            super(config.links().maxFrameLength());
-            this.image = image;
+            super(image, config.links().maxFrameLength(), log);
+        }
+
+        @Override
+        void onProgress(DirectBuffer buffer, int length) {
+            if (handler != null) {
+                handler.onProgress();
+            }
         }
 
         @Override

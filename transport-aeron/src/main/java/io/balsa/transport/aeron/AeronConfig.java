@@ -122,9 +122,16 @@ public record AeronConfig(DriverConfig driver, UdpConfig udp, LinkConfig links) 
      * @param receiveWindow most bytes one sender may have under way to this node
      * @param receiveBuffer wanted SO_RCVBUF in bytes; less when the operating system allows less
      * @param sendBuffer    wanted SO_SNDBUF in bytes; less when the operating system allows less
+     * @param congestionControl whether senders to this process are slowed down when their datagrams are lost
      */
     public record UdpConfig(
-            String bindAddress, int mtu, int loopbackMtu, int receiveWindow, int receiveBuffer, int sendBuffer) {
+            String bindAddress,
+            int mtu,
+            int loopbackMtu,
+            int receiveWindow,
+            int receiveBuffer,
+            int sendBuffer,
+            boolean congestionControl) {
         static final int MTU_MIN = 1024;
         static final int MTU_MAX = 65_504;
 
@@ -148,6 +155,12 @@ public record AeronConfig(DriverConfig driver, UdpConfig udp, LinkConfig links) 
                             "udp.receive-window",
                             "udp.loopback-mtu")
                     .enforce();
+        }
+
+        /** With congestion control. */
+        public UdpConfig(
+                String bindAddress, int mtu, int loopbackMtu, int receiveWindow, int receiveBuffer, int sendBuffer) {
+            this(bindAddress, mtu, loopbackMtu, receiveWindow, receiveBuffer, sendBuffer, true);
         }
 
         private static boolean isAligned(int mtu) {

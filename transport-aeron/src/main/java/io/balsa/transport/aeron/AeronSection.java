@@ -52,7 +52,8 @@ public final class AeronSection implements ConfigSection<AeronConfig> {
                 (int) in.bytes("udp.loopback-mtu", UdpConfig.MTU_MIN, UdpConfig.MTU_MAX),
                 (int) in.bytes("udp.receive-window", UdpConfig.MTU_MIN, 64 * MIB),
                 (int) in.bytes("udp.receive-buffer", 64 * KIB, GIB),
-                (int) in.bytes("udp.send-buffer", 64 * KIB, GIB));
+                (int) in.bytes("udp.send-buffer", 64 * KIB, GIB),
+                in.flag("udp.congestion-control"));
     }
 
     private static LinkConfig links(SectionReader in) {

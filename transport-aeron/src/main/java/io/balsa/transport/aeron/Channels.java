@@ -30,7 +30,17 @@ final class Channels {
 
     /** Where to listen. */
     String listening(InetSocketAddress at) {
-        return PREFIX + endpoint(at) + "|so-rcvbuf=" + buffers.receiveBuffer() + "|rcv-wnd=" + buffers.receiveWindow();
+        return PREFIX + endpoint(at) + "|so-rcvbuf=" + buffers.receiveBuffer() + "|rcv-wnd=" + buffers.receiveWindow()
+                + externalCongestionControl();
+    }
+
+    /**
+     * A driver that the user runs does not have {@link CongestionWindow}. It gets the nearest that Aeron offers by name: CUBIC, and a NAK delay
+     * whose hundredfold, the delay of a repeated NAK, outlasts most round trips.
+     */
+    private String externalCongestionControl() {
+        boolean isExternal = config.driver().mode() == AeronConfig.DriverMode.EXTERNAL;
+        return isExternal && config.udp().congestionControl() ? "|cc=cubic|nak-delay=500us" : "";
     }
 
     /** To a member's port, from a member. */

@@ -3,6 +3,7 @@ package io.balsa.transport.aeron;
 import io.aeron.Image;
 import io.aeron.logbuffer.FragmentHandler;
 import io.balsa.spi.TransportHandler;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * a client must be reachable by UDP from the nodes.
  */
 final class ClientLinks {
+    static final int UNREACHED_BEFORE_WARNING = 3;
+
     private static final FragmentHandler NOBODY = (buffer, offset, length, header) -> {};
 
     private final Media media;
@@ -33,6 +36,8 @@ final class ClientLinks {
     /** Of nobody's any more. Aeron frees the buffers of an image only when all of it was read. */
     private final List<Image> leftOver = new ArrayList<>();
 
+    private @Nullable InetAddress unreachedHost;
+    private int unreachedLinks;
     private long lastId;
     private int firstToPoll;
     private @Nullable TransportHandler handler;
@@ -66,8 +71,7 @@ final class ClientLinks {
         for (int i = 0; i < size && frames < limit; i++) {
             // A frame may make its receiver drop links.
             Link next = inOrder.get((firstToPoll + i) % size);
-            next.image.poll(next, Math.min(config.fragmentsPerPoll(), limit - frames));
-            frames += next.takeDelivered();
+            frames += next.poll(Math.min(config.fragmentsPerPoll(), limit - frames));
             size = Math.min(size, inOrder.size());
         }
         firstToPoll = size == 0 ? 0 : (firstToPoll + 1) % size;
@@ -99,6 +103,7 @@ final class ClientLinks {
         for (int i = inOrder.size() - 1; i >= 0; i--) {
             Link link = inOrder.get(i);
             if (link.isGone(nowNs)) {
+                reportIfUnreachable(link);
                 disconnect(link.id);
                 gone.add(link);
             } else {
@@ -106,6 +111,22 @@ final class ClientLinks {
             }
         }
         readLeftOver();
+    }
+
+    /** A single client that was never reached may just have left. One that cannot be reached tries again and again. */
+    private void reportIfUnreachable(Link link) {
+        InetAddress host = Channels.replyAddress(link.image).getAddress();
+        if (link.wasConnected) {
+            unreachedLinks = host.equals(unreachedHost) ? 0 : unreachedLinks;
+            return;
+        }
+        unreachedLinks = host.equals(unreachedHost) ? unreachedLinks + 1 : 1;
+        unreachedHost = host;
+        if (unreachedLinks >= UNREACHED_BEFORE_WARNING) {
+            log.warn("a client at " + host.getHostAddress()
+                    + " reaches this node, but is not reached in return: let nodes send"
+                    + " UDP to any port of a client, without a firewall or address translation in between");
+        }
     }
 
     private void readLeftOver() {
@@ -121,15 +142,13 @@ final class ClientLinks {
 
     private final class Link extends FrameAssembler {
         private final long id;
-        private final Image image;
         private final Outbound outbound;
         private final long sinceNs = media.nowNs();
         private boolean wasConnected;
 
         Link(long id, Image image) {
-            super(config.maxFrameLength());
+            super(image, config.maxFrameLength(), log);
             this.id = id;
-            this.image = image;
             outbound = new Outbound(media, Channels.REPLY_STREAM, config, log);
             outbound.target(channels.toClient(Channels.replyAddress(image)));
         }
@@ -139,6 +158,13 @@ final class ClientLinks {
             wasConnected |= connected;
             boolean lost = wasConnected ? !connected : nowNs - sinceNs > config.livenessNs();
             return lost || image.isClosed();
+        }
+
+        @Override
+        void onProgress(DirectBuffer buffer, int length) {
+            if (handler != null) {
+                handler.onClientProgress(id);
+            }
         }
 
         @Override

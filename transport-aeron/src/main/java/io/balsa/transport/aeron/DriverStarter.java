@@ -35,9 +35,12 @@ record DriverStarter(AeronConfig config, SocketBuffers buffers, DriverPlace plac
     @Override
     public Driver get() {
         long timeoutMs = TimeUnit.NANOSECONDS.toMillis(config.driver().openTimeoutNs());
+        Pacing pacing = new Pacing();
         return switch (config.driver().mode()) {
-            case EMBEDDED -> own((context, directory) -> new TurnedDriver(context, config, directory, log));
-            case DEDICATED -> own((context, directory) -> ThreadedDriver.inThisProcess(context, timeoutMs, directory));
+            case EMBEDDED ->
+                own(pacing, (context, directory) -> new TurnedDriver(context, config, directory, pacing, log));
+            case DEDICATED ->
+                own(pacing, (context, directory) -> ThreadedDriver.inThisProcess(context, timeoutMs, directory));
             case EXTERNAL -> {
                 String running = config.driver().directory();
                 checkRunning(new File(running));
@@ -46,11 +49,13 @@ record DriverStarter(AeronConfig config, SocketBuffers buffers, DriverPlace plac
         };
     }
 
-    private Driver own(BiFunction<MediaDriver.Context, DriverDirectory, Driver> starter) {
+    private Driver own(Pacing pacing, BiFunction<MediaDriver.Context, DriverDirectory, Driver> starter) {
         DriverDirectory directory = place.directory();
         try {
             Reservations reservations = Reservations.in(directory.path(), log);
-            Driver driver = starter.apply(context(directory, reservations), directory);
+            MediaDriver.Context context = context(directory, reservations);
+            pacing.install(context, config.udp().congestionControl());
+            Driver driver = starter.apply(context, directory);
             if (!config.driver().sparse()) {
                 reserveLossReport(driver, directory, reservations);
             }

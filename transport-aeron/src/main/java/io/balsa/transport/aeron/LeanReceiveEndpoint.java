@@ -2,7 +2,6 @@ package io.balsa.transport.aeron;
 
 import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -10,7 +9,7 @@ import org.agrona.concurrent.status.AtomicCounter;
 import org.jspecify.annotations.Nullable;
 
 /** A listening socket of the embedded driver that receives without allocating, where {@link DirectReceive} can. */
-final class LeanReceiveEndpoint extends ReceiveChannelEndpoint {
+final class LeanReceiveEndpoint extends PacedReceiveEndpoint {
     private final Sockets sockets;
     private final LateBinding direct = new LateBinding(
             work -> Thread.ofPlatform().daemon().name("balsa-receive").start(work));
@@ -20,8 +19,9 @@ final class LeanReceiveEndpoint extends ReceiveChannelEndpoint {
             DataPacketDispatcher dispatcher,
             AtomicCounter statusIndicator,
             MediaDriver.Context context,
+            CongestionWindows windows,
             Sockets sockets) {
-        super(udpChannel, dispatcher, statusIndicator, context);
+        super(udpChannel, dispatcher, statusIndicator, context, windows);
         this.sockets = sockets;
     }
 

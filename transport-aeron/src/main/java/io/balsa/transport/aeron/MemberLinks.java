@@ -100,8 +100,7 @@ final class MemberLinks {
         int frames = 0;
         for (int i = 0; i < size && frames < limit; i++) {
             Inbound next = inbound.get((firstToPoll + i) % size);
-            next.image.poll(next, Math.min(config.fragmentsPerPoll(), limit - frames));
-            frames += next.takeDelivered();
+            frames += next.poll(Math.min(config.fragmentsPerPoll(), limit - frames));
         }
         firstToPoll = size == 0 ? 0 : (firstToPoll + 1) % size;
         return frames;
@@ -179,11 +178,15 @@ final class MemberLinks {
     }
 
     private final class Inbound extends FrameAssembler {
-        private final Image image;
-
         Inbound(Image image) {
-            super(config.maxFrameLength());
-            this.image = image;
+            super(image, config.maxFrameLength(), log);
+        }
+
+        @Override
+        void onProgress(DirectBuffer buffer, int length) {
+            if (handler != null) {
+                handler.onPeerProgress(buffer, 0, length);
+            }
         }
 
         @Override

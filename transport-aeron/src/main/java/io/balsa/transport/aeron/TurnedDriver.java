@@ -53,11 +53,12 @@ final class TurnedDriver implements Driver {
     private boolean wasSilent;
 
     /** @param directory closed with the driver */
-    TurnedDriver(MediaDriver.Context context, AeronConfig config, DriverDirectory directory, ErrorLog log) {
+    TurnedDriver(
+            MediaDriver.Context context, AeronConfig config, DriverDirectory directory, Pacing pacing, ErrorLog log) {
         this.directory = directory;
         conductEveryNs = config.driver().conductEveryNs();
         receivesPerPoll = config.driver().receivesPerPoll();
-        driver = launch(context);
+        driver = launch(context, pacing);
         conductor = start("driver-conductor", log);
         sender = start("sender", log);
         receiver = start("receiver", log);
@@ -65,7 +66,7 @@ final class TurnedDriver implements Driver {
         all = new SteadyInvoker(log, turn);
     }
 
-    private MediaDriver launch(MediaDriver.Context context) {
+    private MediaDriver launch(MediaDriver.Context context, Pacing pacing) {
         ThreadFactory handOver = this::handOver;
         try {
             return MediaDriver.launch(context.threadingMode(ThreadingMode.DEDICATED)
@@ -73,9 +74,9 @@ final class TurnedDriver implements Driver {
                     .senderThreadFactory(handOver)
                     .receiverThreadFactory(handOver)
                     .receiveChannelEndpointSupplier((channel, dispatcher, status, of) ->
-                            new LeanReceiveEndpoint(channel, dispatcher, status, of, sockets))
-                    .sendChannelEndpointSupplier(
-                            (channel, status, of) -> new AwaitedSendEndpoint(channel, status, of, sockets))
+                            new LeanReceiveEndpoint(channel, dispatcher, status, of, pacing.windows(), sockets))
+                    .sendChannelEndpointSupplier((channel, status, of) ->
+                            new AwaitedSendEndpoint(channel, status, of, pacing.linger(), sockets))
                     .nanoClock(clock)
                     // The client stops and starts with the driver: neither may give the other up.
                     .clientLivenessTimeoutNs(DriverStarter.NEVER_NS)

@@ -26,6 +26,6 @@ class SocketBuffersTest {
         assertThat(SocketBuffers.loopbackMtu(WANTED, length -> true, log)).isEqualTo(16 * 1024);
         assertThat(SocketBuffers.loopbackMtu(WANTED, length -> length <= 9216, log))
                 .isEqualTo(8 * 1024);
-        assertThat(SocketBuffers.loopbackMtu(WANTED, length -> false, log)).isEqualTo(1408);
+        assertThat(SocketBuffers.loopbackMtu(WANTED, length -> false, log)).isEqualTo(WANTED.mtu());
     }
 }

@@ -1,0 +1,52 @@
+package io.balsa.transport.aeron;
+
+import io.aeron.driver.Configuration;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.media.UdpChannel;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import org.agrona.collections.Hashing;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link CongestionWindow} of every stream that a driver of our own receives, so that its socket can find it. Any thread. */
+final class CongestionWindows {
+    private final Map<UdpChannel, Long2ObjectHashMap<CongestionWindow>> bySocket = new IdentityHashMap<>();
+
+    /** Has the driver make a window for each stream. Without this there are none, and Aeron's fixed window and delays apply. */
+    void install(MediaDriver.Context context) {
+        context.congestControlSupplier((_, channel, streamId, sessionId, termLength, mtu, _, _, _, _, _) -> {
+            int configured = channel.receiverWindowLength() != 0
+                    ? channel.receiverWindowLength()
+                    : context.initialWindowLength();
+            long key = Hashing.compoundKey(sessionId, streamId);
+            CongestionWindow window = new CongestionWindow(
+                    termLength,
+                    mtu,
+                    Configuration.receiverWindowLength(termLength, configured),
+                    closed -> remove(channel, key, closed));
+            add(channel, key, window);
+            return window;
+        });
+    }
+
+    synchronized @Nullable CongestionWindow find(UdpChannel socket, int sessionId, int streamId) {
+        Long2ObjectHashMap<CongestionWindow> windows = bySocket.get(socket);
+        return windows == null ? null : windows.get(Hashing.compoundKey(sessionId, streamId));
+    }
+
+    private synchronized void add(UdpChannel socket, long key, CongestionWindow window) {
+        bySocket.computeIfAbsent(socket, _ -> new Long2ObjectHashMap<>()).put(key, window);
+    }
+
+    /** A stream that was joined again has a newer window, which stays. */
+    private synchronized void remove(UdpChannel socket, long key, CongestionWindow window) {
+        Long2ObjectHashMap<CongestionWindow> windows = bySocket.get(socket);
+        if (windows != null && windows.get(key) == window) {
+            windows.remove(key);
+            if (windows.isEmpty()) {
+                bySocket.remove(socket);
+            }
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.balsa.transport.aeron;
+
+import io.aeron.driver.FeedbackDelayGenerator;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.media.SendChannelEndpoint;
+import io.aeron.driver.media.UdpChannel;
+import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.NakFlyweight;
+import io.aeron.protocol.RttMeasurementFlyweight;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.status.AtomicCounter;
+
+/**
+ * A sending socket that ignores NAKs for data that it retransmitted less than a round trip ago: they left before that data could arrive. It
+ * measures the round trip only while NAKs come. Sender thread only.
+ */
+class PacedSendEndpoint extends SendChannelEndpoint {
+    private static final long PROBE_INTERVAL_NS = 20_000_000;
+    /** The shortest round trip is the one without a queue. It is forgotten after so long, because the route may have changed. */
+    private static final long SHORTEST_LASTS_NS = 10_000_000_000L;
+
+    private final ByteBuffer probeBytes = ByteBuffer.allocateDirect(RttMeasurementFlyweight.HEADER_LENGTH);
+    private final RttMeasurementFlyweight probe = new RttMeasurementFlyweight(probeBytes);
+    private final RoundTrips roundTrips = new RoundTrips();
+    private final Linger linger;
+    private final NanoClock clock;
+    private long shortestNs = RoundTrips.INITIAL_NS;
+    private long shortestAtNs;
+    private long probedAtNs;
+
+    /** Aeron has one retransmit linger for a whole driver, and reads it while it handles a NAK. Each socket sets it just before. */
+    static final class Linger implements FeedbackDelayGenerator {
+        private long ns = RoundTrips.INITIAL_NS;
+
+        @Override
+        public long generateDelayNs() {
+            return ns;
+        }
+    }
+
+    PacedSendEndpoint(
+            UdpChannel udpChannel, AtomicCounter statusIndicator, MediaDriver.Context context, Linger linger) {
+        super(udpChannel, statusIndicator, context);
+        this.linger = linger;
+        clock = context.senderCachedNanoClock();
+        probedAtNs = clock.nanoTime() - PROBE_INTERVAL_NS;
+        shortestAtNs = clock.nanoTime() - SHORTEST_LASTS_NS;
+        probe.version(HeaderFlyweight.CURRENT_VERSION)
+                .flags(RttMeasurementFlyweight.REPLY_FLAG)
+                .headerType(HeaderFlyweight.HDR_TYPE_RTTM)
+                .frameLength(RttMeasurementFlyweight.HEADER_LENGTH);
+    }
+
+    @Override
+    public final void onNakMessage(NakFlyweight nak, UnsafeBuffer buffer, int length, InetSocketAddress source) {
+        long nowNs = clock.nanoTime();
+        if (nowNs - probedAtNs >= PROBE_INTERVAL_NS) {
+            // Before the retransmission, so that it does not wait behind that.
+            probedAtNs = nowNs;
+            probe.sessionId(nak.sessionId()).streamId(nak.streamId()).echoTimestampNs(nowNs);
+            send(probeBytes.clear());
+        }
+        linger.ns = shortestNs;
+        super.onNakMessage(nak, buffer, length, source);
+    }
+
+    @Override
+    public final void onRttMeasurement(
+            RttMeasurementFlyweight message, UnsafeBuffer buffer, int length, InetSocketAddress source) {
+        if ((message.flags() & RttMeasurementFlyweight.REPLY_FLAG) != 0) {
+            super.onRttMeasurement(message, buffer, length, source);
+            return;
+        }
+        long nowNs = clock.nanoTime();
+        roundTrips.add(nowNs - message.echoTimestampNs());
+        if (roundTrips.shorterNs() <= shortestNs || nowNs - shortestAtNs >= SHORTEST_LASTS_NS) {
+            shortestNs = roundTrips.shorterNs();
+            shortestAtNs = nowNs;
+        }
+    }
+}
