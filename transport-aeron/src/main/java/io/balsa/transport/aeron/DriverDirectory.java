@@ -3,6 +3,7 @@ package io.balsa.transport.aeron;
 import io.aeron.CommonContext;
 import java.io.File;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -124,7 +125,8 @@ final class DriverDirectory implements AutoCloseable {
             lock.close();
             Files.deleteIfExists(path);
         } catch (IOException e) {
-            // The next start deletes the rest.
+            ErrorLog.report(
+                    Level.WARNING, "cannot delete " + path + ", which takes memory until this node starts again: " + e);
         }
     }
 
@@ -150,7 +152,9 @@ final class DriverDirectory implements AutoCloseable {
             }
         } catch (IOException | RuntimeException e) {
             // Another user's, or one that is being made or deleted: empty then.
-            directory.delete();
+            if (!directory.delete()) {
+                ErrorLog.report(Level.DEBUG, directory + " may be left over, and is not deleted: " + e);
+            }
         }
     }
 

@@ -1,81 +1,126 @@
 package io.balsa.transport.aeron;
 
+import io.aeron.exceptions.AeronEvent;
+import io.aeron.exceptions.AeronException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.function.BiConsumer;
 import org.agrona.ErrorHandler;
+import org.agrona.concurrent.NanoClock;
 
 /**
- * Where Aeron's errors and this module's warnings go: the system's logger, at most one line in {@link #INTERVAL_NS}, and the same
- * once more only after {@link #SAME_INTERVAL_NS}, with the number of those left out, because a stranger's datagrams can cause any
- * number of them. Threads of a dedicated driver may
- * race here, and at worst miscount.
+ * Where Aeron's errors and this module's warnings go: the system's logger. A stranger's datagrams can cause any number of them, so at most one line
+ * is written in {@link #INTERVAL_NS}, and the same line again only after {@link #SAME_INTERVAL_NS}. A different line that comes too early waits for
+ * its turn. Those that are left out are counted in the next line. Any thread.
  */
 final class ErrorLog implements ErrorHandler {
     static final long INTERVAL_NS = 1_000_000_000;
     static final long SAME_INTERVAL_NS = 60 * INTERVAL_NS;
+    /** Most lines that wait, and that are remembered as written. */
+    static final int CAPACITY = 16;
 
     private static final Logger LOGGER = System.getLogger("io.balsa.transport.aeron");
 
     private final String who;
-    private long lineAtNs = System.nanoTime() - INTERVAL_NS;
-    private String lastLine = "";
+    private final NanoClock clock;
+    private final BiConsumer<Level, String> out;
+    private final SequencedMap<String, Long> writtenAtNs = new LinkedHashMap<>();
+    private final SequencedSet<String> waiting = new LinkedHashSet<>();
+    private volatile boolean hasWaiting;
+    private long lineAtNs;
     private long leftOut;
     private boolean opened;
 
     /** @param who the node or client, for the reader of the log */
     ErrorLog(String who) {
-        this.who = who;
+        this(who, System::nanoTime, LOGGER::log);
     }
 
-    /** From now on errors are written; what happened while opening is in the exception that opening ends with. */
-    void opened() {
+    ErrorLog(String who, NanoClock clock, BiConsumer<Level, String> out) {
+        this.who = who;
+        this.clock = clock;
+        this.out = out;
+        this.lineAtNs = clock.nanoTime() - INTERVAL_NS;
+    }
+
+    /** Until now errors have waited: if opening fails, its exception reports them. */
+    synchronized void opened() {
         opened = true;
+        poll();
     }
 
     @Override
     public void onError(Throwable error) {
-        String what = String.valueOf(error.getMessage());
-        if (mayWrite(what)) {
-            // Aeron's own messages carry a level and their kind already; the stack is for those who debug.
-            write(Level.WARNING, what);
-            LOGGER.log(Level.DEBUG, "stack of the above", error);
+        // Aeron's own messages carry a level and their kind already. Others may have no message at all.
+        boolean isAerons = error instanceof AeronException || error instanceof AeronEvent;
+        if (add(isAerons ? String.valueOf(error.getMessage()) : error.toString())) {
+            LOGGER.log(Level.DEBUG, "stack of an error of " + who, error);
         }
     }
 
     /** A condition the user should know of. Rate limited together with the errors. */
     void warn(String what) {
-        if (mayWrite(what)) {
-            write(Level.WARNING, what);
-        }
+        add(what);
     }
 
-    /** A condition found while opening, which does not end it; always written. */
+    /** A condition found while opening or closing, which does not end it; always written. */
     void caution(String what) {
-        LOGGER.log(Level.WARNING, who + ": " + what);
+        out.accept(Level.WARNING, who + ": " + what);
     }
 
     /** A rare event in the life of the transport; always written. */
     void info(String what) {
-        LOGGER.log(Level.INFO, who + ": " + what);
+        out.accept(Level.INFO, who + ": " + what);
     }
 
-    private boolean mayWrite(String what) {
-        if (!opened) {
-            return false;
-        }
-        long nowNs = System.nanoTime();
-        if (nowNs - lineAtNs < (what.equals(lastLine) ? SAME_INTERVAL_NS : INTERVAL_NS)) {
-            leftOut++;
-            return false;
-        }
-        lineAtNs = nowNs;
-        lastLine = what;
-        return true;
+    /** For code that serves no particular node; always written. */
+    static void report(Level level, String what) {
+        LOGGER.log(level, what);
     }
 
-    private void write(Level level, String what) {
-        String more = leftOut == 0 ? "" : " (and " + leftOut + " more since the last line)";
+    /** Writes a line that has waited, if it is time. Called regularly. */
+    void poll() {
+        if (hasWaiting) {
+            writeIfDue();
+        }
+    }
+
+    /** Writes all lines that wait, because nobody will poll any more. */
+    synchronized void flush() {
+        while (opened && hasWaiting) {
+            writeNext();
+        }
+    }
+
+    private synchronized boolean add(String what) {
+        Long writtenNs = writtenAtNs.get(what);
+        boolean isRepeated = writtenNs != null && clock.nanoTime() - writtenNs < SAME_INTERVAL_NS;
+        boolean isAdded = !isRepeated && waiting.size() < CAPACITY && waiting.add(what);
+        leftOut += isAdded ? 0 : 1;
+        hasWaiting |= isAdded;
+        poll();
+        return isAdded;
+    }
+
+    private synchronized void writeIfDue() {
+        if (opened && hasWaiting && clock.nanoTime() - lineAtNs >= INTERVAL_NS) {
+            writeNext();
+        }
+    }
+
+    private void writeNext() {
+        String what = waiting.removeFirst();
+        hasWaiting = !waiting.isEmpty();
+        lineAtNs = clock.nanoTime();
+        writtenAtNs.putLast(what, lineAtNs);
+        if (writtenAtNs.size() > CAPACITY) {
+            writtenAtNs.pollFirstEntry();
+        }
+        caution(leftOut == 0 ? what : what + " (and " + leftOut + " more since the last line)");
         leftOut = 0;
-        LOGGER.log(level, who + ": " + what + more);
     }
 }

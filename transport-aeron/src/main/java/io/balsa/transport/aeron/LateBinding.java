@@ -1,5 +1,6 @@
 package io.balsa.transport.aeron;
 
+import java.lang.System.Logger.Level;
 import java.nio.channels.DatagramChannel;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -44,11 +45,21 @@ final class LateBinding {
 
     private void bind(DatagramChannel busy) {
         try {
-            threads.execute(() -> direct = DirectReceive.of(busy));
+            threads.execute(() -> {
+                direct = DirectReceive.of(busy);
+                if (direct == null) {
+                    ErrorLog.report(
+                            Level.INFO,
+                            "datagrams are received through the JDK, which allocates: the direct way needs Linux or"
+                                    + " macOS, and the flags of jvm.args");
+                }
+            });
         } catch (OutOfMemoryError e) {
             // So the JVM calls it when the operating system gives no thread. The JDK goes on receiving until there is
             // one.
             received = 0;
+            ErrorLog.report(
+                    Level.DEBUG, "no thread to prepare receiving without allocation, for now: " + e.getMessage());
         }
     }
 }

@@ -2,7 +2,6 @@ package io.balsa.transport.aeron;
 
 import io.aeron.Aeron;
 import io.balsa.spi.TransportException;
-import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -140,6 +139,7 @@ final class Media implements AutoCloseable {
         clientAtNs = present.nowNs();
         turned = true;
         SteadyInvoker.turn(client.conductorAgentInvoker(), log);
+        log.poll();
     }
 
     private void rebuild() {
@@ -228,7 +228,7 @@ final class Media implements AutoCloseable {
                 closeable.close();
             }
         } catch (Exception e) {
-            System.getLogger(Media.class.getName()).log(Level.DEBUG, "while closing", e);
+            log.caution("Aeron did not close in good order: " + e);
         }
     }
 
@@ -247,6 +247,7 @@ final class Media implements AutoCloseable {
             driver.sayFarewell();
         }
         release();
+        log.flush();
     }
 
     private void sendRest() {
@@ -255,6 +256,10 @@ final class Media implements AutoCloseable {
             urgent = true;
             receive();
             flush();
+        }
+        if (!unsent.isEmpty()) {
+            log.info("closing with frames unsent on " + unsent.size()
+                    + " link(s), after balsa.transport.driver.close-timeout");
         }
     }
 }

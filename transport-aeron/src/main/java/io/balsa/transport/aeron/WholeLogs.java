@@ -64,6 +64,8 @@ final class WholeLogs implements LogFactory {
                     new WholeLogs(context, directory, reservations, errors, longestTerm));
         } catch (ReflectiveOperationException | RuntimeException e) {
             context.termBufferSparseFile(longestTerm == 0);
+            errors.caution("room for the buffers of links cannot be reserved (" + e
+                    + "), so the JVM may end when memory runs out");
         }
     }
 
@@ -103,7 +105,7 @@ final class WholeLogs implements LogFactory {
                         + " systemd deletes it when this user logs out, unless logind.conf has RemoveIPC=no");
             }
         } catch (IOException e) {
-            // Then the buffers cannot be made either, and that error tells more.
+            errors.warn("cannot make " + context.aeronDirectoryName() + " again for new links: " + e);
         }
     }
 
