@@ -16,4 +16,10 @@ interface Caller {
     /** Who hears messages in the process; null for nobody. */
     @Nullable
     Hearer hearer();
+
+    /** Where messages go while there is no {@link #hearer}. */
+    Inbox inbox();
+
+    /** Has messages delivered from now on, as the simulation asks for them. */
+    void hearMessages();
 }

@@ -54,6 +54,7 @@ public final class Hearer implements MessageTaker {
         long toSession = sessionOf(message.buffer(), message.offset());
         long toNumber = numberOf(message.buffer(), message.offset());
         simulation.note("%s hears message %d to session %d", process, toNumber, toSession);
+        simulation.coverage().exercised(Coverage.Feature.MESSAGE);
         simulation.observers().onMessage(this, toSession, toNumber);
         session = toSession;
         number = toNumber;

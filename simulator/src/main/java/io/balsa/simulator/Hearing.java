@@ -6,7 +6,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2LongHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Who hears messages of the state machine in a simulation, and what there is to hear. Nobody does before {@link #begin}. */
+/**
+ * Checks the delivery of messages itself, with a state machine that numbers them, from {@link #begin} on. For the messages of any other state
+ * machine see {@link SimClient#messages}.
+ */
 public final class Hearing {
     private final Simulation simulation;
     /** By session: the number of the last message that any node sent. */
@@ -25,6 +28,7 @@ public final class Hearing {
     public void begin() {
         hasBegun = true;
         simulation.nodes().forEach(Node::hearMessages);
+        simulation.clients().stream().filter(SimClient::isRemote).forEach(SimClient::hearMessages);
     }
 
     boolean hasBegun() {

@@ -6,6 +6,7 @@ import io.balsa.api.Membership;
 import io.balsa.api.RaftListener;
 import io.balsa.api.RemovedException;
 import io.balsa.api.RoleName;
+import io.balsa.config.SnapshotConfig;
 import io.balsa.journal.Durability;
 import io.balsa.request.ClusterCalls;
 import io.balsa.simulator.machine.Chance;
@@ -50,6 +51,7 @@ final class Host implements Caller {
     private final Chance chance;
     private final Turn turn = new Turn();
     private final ClusterDesk desk = new ClusterDesk();
+    private final Inbox inbox;
     private @Nullable Process process;
     private @Nullable Replica replica;
     private @Nullable RuntimeException failure;
@@ -69,6 +71,7 @@ final class Host implements Caller {
         this.node = node;
         this.time = time;
         this.chance = chance;
+        inbox = new Inbox(simulation, node.toString());
         faults = new DiskFaults(chance.branch(FAULTS));
         store = new SimStore(chance.branch(DISK), faults, simulation.options().segmentBytes());
         snapshots = new SimSnapshots(chance.branch(SNAPSHOTS), faults);
@@ -128,6 +131,9 @@ final class Host implements Caller {
             process = begun;
             replica = made;
             isUp = true;
+            if (lives > 1) {
+                simulation.coverage().exercised(Coverage.Feature.RESTART);
+            }
             hearMessages();
             restsOnPages = isPageCache;
             faults.keepsPages(isPageCache);
@@ -150,17 +156,32 @@ final class Host implements Caller {
                 options.raft(),
                 options.limits(),
                 options.journal(),
-                options.snapshots(),
+                snapshotsOf(options),
                 options.sessions());
     }
 
+    /** Unasked, only for a state machine under test that has snapshots: a node whose machine has none would log that at every start. */
+    private @Nullable SnapshotConfig snapshotsOf(NodeOptions options) {
+        boolean byDefault = simulation.options().testsStateMachine()
+                && !simulation.coverage().lacksSnapshots();
+        return options.namesSnapshots() || byDefault ? options.snapshots() : null;
+    }
+
+    @Override
+    public Inbox inbox() {
+        return inbox;
+    }
+
     /** The process of this life hears messages to its session, where the simulation has any. */
-    void hearMessages() {
+    @Override
+    public void hearMessages() {
         Process present = process;
         if (present != null && simulation.hearing.hasBegun()) {
             Hearer made = new Hearer(simulation, node.toString(), chance.branch(HEARING + lives));
             present.loop().deliverTo(made);
             hearer = made;
+        } else if (present != null && simulation.options().testsStateMachine()) {
+            present.loop().deliverTo(inbox);
         }
     }
 

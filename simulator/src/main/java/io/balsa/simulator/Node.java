@@ -61,14 +61,14 @@ public final class Node {
         return start(options);
     }
 
-    /** As {@link #start()}, configured differently from now on. */
+    /** As {@link #start()}, configured differently from now on. Its state machine stays unless {@code other} names one. */
     public boolean start(NodeOptions other) {
         if (isUp()) {
             throw new IllegalStateException(this + " is up");
         }
-        options = other;
+        options = other.replacing(options);
         simulation.note("node %d starts", id);
-        return host.start(other);
+        return host.start(options);
     }
 
     /** Kills the process; the operating system keeps what was written. Nothing when it is down. */

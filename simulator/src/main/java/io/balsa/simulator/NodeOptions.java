@@ -34,7 +34,12 @@ public record NodeOptions(
     /** Enough for short logs. The index has its full size from the start, and a run starts nodes hundreds of times. */
     private static final int INDEX_ENTRIES = KIB;
 
-    /** Short times, small buffers, {@code fsync}, and {@link Registers}. */
+    /** Stands in until the test names a state machine of its own. */
+    private static final Supplier<StateMachine> REGISTERS = Registers::new;
+    /** Every few commands while the state is small, so that a short test has some too. */
+    private static final SnapshotConfig FREQUENT_SNAPSHOTS = new SnapshotConfig(512, 100, 0, 1 << 30);
+
+    /** Short times, small buffers, {@code fsync}, frequent snapshots, and {@link Registers}. */
     public static final NodeOptions DEFAULT = new NodeOptions(
             RaftConfig.builder()
                     .commitNoticeDelayNs(0)
@@ -58,16 +63,17 @@ public record NodeOptions(
                     .build(),
             Durability.FSYNC,
             JournalConfig.MIN_RECORD_LENGTH,
-            Registers::new);
+            REGISTERS,
+            FREQUENT_SNAPSHOTS);
 
-    /** Of a node that keeps no snapshots. */
+    /** Of a node that takes snapshots as in {@link #DEFAULT}. */
     public NodeOptions(
             RaftConfig raft,
             LimitsConfig limits,
             Durability durability,
             int maxRecordLength,
             Supplier<StateMachine> stateMachine) {
-        this(raft, limits, durability, maxRecordLength, stateMachine, null);
+        this(raft, limits, durability, maxRecordLength, stateMachine, FREQUENT_SNAPSHOTS);
     }
 
     /** With the defaults for sessions. */
@@ -114,6 +120,23 @@ public record NodeOptions(
     /** The same with other settings for sessions. */
     public NodeOptions sessions(SessionConfig other) {
         return new NodeOptions(raft, limits, durability, maxRecordLength, stateMachine, snapshots, other);
+    }
+
+    /** Whether a state machine was named, and not left as in {@link #DEFAULT}. */
+    @SuppressWarnings("ReferenceEquality")
+    boolean namesStateMachine() {
+        return stateMachine != REGISTERS;
+    }
+
+    /** Whether snapshots were configured or turned off, and not left as in {@link #DEFAULT}. */
+    @SuppressWarnings("ReferenceEquality")
+    boolean namesSnapshots() {
+        return snapshots != FREQUENT_SNAPSHOTS;
+    }
+
+    /** These options in place of earlier ones, whose state machine stays unless these name another. */
+    NodeOptions replacing(NodeOptions earlier) {
+        return namesStateMachine() ? this : stateMachine(earlier.stateMachine);
     }
 
     /** Sizes of segments belong to the simulated disk, not to this. */

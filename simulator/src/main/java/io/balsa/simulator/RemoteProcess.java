@@ -29,7 +29,11 @@ final class RemoteProcess implements Caller {
     private final CallDesk desk;
     private final Runnable loop;
     private final Turn turn = new Turn();
-    private final @Nullable Hearer hearer;
+    private final ClientLoop own;
+    private final String name;
+    private final Chance hearing;
+    private final Inbox inbox;
+    private @Nullable Hearer hearer;
 
     /** {@code id}: negative, how links name it. */
     RemoteProcess(Simulation simulation, int id, EventQueue time, Chance chance) {
@@ -47,16 +51,16 @@ final class RemoteProcess implements Caller {
                 ClientSettings.Times.DEFAULT);
         SimClientTransport transport = new SimClientTransport(simulation.wires(), id, this::wake);
         desk = new CallDesk(settings.limits(), clock::monotonicNs, (int) chance.nextLong(), CallEvents.logged());
-        ClientLoop own = new ClientLoop(settings, transport, desk, clock::monotonicNs, chance.nextLong() >>> 1);
-        hearer = simulation.hearing.hasBegun() ? new Hearer(simulation, "client " + -id, chance.branch(HEARING)) : null;
-        if (hearer != null) {
-            own.deliverTo(hearer);
-        }
-        loop = chance.below(2) == 0 ? own::turn : polled(own, clock, settings)::poll;
+        own = new ClientLoop(settings, transport, desk, clock::monotonicNs, chance.nextLong() >>> 1);
+        name = "client " + -id;
+        hearing = chance.branch(HEARING);
+        inbox = new Inbox(simulation, name);
+        hearMessages();
+        loop = chance.below(2) == 0 ? own::turn : polled(clock, settings)::poll;
         time.schedule(turn, time.nowNs());
     }
 
-    private PolledLoop polled(ClientLoop own, VirtualClock clock, ClientSettings settings) {
+    private PolledLoop polled(VirtualClock clock, ClientSettings settings) {
         PolledLoop polled =
                 new PolledLoop(own, clock::monotonicNs, settings.limits().closeTimeoutNs());
         desk.connect(polled, new Completions.Consumer() {});
@@ -84,6 +88,21 @@ final class RemoteProcess implements Caller {
     @Override
     public @Nullable Hearer hearer() {
         return hearer;
+    }
+
+    @Override
+    public Inbox inbox() {
+        return inbox;
+    }
+
+    @Override
+    public void hearMessages() {
+        if (simulation.hearing.hasBegun()) {
+            hearer = new Hearer(simulation, name, hearing);
+            own.deliverTo(hearer);
+        } else if (simulation.options().testsStateMachine()) {
+            own.deliverTo(inbox);
+        }
     }
 
     /** Whether calls that were made wait for the next turn in the ring. */

@@ -6,17 +6,22 @@ import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
+import org.agrona.LangUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A node's state machine as a simulation runs it: two instances are given the same commands and queries, one after the other.
- * Results and state hashes must be equal, and equal to those of every node at the same index.
+ * Results and state hashes must be equal, and equal to those of every node at the same index. In a test of the state machine the second
+ * instance also restores its own snapshot whenever the node takes one, so what a snapshot loses shows without a crash.
  */
 final class Replica implements StateMachine {
     private static final int EXPECTED_LENGTH = 3 * Long.BYTES;
@@ -27,13 +32,18 @@ final class Replica implements StateMachine {
     private final StateMachine second;
     private final Tee result = new Tee();
     private final Tee repeated = new Tee();
+    private final Coverage coverage;
+    private final boolean isUnderTest;
+    private boolean isSecondRestored;
     private long lastCommand;
     private long appliedStateHash;
-    private @Nullable NondeterminismError unequal;
+    private @Nullable AssertionError failure;
 
     Replica(Simulation simulation, Node node, Supplier<StateMachine> maker) {
         this.simulation = simulation;
         this.node = node;
+        this.coverage = simulation.coverage();
+        this.isUnderTest = simulation.options().testsStateMachine();
         this.first = maker.get();
         this.second = maker.get();
         if (first == second) {
@@ -51,6 +61,7 @@ final class Replica implements StateMachine {
     @Override
     public void onTimer(long timer, long index, long clusterTimeMs) {
         simulation.observers().onTimer(node, timer, index);
+        coverage.exercised(Coverage.Feature.TIMER);
         first.onTimer(timer, index, clusterTimeMs);
         second.onTimer(timer, index, clusterTimeMs);
         appliedStateHash = first.stateHash();
@@ -74,10 +85,22 @@ final class Replica implements StateMachine {
                 simulation.stateHashes().agree(index, hash),
                 "a state unlike another node's after the command at",
                 index);
+        if (isUnderTest) {
+            boolean agrees = simulation.resultHashes().agree(index, result.checksum());
+            require(agrees, "a result unlike another node's of the command at", index);
+        }
+        coverage.exercised(Coverage.Feature.COMMAND);
+        if (simulation.hasSessions()) {
+            coverage.exercised(Coverage.Feature.SESSION);
+        }
+        if (hash != 0) {
+            coverage.exercised(Coverage.Feature.HASH);
+        }
     }
 
     @Override
     public void query(DirectBuffer query, int offset, int length, ResultWriter writer) {
+        coverage.exercised(Coverage.Feature.QUERY);
         long before = first.stateHash();
         first.query(query, offset, length, result.over(writer));
         second.query(query, offset, length, repeated.over(null));
@@ -86,14 +109,14 @@ final class Replica implements StateMachine {
             require(result.holdsTheSameAs(repeated), "two answers to a query at", index);
             require(first.stateHash() == before, "another state after a query at", index);
         } catch (NondeterminismError e) {
-            unequal = e;
+            failure = e;
         }
     }
 
-    /** After a turn: the node itself tells only who asked that a query failed. */
+    /** After a turn: the node itself tells only who asked that a query failed, and only logs that a snapshot did. */
     void checkAnswers() {
-        if (unequal != null) {
-            throw unequal;
+        if (failure != null) {
+            throw failure;
         }
     }
 
@@ -105,9 +128,15 @@ final class Replica implements StateMachine {
     /** The state behind what is expected of it when it is read: where it stands, the last command, and the hash after that. */
     @Override
     public @Nullable StateSnapshot snapshot() {
-        StateSnapshot state = first.snapshot();
+        StateSnapshot state = failingTheTest("take a snapshot", () -> Optional.ofNullable(first.snapshot()))
+                .orElse(null);
         if (state == null) {
+            coverage.onSnapshotDeclined();
             return null;
+        }
+        coverage.exercised(Coverage.Feature.SNAPSHOT);
+        if (isUnderTest) {
+            restoreSecond();
         }
         byte[] expected = ByteBuffer.allocate(EXPECTED_LENGTH)
                 .putLong(node.appliedIndex())
@@ -118,7 +147,8 @@ final class Replica implements StateMachine {
             @Override
             public void writeTo(OutputStream out) throws IOException {
                 out.write(expected);
-                state.writeTo(out);
+                ByteArrayOutputStream bytes = failingTheTest("write its snapshot", () -> written(state));
+                bytes.writeTo(out);
             }
 
             @Override
@@ -133,6 +163,52 @@ final class Replica implements StateMachine {
         };
     }
 
+    private static ByteArrayOutputStream written(StateSnapshot state) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        state.writeTo(bytes);
+        return bytes;
+    }
+
+    /** The second instance goes on from its own snapshot, and must stay equal to the first. */
+    private void restoreSecond() {
+        failingTheTest("write and restore its snapshot", () -> {
+            byte[] bytes;
+            try (StateSnapshot state =
+                    Objects.requireNonNull(second.snapshot(), "only one of two instances has a snapshot")) {
+                bytes = written(state).toByteArray();
+            }
+            second.restore(new ByteArrayInputStream(bytes)).run();
+            isSecondRestored = true;
+            require(
+                    second.stateHash() == first.stateHash(),
+                    "another state than was written into the snapshot of",
+                    node.appliedIndex());
+            return bytes;
+        });
+    }
+
+    /** A step of the state machine's own, which no simulated fault reaches. */
+    private interface Attempt<T> {
+        T run() throws IOException;
+    }
+
+    /** A node logs what a snapshot throws and goes on. A test of the state machine must not. */
+    private <T> T failingTheTest(String what, Attempt<T> attempt) {
+        try {
+            return attempt.run();
+        } catch (AssertionError e) {
+            failure = e;
+            throw e;
+        } catch (IOException | RuntimeException e) {
+            if (!isUnderTest) {
+                LangUtil.rethrowUnchecked(e);
+            }
+            failure = new AssertionError(
+                    "the state machine of " + node + " could not " + what + ": " + e + "; " + simulation.where(), e);
+            throw failure;
+        }
+    }
+
     @Override
     public Runnable restore(InputStream snapshot) throws IOException {
         byte[] bytes = snapshot.readAllBytes();
@@ -140,17 +216,19 @@ final class Replica implements StateMachine {
         long index = expected.getLong();
         long command = expected.getLong();
         long hash = expected.getLong();
-        Runnable ofFirst = first.restore(stateIn(bytes));
-        Runnable ofSecond = second.restore(stateIn(bytes));
+        Runnable ofFirst = failingTheTest("restore a snapshot", () -> first.restore(stateIn(bytes)));
+        Runnable ofSecond = failingTheTest("restore a snapshot", () -> second.restore(stateIn(bytes)));
         return () -> {
             ofFirst.run();
             ofSecond.run();
+            isSecondRestored = isUnderTest;
             lastCommand = command;
             appliedStateHash = hash;
             require(first.stateHash() == hash, "another state than was written into the snapshot of", index);
             require(second.stateHash() == hash, "two states out of the snapshot of", index);
             boolean isKnown = command == 0 || simulation.stateHashes().agree(command, hash);
             require(isKnown, "a state unlike another node's in the snapshot of", index);
+            coverage.exercised(node.isUp() ? Coverage.Feature.INSTALL : Coverage.Feature.RESTORE);
             simulation.observers().onRestore(node, index);
         };
     }
@@ -166,8 +244,11 @@ final class Replica implements StateMachine {
 
     private void require(boolean isTrue, String what, long index) {
         if (!isTrue) {
-            throw new NondeterminismError(
-                    "the state machine of " + node + " had " + what + " index " + index + "; " + simulation.where());
+            String hint = isSecondRestored
+                    ? "; it was restored from a snapshot before, so check snapshot() and restore() too"
+                    : "";
+            throw new NondeterminismError("the state machine of " + node + " had " + what + " index " + index + hint
+                    + "; " + simulation.where());
         }
     }
 }

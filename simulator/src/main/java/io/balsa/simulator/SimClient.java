@@ -96,6 +96,19 @@ public final class SimClient implements OutcomeHandler {
         return List.copyOf(operations);
     }
 
+    /**
+     * What the state machine sent to this client's process by {@link io.balsa.api.Effects#send}, oldest first. Clients in one node share a
+     * session, and so their messages. As in production, a process that is down or cut off misses some. Empty with {@link
+     * SimulationOptions#bare} options, and after {@link Hearing#begin}.
+     */
+    public List<byte[]> messages() {
+        return caller.inbox().messages();
+    }
+
+    void hearMessages() {
+        caller.hearMessages();
+    }
+
     /** Operations without an outcome for which it still waits. */
     public List<Operation> open() {
         return List.copyOf(open);

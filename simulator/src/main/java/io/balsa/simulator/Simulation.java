@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * #advance} and what is built on them. All that happens follows from seed, options and the calls made.
  */
 public final class Simulation implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(Simulation.class.getName());
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final int WIRES = 1;
     private static final int PACE = 2;
@@ -42,6 +43,8 @@ public final class Simulation implements AutoCloseable {
     private final List<SimClient> clients = new ArrayList<>();
     private final Observers observers = new Observers();
     private final StateHashes stateHashes = new StateHashes();
+    private final StateHashes resultHashes = new StateHashes();
+    private final Coverage coverage = new Coverage();
     private final Step step = new Step();
     private final TraceHash hash = new TraceHash();
     private final Story story = new Story(time::nowNs);
@@ -52,6 +55,7 @@ public final class Simulation implements AutoCloseable {
 
     private long lastOperationId;
     private boolean hasSessions;
+    private boolean isClosed;
 
     /** Three healthy nodes that replicate {@link Registers}; all of them start now. */
     public Simulation(long seed) {
@@ -63,6 +67,7 @@ public final class Simulation implements AutoCloseable {
         this.seed = seed;
         this.chance = new Chance(seed);
         this.options = options;
+        hasSessions = options.testsStateMachine();
         pace = chance.branch(PACE);
         tickNs = Math.max(1, draw(options.timing().tick()));
         wires = new SimNetwork(time, chance.branch(WIRES), step);
@@ -95,11 +100,15 @@ public final class Simulation implements AutoCloseable {
     }
 
     /**
-     * From now on commands are sent again after any failure, and take effect once, as real ones are. Unless this is called they are sent once, so
-     * that the log holds nothing but them, and some end as unknown.
+     * From now on commands are sent again after any failure, and take effect once, as real ones are. That is the default for a
+     * state machine of your own. With {@link SimulationOptions#bare} options they are sent once until this is called, and some end as unknown.
      */
     public void useSessions() {
         hasSessions = true;
+    }
+
+    boolean hasSessions() {
+        return hasSessions;
     }
 
     /** How clients send an operation. */
@@ -281,6 +290,14 @@ public final class Simulation implements AutoCloseable {
         return leader;
     }
 
+    /**
+     * What the run has not put the state machine through so far, such as {@code restoring a snapshot at a start}. A test that passes says
+     * nothing about these. {@link #close} logs them, unless the options are {@link SimulationOptions#bare}.
+     */
+    public List<String> unexercised() {
+        return coverage.missing();
+    }
+
     // Traces.
 
     /**
@@ -359,6 +376,14 @@ public final class Simulation implements AutoCloseable {
         return stateHashes;
     }
 
+    StateHashes resultHashes() {
+        return resultHashes;
+    }
+
+    Coverage coverage() {
+        return coverage;
+    }
+
     void onApply(Node node, Command command) {
         observers.onApply(node, command);
     }
@@ -373,6 +398,10 @@ public final class Simulation implements AutoCloseable {
     /** Ends every process, unobserved. Nothing can be done with the simulation afterwards. */
     @Override
     public void close() {
+        if (!isClosed && options.testsStateMachine() && !unexercised().isEmpty()) {
+            LOG.log(System.Logger.Level.INFO, "seed " + seed + " never exercised: " + String.join("; ", unexercised()));
+        }
+        isClosed = true;
         observers.clear();
         story.tell(null);
         allNodes.forEach(Node::crash);

@@ -3,6 +3,7 @@ package io.balsa.simulator;
 import io.balsa.api.ResultWriter;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.zip.CRC32C;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,12 @@ final class Tee implements ResultWriter {
 
     boolean holdsTheSameAs(Tee other) {
         return Arrays.equals(copy.byteArray(), 0, length, other.copy.byteArray(), 0, other.length);
+    }
+
+    long checksum() {
+        CRC32C crc = new CRC32C();
+        crc.update(copy.byteArray(), 0, length);
+        return crc.getValue();
     }
 
     @Override

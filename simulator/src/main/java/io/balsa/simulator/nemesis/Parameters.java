@@ -112,6 +112,7 @@ public final class Parameters {
     /** What is simulated. */
     public SimulationOptions options() {
         return SimulationOptions.of(get(Parameter.NODES))
+                .bare()
                 .segmentBytes(segmentBytes())
                 .node(nodeOptions(this))
                 .timing(timing());

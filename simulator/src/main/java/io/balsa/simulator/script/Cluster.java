@@ -26,6 +26,7 @@ final class Cluster {
 
     static Simulation of(Words words) {
         SimulationOptions options = SimulationOptions.of(nodes(words))
+                .bare()
                 .cluster(words.has(0) ? words.word(0) : "scenario")
                 .node(node(words, NodeOptions.DEFAULT).stateMachine(() -> new TimedRegisters(0)))
                 .timing(new Timing(
