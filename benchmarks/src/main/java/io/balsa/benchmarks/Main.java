@@ -10,6 +10,7 @@ import io.balsa.benchmarks.load.LoadCommand;
 import io.balsa.benchmarks.process.NodeMain;
 import io.balsa.benchmarks.rows.RowsCommand;
 import io.balsa.config.ConfigException;
+import io.balsa.config.HomePaths;
 import io.balsa.config.Spelling;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -45,11 +46,20 @@ public final class Main {
     static CommandLine commandLine(Object command) {
         CommandLine line = new CommandLine(command)
                 .setCaseInsensitiveEnumValuesAllowed(true)
+                .registerConverter(Path.class, Main::path)
                 .setParameterExceptionHandler(Main::report);
         if (command instanceof MeasureCommand measure) {
             line.setResourceBundle(measure.defaults());
         }
         return line.setCommandName("./balsa bench " + line.getCommandName());
+    }
+
+    private static Path path(String text) {
+        try {
+            return HomePaths.expand(text);
+        } catch (IllegalArgumentException e) {
+            throw new CommandLine.TypeConversionException(e.getMessage());
+        }
     }
 
     /** What is wrong and the nearest that is right, not the whole usage. */

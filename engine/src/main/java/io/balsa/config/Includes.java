@@ -46,7 +46,7 @@ record Includes(Path file, @Nullable ConfigIncluder library) implements ConfigIn
     private record Beside(Path file, ConfigIncludeContext context) implements ConfigIncludeContext {
         @Override
         public @Nullable ConfigParseable relativeTo(String name) {
-            Path sibling = file.resolveSibling(name);
+            Path sibling = file.resolveSibling(HomePaths.isUnderHome(name) ? HomePaths.expand(name) : Path.of(name));
             if (Files.exists(sibling)) {
                 return new Included(sibling, parseOptions());
             }

@@ -106,7 +106,7 @@ public final class SectionReader {
         return text;
     }
 
-    /** A path; a relative one is resolved against the directory of the configuration file. */
+    /** A path. A leading {@code ~} is the home directory, and a relative one is resolved against the directory of the configuration file. */
     public Path path(String key) {
         String text = text(key);
         if (isRejected(key)) {
@@ -115,10 +115,26 @@ public final class SectionReader {
             reject(key, "is empty; write a path");
         }
         try {
-            return source.directory().resolve(text);
+            Path expanded = source.directory().resolve(HomePaths.expand(text));
+            if (HomePaths.isUnderHome(text)) {
+                rejectUnexpanded(key, source.directory().resolve(text), expanded);
+            }
+            return expanded;
         } catch (InvalidPathException e) {
             reject(key, Quantities.quoted(text) + " is not a path: " + e.getReason());
-            return source.directory();
+        } catch (IllegalArgumentException e) {
+            reject(key, String.valueOf(e.getMessage()));
+        }
+        return source.directory();
+    }
+
+    /** Earlier releases made a folder named {@code ~}. A node with its data there would begin without them in the home directory. */
+    private void rejectUnexpanded(String key, Path literal, Path expanded) {
+        if (Files.exists(literal)) {
+            reject(
+                    key,
+                    "means " + expanded + ", but an earlier release has made " + literal
+                            + "; move that there, or put ./ before the ~ to go on using it");
         }
     }
 

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ReferenceKeys;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class JournalKeysTest extends ReferenceKeys {
     private static final String MINIMAL = """
@@ -20,6 +23,25 @@ class JournalKeysTest extends ReferenceKeys {
         JournalConfig config = BalsaConfig.parse(MINIMAL, "n.conf").section(JournalConfig.class);
 
         assertThat(config).isEqualTo(JournalConfig.of(Path.of("data/node-7").toAbsolutePath()));
+    }
+
+    @Test
+    void theDirectoryMayBeginWithTheHomeDirectory(@TempDir Path folder) throws IOException {
+        Path home = Path.of(System.getenv().getOrDefault("HOME", System.getProperty("user.home")));
+        Path file =
+                Files.writeString(folder.resolve("n.conf"), MINIMAL + "balsa.journal.directory = \"~/data/node-7\"");
+        assertThat(BalsaConfig.load(file).section(JournalConfig.class).directory())
+                .isEqualTo(home.resolve("data/node-7"));
+
+        Path ofEarlierRelease = Files.createDirectories(folder.resolve("~/data/node-7"));
+        assertThatThrownBy(() -> BalsaConfig.load(file))
+                .hasMessageContaining("an earlier release has made " + ofEarlierRelease);
+    }
+
+    @Test
+    void aVariableWithinQuotesIsRefused() {
+        assertThatThrownBy(() -> BalsaConfig.parse(MINIMAL + "balsa.journal.directory = \"$HOME/data\"", "n.conf"))
+                .hasMessageContainingAll("balsa.journal.directory", "not expanded");
     }
 
     @Test

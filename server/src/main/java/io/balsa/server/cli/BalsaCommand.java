@@ -1,5 +1,6 @@
 package io.balsa.server.cli;
 
+import io.balsa.config.HomePaths;
 import io.balsa.config.Spelling;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -62,6 +63,7 @@ public final class BalsaCommand {
     static CommandLine commandLine() {
         CommandLine line = new CommandLine(new BalsaCommand());
         line.setCaseInsensitiveEnumValuesAllowed(true);
+        line.registerConverter(Path.class, BalsaCommand::path);
         line.setExecutionExceptionHandler((failure, command, parsed) -> report(failure, command.getErr()));
         CommandLine.IParameterExceptionHandler usual = line.getParameterExceptionHandler();
         line.setParameterExceptionHandler((wrong, arguments) -> {
@@ -71,6 +73,14 @@ public final class BalsaCommand {
                     : report(wrong.getCommandLine(), unknown.getFirst().split("=", 2)[0]);
         });
         return line;
+    }
+
+    private static Path path(String text) {
+        try {
+            return HomePaths.expand(text);
+        } catch (IllegalArgumentException e) {
+            throw new CommandLine.TypeConversionException(e.getMessage());
+        }
     }
 
     /** What nobody knows is told before what is missing, which it may have been meant to be. */

@@ -1,5 +1,6 @@
 package io.balsa.simulator.cli;
 
+import io.balsa.config.HomePaths;
 import io.balsa.config.Spelling;
 import io.balsa.simulator.nemesis.Nemesis;
 import io.balsa.simulator.nemesis.Plan;
@@ -99,10 +100,18 @@ record Options(
                 case "--replay" -> replay = number(name, Long.MIN_VALUE, Long.MAX_VALUE);
                 case "--plan" -> plan = plan(value(name));
                 case "--messages" -> messages = true;
-                case "--trace" -> trace = Path.of(value(name));
+                case "--trace" -> trace = path(value(name));
                 default ->
                     throw new UsageException("there is no option '" + name + "'; " + Spelling.advice(name, NAMES)
                             + " (--help explains them)");
+            }
+        }
+
+        private static Path path(String text) {
+            try {
+                return HomePaths.expand(text);
+            } catch (IllegalArgumentException e) {
+                throw new UsageException("--trace: " + e.getMessage());
             }
         }
 

@@ -1,5 +1,6 @@
 package io.balsa.simulator.cli;
 
+import io.balsa.config.HomePaths;
 import io.balsa.config.Spelling;
 import io.balsa.simulator.film.JournalFilm;
 import io.balsa.simulator.web.Site;
@@ -84,7 +85,7 @@ public final class Visualize {
         while (words.hasNext()) {
             String word = words.next();
             if (!word.startsWith("--")) {
-                journals.add(Path.of(word));
+                journals.add(HomePaths.expand(word));
             } else if (!NAMES.contains(word)) {
                 throw new IllegalArgumentException(
                         "there is no option '" + word + "'; " + Spelling.advice(word, NAMES));
@@ -104,7 +105,7 @@ public final class Visualize {
             case "--port" -> port = portOf(value);
             case "--address" -> address = value;
             case "--plan" -> run = value.strip().replaceFirst("^plan: ", "");
-            default -> run = contentOf(Path.of(value));
+            default -> run = contentOf(HomePaths.expand(value));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.balsa.transport.aeron;
 
 import io.balsa.config.ConfigSection;
+import io.balsa.config.HomePaths;
 import io.balsa.config.SectionReader;
 import io.balsa.transport.aeron.AeronConfig.DriverConfig;
 import io.balsa.transport.aeron.AeronConfig.DriverIdle;
@@ -33,10 +34,21 @@ public final class AeronSection implements ConfigSection<AeronConfig> {
         return new AeronConfig(driver(in), udp(in), links(in));
     }
 
+    /** Empty for the default. A relative one starts from the working directory, as {@code aeron.dir} of an external driver does. */
+    private static String driverDirectory(SectionReader in) {
+        String text = in.text("driver.directory");
+        try {
+            return HomePaths.expand(text).toString();
+        } catch (IllegalArgumentException e) {
+            in.reject("driver.directory", String.valueOf(e.getMessage()));
+            return text;
+        }
+    }
+
     private static DriverConfig driver(SectionReader in) {
         return new DriverConfig(
                 in.choice("driver.mode", DriverMode.class),
-                in.text("driver.directory"),
+                driverDirectory(in),
                 in.choice("driver.idle", DriverIdle.class),
                 in.flag("driver.sparse"),
                 in.durationNs("driver.conduct-every", US, 10 * MS),

@@ -36,6 +36,16 @@ class AeronConfigTest extends ReferenceKeys {
     }
 
     @Test
+    void theDriversDirectoryMayBeginWithTheHomeDirectory() {
+        assertThat(AeronConfig.of("balsa.transport.driver.directory = \"~/aeron\"")
+                        .driver()
+                        .directory())
+                .startsWith("/")
+                .endsWith("/aeron")
+                .doesNotContain("~");
+    }
+
+    @Test
     void aClientSaysByNameWhatDiffers() {
         AeronConfig config = AeronConfig.of("balsa.transport.driver.mode = dedicated");
         assertThat(config.driver().mode()).isEqualTo(DriverMode.DEDICATED);
