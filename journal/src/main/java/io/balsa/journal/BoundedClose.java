@@ -1,5 +1,6 @@
 package io.balsa.journal;
 
+import io.balsa.journal.errors.FileErrors;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,7 @@ final class BoundedClose {
                 snapshots.close();
             }
         } catch (IOException | RuntimeException failure) {
-            LOG.log(System.Logger.Level.WARNING, "a snapshot was not closed: " + failure.getMessage());
+            LOG.log(System.Logger.Level.WARNING, "a snapshot was not closed: " + FileErrors.describe(failure));
         }
     }
 }

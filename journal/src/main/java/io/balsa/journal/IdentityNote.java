@@ -1,5 +1,6 @@
 package io.balsa.journal;
 
+import io.balsa.journal.errors.FileErrors;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.NodeIdentity;
 import java.io.IOException;
@@ -16,6 +17,9 @@ record IdentityNote(NodeIdentity identity, long incarnation) {
     /** Name of the note in the store. */
     static final String NAME = "identity";
 
+    /** Begins the last line. */
+    static final String CHECKSUM = "checksum=";
+
     private static final String TITLE = "balsa journal 1";
 
     /** The store's note; null when it has none. */
@@ -25,7 +29,7 @@ record IdentityNote(NodeIdentity identity, long incarnation) {
             bytes = store.note(NAME);
         } catch (IOException failure) {
             throw new JournalException(
-                    "the file " + NAME + " of the journal cannot be read (" + failure.getMessage()
+                    "the file " + NAME + " of the journal cannot be read (" + FileErrors.describe(failure)
                             + "); check the disk under it, and put back exactly the file that was there",
                     failure);
         }
@@ -64,6 +68,12 @@ record IdentityNote(NodeIdentity identity, long incarnation) {
         return new IdentityNote(identity, Long.parseLong(value(lines[4])));
     }
 
+    /** Whether a note ends with the checksum of the lines before, as this one and those of the engine do. */
+    static boolean isIntact(String text) {
+        int body = text.lastIndexOf(CHECKSUM);
+        return body >= 0 && text.substring(body).equals(checksumOf(text.substring(0, body)) + "\n");
+    }
+
     private static String value(String line) {
         return line.substring(line.indexOf('=') + 1);
     }
@@ -71,7 +81,7 @@ record IdentityNote(NodeIdentity identity, long incarnation) {
     private static String checksumOf(String body) {
         CRC32C crc = new CRC32C();
         crc.update(body.getBytes(StandardCharsets.UTF_8));
-        return "checksum=" + Long.toHexString(crc.getValue());
+        return CHECKSUM + Long.toHexString(crc.getValue());
     }
 
     /** Makes it the store's note; durable on return. */
@@ -81,7 +91,8 @@ record IdentityNote(NodeIdentity identity, long incarnation) {
         try {
             store.note(NAME, (body + checksumOf(body) + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException failure) {
-            throw new JournalException("the journal's identity could not be written: " + failure.getMessage(), failure);
+            throw new JournalException(
+                    "the journal's identity could not be written: " + FileErrors.describe(failure), failure);
         }
     }
 

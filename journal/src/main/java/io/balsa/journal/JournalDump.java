@@ -2,6 +2,9 @@ package io.balsa.journal;
 
 import io.balsa.codec.RecordType;
 import io.balsa.journal.chronicle.ChronicleRecordStore;
+import io.balsa.journal.chronicle.NewDirectory;
+import io.balsa.journal.errors.FileErrors;
+import io.balsa.journal.snapshot.SnapshotCheck;
 import io.balsa.journal.snapshot.SnapshotFiles;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.NodeIdentity;
@@ -9,29 +12,36 @@ import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Prints a journal and checks it, or tells what is in it, while no node uses it. Changes no segment. */
 public final class JournalDump {
+    private static final Set<String> ENGINE_NOTES = Set.of("directory", "members", "pledge", "taken-ids");
+    private static final int LONGEST_NOTE = 1 << 20;
+
     private final RecordStore store;
     private final Appendable out;
-    private final @Nullable SnapshotHead newest;
+    private final @Nullable Path directory;
     private final RecordText text = new RecordText();
 
-    /** @param newest snapshot beside the journal; null for none */
-    private JournalDump(RecordStore store, Appendable out, @Nullable SnapshotHead newest) {
+    /** @param directory with the snapshots and notes that are to be checked too; null for the log alone */
+    private JournalDump(RecordStore store, Appendable out, @Nullable Path directory) {
         this.store = store;
         this.out = out;
-        this.newest = newest;
+        this.directory = directory;
     }
 
     /**
-     * Prints every segment and, if wanted, every record of a journal directory, then whether the whole can be recovered and
-     * what it holds.
+     * Prints every segment and, if wanted, every record of a journal directory, then its snapshots, then whether the whole can be
+     * recovered and what it holds.
      *
      * @param withRecords one line for each record, not only for each segment
      * @param out         where the lines go
@@ -41,9 +51,9 @@ public final class JournalDump {
     public static boolean print(Path directory, boolean withRecords, Appendable out) {
         requireJournal(directory);
         try (ChronicleRecordStore store = ChronicleRecordStore.open(JournalConfig.of(directory))) {
-            return new JournalDump(store, out, SnapshotFiles.newest(directory)).print(withRecords);
+            return new JournalDump(store, out, directory).print(withRecords);
         } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
+            throw new UncheckedIOException(directory + " cannot be checked: " + FileErrors.describe(failure), failure);
         }
     }
 
@@ -61,7 +71,7 @@ public final class JournalDump {
                     .toMillis());
             return JournalHistory.tell(store, listener);
         } catch (IOException failure) {
-            throw new JournalException(directory + " cannot be read: " + failure.getMessage(), failure);
+            throw new JournalException(directory + " cannot be read: " + FileErrors.describe(failure), failure);
         }
     }
 
@@ -77,7 +87,7 @@ public final class JournalDump {
             if (note == null) {
                 throw new JournalException(directory + " has no identity");
             }
-            return new JournalDump(store, new StringBuilder(), SnapshotFiles.newest(directory)).recover(note);
+            return held(recover(store, note, SnapshotFiles.newest(directory)), note);
         }
     }
 
@@ -94,15 +104,20 @@ public final class JournalDump {
     }
 
     private static void requireJournal(Path directory) {
-        if (!Files.exists(directory)) {
+        NewDirectory.requireNoneBegun(directory);
+        if (Files.notExists(directory)) {
             throw new JournalException("there is no directory " + directory);
         }
-        if (!Files.isDirectory(directory)) {
+        if (Files.exists(directory) && !Files.isDirectory(directory)) {
             throw new JournalException(directory + " is no directory");
         }
-        if (!isJournal(directory)) {
-            throw new JournalException(directory + " holds no journal: its file " + IdentityNote.NAME + " is missing"
-                    + journalsBelow(directory));
+        try {
+            if (!FileErrors.exists(directory.resolve(IdentityNote.NAME))) {
+                throw new JournalException(directory + " holds no journal: its file " + IdentityNote.NAME
+                        + " is missing" + journalsBelow(directory));
+            }
+        } catch (IOException failure) {
+            throw new JournalException(directory + " cannot be read: " + FileErrors.describe(failure), failure);
         }
     }
 
@@ -110,15 +125,13 @@ public final class JournalDump {
         return Files.exists(directory.resolve(IdentityNote.NAME));
     }
 
-    private static String journalsBelow(Path directory) {
+    private static String journalsBelow(Path directory) throws IOException {
         try (Stream<Path> below = Files.list(directory)) {
             List<String> journals = below.filter(JournalDump::isJournal)
                     .map(Path::toString)
                     .sorted()
                     .toList();
             return journals.isEmpty() ? "" : "; there is one in " + String.join(", ", journals);
-        } catch (IOException failure) {
-            throw new JournalException(directory + " cannot be read: " + failure.getMessage(), failure);
         }
     }
 
@@ -144,8 +157,8 @@ public final class JournalDump {
             line(store.nameOf(segment));
             try {
                 printSegment(segment, withRecords);
-            } catch (JournalException unreadable) {
-                line("  " + unreadable.getMessage());
+            } catch (JournalException | FileSystemException unreadable) {
+                line("  " + FileErrors.describe(unreadable));
             }
         }
         return printVerdict(note);
@@ -182,18 +195,73 @@ public final class JournalDump {
         }
     }
 
-    private Recovered recover(IdentityNote note) {
+    private static Recovery recover(RecordStore store, IdentityNote note, @Nullable SnapshotHead newest) {
         long lastOfSnapshots = newest == null ? 0 : newest.index();
         Recovery recovery = new Recovery(
                 store, note.identity(), JournalConfig.of(Path.of("")).indexEntries(), () -> lastOfSnapshots);
         recovery.run(note.incarnation());
+        return recovery;
+    }
+
+    private static Recovered held(Recovery recovery, IdentityNote note) {
         return recovery.state().recovered(note.incarnation(), recovery.position());
+    }
+
+    /** Prints a line for each snapshot, and returns the one that a node would restore. */
+    private @Nullable SnapshotHead printSnapshots(Path data) throws IOException {
+        List<String> lines = new ArrayList<>();
+        try {
+            return SnapshotCheck.newestIntact(data, lines::add);
+        } catch (IOException unreadable) {
+            throw new JournalException(FileErrors.describe(unreadable), unreadable);
+        } finally {
+            for (String line : lines) {
+                line(line);
+            }
+        }
+    }
+
+    private static void requireSnapshotBefore(long firstIndex, @Nullable SnapshotHead newest) {
+        if (firstIndex - 1 > (newest == null ? 0 : newest.index())) {
+            throw Refusal.because("the log begins at index " + firstIndex + ", and "
+                    + (newest == null
+                            ? "there is no intact snapshot of what came before"
+                            : "the newest intact snapshot reaches only to index " + newest.index()));
+        }
+    }
+
+    /** A node refuses to start with a damaged note. Notes that are not named here are recognized by their checksum line. */
+    private static void requireIntactNotes(Path data) throws IOException {
+        List<Path> notes;
+        try (Stream<Path> files = Files.list(data)) {
+            // Closing the file of the lock would release it.
+            notes = files.filter(file -> String.valueOf(file.getFileName()).matches("(?!lock$|mark$)[a-z-]+"))
+                    .filter(file -> Files.isRegularFile(file) && file.toFile().length() <= LONGEST_NOTE)
+                    .sorted()
+                    .toList();
+        }
+        for (Path note : notes) {
+            String text = new String(Files.readAllBytes(note), StandardCharsets.UTF_8);
+            boolean hasChecksum = ENGINE_NOTES.contains(String.valueOf(note.getFileName()))
+                    ? !text.isEmpty()
+                    : text.contains(IdentityNote.CHECKSUM);
+            if (hasChecksum && !IdentityNote.isIntact(text)) {
+                throw Refusal.because("the file " + note + " is damaged");
+            }
+        }
     }
 
     private boolean printVerdict(IdentityNote note) throws IOException {
         Recovered held;
+        SnapshotHead newest;
         try {
-            held = recover(note);
+            newest = directory == null ? null : printSnapshots(directory);
+            Recovery recovery = recover(store, note, newest);
+            held = held(recovery, note);
+            if (directory != null) {
+                requireSnapshotBefore(recovery.firstIndexWhenSettled(), newest);
+                requireIntactNotes(directory);
+            }
         } catch (JournalException damage) {
             line("REFUSED: " + damage.getMessage());
             return false;

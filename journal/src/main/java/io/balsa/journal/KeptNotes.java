@@ -1,5 +1,6 @@
 package io.balsa.journal;
 
+import io.balsa.journal.errors.FileErrors;
 import io.balsa.spi.JournalException;
 import java.io.IOException;
 import java.util.Map;
@@ -34,7 +35,7 @@ final class KeptNotes {
             return note == null ? new byte[0] : note;
         } catch (IOException cause) {
             throw new JournalException(
-                    "the journal's file " + name + " could not be read: " + cause.getMessage(), cause);
+                    "the journal's file " + name + " could not be read: " + FileErrors.describe(cause), cause);
         }
     }
 
@@ -61,7 +62,7 @@ final class KeptNotes {
                     store.note(name, content);
                 } catch (IOException | RuntimeException cause) {
                     onFailure.accept(new JournalException(
-                            "the journal's file " + name + " could not be written (" + cause.getMessage()
+                            "the journal's file " + name + " could not be written (" + FileErrors.describe(cause)
                                     + "); the node must stop",
                             cause));
                     return;

@@ -1,5 +1,6 @@
 package io.balsa.journal;
 
+import io.balsa.journal.errors.FileErrors;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.function.LongConsumer;
@@ -60,8 +61,10 @@ final class Purge {
                 store.delete(due[deleted]);
                 onDeleted.accept(due[deleted]);
             }
-        } catch (IOException failure) {
-            LOG.log(System.Logger.Level.WARNING, "a purged journal file stays for now: " + failure.getMessage());
+        } catch (IOException | RuntimeException failure) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "a purged journal file stays for now: " + FileErrors.describe(failure));
         } finally {
             left = Arrays.copyOfRange(due, deleted, due.length);
             deleting = false;

@@ -1,5 +1,6 @@
 package io.balsa.journal;
 
+import io.balsa.journal.errors.FileErrors;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.NodeIdentity;
 import java.io.IOException;
@@ -52,7 +53,8 @@ final class Recovery {
             }
         } catch (IOException | InternalError failure) {
             throw new JournalException(
-                    "the journal could not be read (" + failure.getMessage() + "); check the disk under it", failure);
+                    "the journal could not be read (" + FileErrors.describe(failure) + "); check the disk under it",
+                    failure);
         }
     }
 
@@ -159,7 +161,8 @@ final class Recovery {
             purge();
             return true;
         } catch (IOException | InternalError failure) {
-            throw new JournalException("the journal could not be made durable: " + failure.getMessage(), failure);
+            throw new JournalException(
+                    "the journal could not be made durable: " + FileErrors.describe(failure), failure);
         }
     }
 
@@ -179,6 +182,12 @@ final class Recovery {
         long firstIndex = index.firstIndexFrom(lowest);
         index.purgeBelow(lowest);
         state.purgeBefore(firstIndex);
+    }
+
+    /** The first index once {@link #settle} has ended a purge that an earlier life began. */
+    long firstIndexWhenSettled() {
+        long lowest = replay.lowestSegment();
+        return intact == 0 || segments.getFirst() >= lowest ? state.firstIndex() : index.firstIndexFrom(lowest);
     }
 
     LogState state() {

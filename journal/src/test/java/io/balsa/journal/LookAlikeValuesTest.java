@@ -94,7 +94,9 @@ class LookAlikeValuesTest {
             Directories.copy(config.directory(), image);
         }
 
-        assertThat(JournalDump.print(image, true, new StringBuilder())).isTrue();
+        try (RecordStore store = ChronicleRecordStore.open(config.in(image))) {
+            assertThat(JournalDump.print(store, true, new StringBuilder())).isTrue();
+        }
         try (Journal journal = ChronicleJournal.open(Directories.IDENTITY, config.in(image))) {
             assertThat(journal.recovered().lastIndex()).isEqualTo(last);
         }

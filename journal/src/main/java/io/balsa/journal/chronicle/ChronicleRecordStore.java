@@ -6,6 +6,7 @@ import io.balsa.journal.JournalConfig;
 import io.balsa.journal.RecordStore;
 import io.balsa.journal.SegmentBytes;
 import io.balsa.journal.WriteMode;
+import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.snapshot.SpareRoom;
 import io.balsa.spi.JournalException;
 import java.io.IOException;
@@ -80,7 +81,8 @@ public final class ChronicleRecordStore implements RecordStore {
         } catch (IOException | RuntimeException failure) {
             lock.close();
             throw new JournalException(
-                    "the journal directory " + config.directory() + " cannot be used (" + failure.getMessage() + ")",
+                    "the journal directory " + config.directory() + " cannot be used (" + FileErrors.describe(failure)
+                            + ")",
                     failure);
         }
     }
@@ -179,7 +181,7 @@ public final class ChronicleRecordStore implements RecordStore {
             files.beginLife(life, metadata(segment));
         } catch (IOException failure) {
             throw new JournalException(
-                    "the journal cannot begin in " + life + " (" + failure.getMessage() + "); "
+                    "the journal cannot begin in " + life + " (" + FileErrors.describe(failure) + "); "
                             + DiskAdvice.on(failure),
                     failure);
         }
@@ -376,7 +378,7 @@ public final class ChronicleRecordStore implements RecordStore {
                 rewritten) {
             closeFiles();
         } catch (IOException | RuntimeException failure) {
-            LOG.log(System.Logger.Level.WARNING, "closing " + config.directory() + ": " + failure.getMessage());
+            LOG.log(System.Logger.Level.WARNING, "closing " + config.directory() + ": " + FileErrors.describe(failure));
         }
     }
 

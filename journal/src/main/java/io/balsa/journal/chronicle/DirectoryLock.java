@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One journal for each directory: a lock on a file keeps other processes out, a registry the rest of this one. */
 public final class DirectoryLock implements AutoCloseable {
+    static final String NAME = "lock";
+
     private static final Set<Path> HELD_HERE = ConcurrentHashMap.newKeySet();
     private static final long RETRY_NS = 10_000_000;
 
@@ -76,7 +78,7 @@ public final class DirectoryLock implements AutoCloseable {
 
     private static @Nullable DirectoryLock lockFile(Path directory) throws IOException {
         FileChannel channel =
-                FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                FileChannel.open(directory.resolve(NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock lock = null;
         try {
             lock = channel.tryLock();

@@ -3,6 +3,7 @@ package io.balsa.journal.chronicle;
 import io.balsa.journal.Durability;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.WriteMode;
+import io.balsa.journal.errors.RepeatedWarning;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +29,10 @@ final class FilePool {
     private final long most;
     private final Deque<Path> files = new ConcurrentLinkedDeque<>();
     private final Queue<Path> unknown = new ConcurrentLinkedQueue<>();
+    private final RepeatedWarning notDeleted = new RepeatedWarning(
+            FilePool.class, "a purged journal file could not be deleted and stays until the next start");
+    private final RepeatedWarning notKept =
+            new RepeatedWarning(FilePool.class, "a purged journal file could not be kept for reuse and is deleted");
     private volatile @Nullable Path life;
     private int named;
 
@@ -90,11 +95,11 @@ final class FilePool {
         }
     }
 
-    private static void delete(Path file) {
+    private void delete(Path file) {
         try {
             Files.deleteIfExists(file);
         } catch (IOException stays) {
-            // Until the next life finds it.
+            notDeleted.report(stays);
         }
     }
 
@@ -118,7 +123,7 @@ final class FilePool {
                 return Files.move(file, freeName(), StandardCopyOption.ATOMIC_MOVE);
             }
         } catch (IOException unusable) {
-            // Then its space is to be free at least.
+            notKept.report(unusable);
         }
         Files.deleteIfExists(file);
         return null;

@@ -3,6 +3,8 @@ package io.balsa.journal.chronicle;
 import io.balsa.journal.Durability;
 import io.balsa.journal.Joining;
 import io.balsa.journal.JournalConfig;
+import io.balsa.journal.errors.FileErrors;
+import io.balsa.journal.errors.RepeatedWarning;
 import io.balsa.spi.JournalException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,6 +40,13 @@ final class FilesAhead {
     private final RollPace pace;
     private final ReadyFiles ready = new ReadyFiles();
     private final Queue<PreparedFile> left = new ConcurrentLinkedQueue<>();
+    private final RepeatedWarning notMade = new RepeatedWarning(
+            FilesAhead.class,
+            "the next journal file could not be made; this is retried, and the node stops if it needs one first");
+    private final RepeatedWarning notReused =
+            new RepeatedWarning(FilesAhead.class, "a purged journal file could not be reused; a new one is made");
+    private final RepeatedWarning notReleased =
+            new RepeatedWarning(FilesAhead.class, "a journal file could not be closed or deleted");
     private final Thread thread;
     private volatile @Nullable IOException refusal;
     private volatile boolean stopping;
@@ -123,7 +132,8 @@ final class FilesAhead {
             }
             if (cause != null) {
                 throw new JournalException(
-                        "the journal cannot begin segment " + segment + " in " + life + " (" + cause.getMessage()
+                        "the journal cannot begin segment " + segment + " in " + life + " ("
+                                + FileErrors.describe(cause)
                                 + "); "
                                 + DiskAdvice.on(cause),
                         cause);
@@ -146,8 +156,9 @@ final class FilesAhead {
         for (PreparedFile full = left.poll(); full != null; full = left.poll()) {
             try {
                 full.close(-1);
-            } catch (IOException nothingToDo) {
+            } catch (IOException failure) {
                 // It is read and synced through channels of their own.
+                notReleased.report(failure);
             }
         }
     }
@@ -155,7 +166,7 @@ final class FilesAhead {
     private void run() {
         try {
             prepare();
-        } catch (Error e) {
+        } catch (RuntimeException | Error e) {
             // The journal is told and ends: nothing is made any more.
             stopping = true;
             refusal = new IOException(e);
@@ -204,6 +215,7 @@ final class FilesAhead {
             ready.replace(fileOf(unwritten.segment()));
             onReady.run();
         } catch (IOException triedAgain) {
+            notMade.report(triedAgain);
             nextSegment = unwritten.segment();
             ready.removeFrom(nextSegment).forEach(this::discard);
         }
@@ -215,7 +227,7 @@ final class FilesAhead {
         try {
             pool.trim();
         } catch (IOException stays) {
-            // It is looked at again soon.
+            notReleased.report(stays);
         }
     }
 
@@ -249,6 +261,9 @@ final class FilesAhead {
         refusal = made.isEmpty() || ready.size() == 0 ? cause : null;
         pace.took(System.nanoTime() - beganNs);
         onReady.run();
+        if (cause != null && !stopping) {
+            notMade.report(cause);
+        }
         return cause == null;
     }
 
@@ -280,6 +295,7 @@ final class FilesAhead {
             try {
                 return reuse(used, segment, path, fileLength);
             } catch (IOException unusable) {
+                notReused.report(unusable);
                 Files.deleteIfExists(used);
             }
         }
@@ -308,6 +324,7 @@ final class FilesAhead {
             files.deleteUnused(file.segment(), file.path());
         } catch (IOException left) {
             // An empty file, which the next life deletes.
+            notReleased.report(left);
         }
     }
 

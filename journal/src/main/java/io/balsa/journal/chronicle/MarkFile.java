@@ -1,5 +1,6 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.journal.errors.FileErrors;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class MarkFile implements AutoCloseable {
     static final String NAME = "mark";
 
+    private static final System.Logger LOG = System.getLogger(MarkFile.class.getName());
     private static final int LENGTH = 4096;
     private static final int LOW_BITS = 48;
     private static final long LOW_MASK = (1L << LOW_BITS) - 1;
@@ -33,6 +35,8 @@ final class MarkFile implements AutoCloseable {
     /** What the second word has; -1 when that is not known. */
     private long high = -1;
 
+    private boolean isKnownDamaged;
+
     MarkFile(Path directory, Syncs syncs) {
         this.syncs = syncs;
         file = directory.resolve(NAME);
@@ -40,7 +44,7 @@ final class MarkFile implements AutoCloseable {
 
     /** The mark; 0 when there is none that can be trusted. */
     long read() throws IOException {
-        if (!Files.exists(file)) {
+        if (!FileErrors.exists(file)) {
             return 0;
         }
         byte[] bytes = bytes();
@@ -56,14 +60,21 @@ final class MarkFile implements AutoCloseable {
         }
         // The process may have ended between the two stores.
         long before = position - (1L << LOW_BITS);
-        return rest > 0 && value == sealed(before) ? before : 0;
+        if (rest > 0 && value == sealed(before)) {
+            return before;
+        }
+        if (value != 0 && !isKnownDamaged) {
+            isKnownDamaged = true;
+            LOG.log(System.Logger.Level.WARNING, "{0} is damaged and is ignored; check the disk under it", file);
+        }
+        return 0;
     }
 
     private byte[] bytes() throws IOException {
         try {
             return Files.readAllBytes(file);
         } catch (IOException failure) {
-            throw new IOException(file + " at offset 0: " + failure.getMessage(), failure);
+            throw new IOException(file + " at offset 0: " + FileErrors.describe(failure), failure);
         }
     }
 

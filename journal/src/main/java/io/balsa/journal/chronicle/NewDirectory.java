@@ -3,7 +3,6 @@ package io.balsa.journal.chronicle;
 import io.balsa.spi.JournalException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -13,38 +12,54 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A data directory that appears in its place once everything in it is durable. Until then it lies in a folder beside that place. The folder
- * outlasts an attempt that was killed or failed, and keeps a node from starting without the data. The next attempt clears it. One thread.
+ * A data directory that a node can start from once everything in it is durable. Until then it lies in a staging folder. The folder outlasts
+ * an attempt that was killed or failed, and keeps a node from starting without the data. The next attempt clears it. One thread.
+ *
+ * <p>Where the directory does not exist, the folder lies beside it, and one rename puts the content in place. A directory that exists may be
+ * a mount point, which no rename can replace. Then the folder lies inside it, and the files move up one by one, the identity last.
  */
 public final class NewDirectory implements AutoCloseable {
     private static final String UNFINISHED = ".unfinished";
+    private static final String INSIDE = "restore" + UNFINISHED;
+    private static final String CONTENT = "data";
+    /** In the staging folder, from before the first file moves up. */
+    private static final String MOVING = "moving";
+
+    private static final String IDENTITY = "identity";
+    private static final String LOST_AND_FOUND = "lost+found";
 
     private final Path place;
+    private final boolean isInside;
     private final Path folder;
     private final Path content;
     private final DirectoryLock lock;
     private boolean isFinished;
 
-    private NewDirectory(Path place, DirectoryLock lock) {
+    private NewDirectory(Path place, boolean isInside) {
         this.place = place;
-        this.folder = folderFor(place);
-        this.content = folder.resolve("data");
-        this.lock = lock;
+        this.isInside = isInside;
+        this.folder = isInside ? place.resolve(INSIDE) : folderBeside(place);
+        this.content = folder.resolve(CONTENT);
+        this.lock = DirectoryLock.acquire(isInside ? place : folder, 0);
     }
 
     /**
      * Begins, and deletes what an earlier attempt left.
      *
-     * @param place where the directory is to appear; must not exist
+     * @param place where the directory is to appear; see {@link #requireVacant}
      * @throws JournalException when another process is at it
      */
     public static NewDirectory begin(Path place) throws IOException {
-        NewDirectory made = new NewDirectory(place, DirectoryLock.acquire(folderFor(place), 0));
+        requireVacant(place);
+        NewDirectory made = new NewDirectory(place, Files.exists(place));
         try {
-            if (Files.exists(place)) {
-                throw new FileAlreadyExistsException(place + " exists already");
+            // Another process may have finished before this one had the lock.
+            requireVacant(place);
+            made.discard();
+            if (made.isInside) {
+                Files.createDirectories(made.folder);
+                sync(place);
             }
-            delete(made.content);
             return made;
         } catch (IOException | RuntimeException failure) {
             made.lock.close();
@@ -52,17 +67,62 @@ public final class NewDirectory implements AutoCloseable {
         }
     }
 
-    /** @throws JournalException when a directory is not there because the attempt to make it did not end */
+    /** @throws JournalException unless the directory is missing, as empty as a new volume, or holds only an attempt that did not end */
+    public static void requireVacant(Path place) throws IOException {
+        if (!Files.exists(place)) {
+            return;
+        }
+        List<Path> present = dataIn(place);
+        if (!present.isEmpty() && !isPartlyMoved(place)) {
+            throw new JournalException(place + " exists already and holds "
+                    + present.getFirst().getFileName()
+                    + "; a node that is restored begins with an empty directory or none: move its content away, or"
+                    + " name another in balsa.journal.directory");
+        }
+    }
+
+    /** Whether an entry of a data directory belongs to the file system or to its administrator, as {@code lost+found} and hidden files do. */
+    public static boolean isOfTheVolume(Path entry) {
+        String name = String.valueOf(entry.getFileName());
+        return name.equals(LOST_AND_FOUND) || name.startsWith(".");
+    }
+
+    /** Segments first: a node refuses those without an identity, also one of a release that knows no staging folder inside. */
+    private static List<Path> dataIn(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.filter(entry -> !isOfTheVolume(entry))
+                    .filter(entry -> !entry.endsWith(INSIDE) && !entry.endsWith(DirectoryLock.NAME))
+                    .sorted(Comparator.comparing((Path entry) -> !SegmentFiles.isLife(entry))
+                            .thenComparing(Comparator.naturalOrder()))
+                    .toList();
+        }
+    }
+
+    /** Whether all data in the directory is of an attempt that ended before it moved the identity. */
+    private static boolean isPartlyMoved(Path place) {
+        return Files.notExists(place.resolve(IDENTITY))
+                && Files.exists(place.resolve(INSIDE).resolve(MOVING))
+                && Files.exists(place.resolve(INSIDE).resolve(CONTENT).resolve(IDENTITY));
+    }
+
+    /** @throws JournalException when a directory has no journal because the attempt to make it did not end */
     public static void requireNoneBegun(Path place) {
-        Path folder = folderFor(place);
-        if (!Files.exists(place) && Files.exists(folder)) {
+        if (Files.exists(place.resolve(IDENTITY))) {
+            return;
+        }
+        if (Files.exists(place.resolve(INSIDE))) {
+            throw new JournalException(place + " holds what an interrupted balsa restore left: run that again; or empty"
+                    + " the directory for a node that begins without the backup");
+        }
+        Path folder = folderBeside(place);
+        if (Files.exists(folder)) {
             throw new JournalException(
-                    place + " is not there, and " + folder + " is what an interrupted balsa restore left:"
+                    place + " holds no journal, and " + folder + " is what an interrupted balsa restore left:"
                             + " run that again; or delete " + folder + " for a node that begins without the backup");
         }
     }
 
-    private static Path folderFor(Path place) {
+    private static Path folderBeside(Path place) {
         Path whole = place.toAbsolutePath().normalize();
         return whole.resolveSibling(whole.getFileName() + UNFINISHED);
     }
@@ -77,9 +137,26 @@ public final class NewDirectory implements AutoCloseable {
         for (Path path : below(content)) {
             sync(path);
         }
-        Files.move(content, place, StandardCopyOption.ATOMIC_MOVE);
-        sync(place.toAbsolutePath().resolveSibling(""));
+        if (isInside) {
+            moveUp();
+        } else {
+            Files.move(content, place, StandardCopyOption.ATOMIC_MOVE);
+            sync(place.toAbsolutePath().resolveSibling(""));
+        }
         isFinished = true;
+    }
+
+    private void moveUp() throws IOException {
+        Files.createFile(folder.resolve(MOVING));
+        sync(folder);
+        for (Path entry : dataIn(content)) {
+            if (!entry.endsWith(IDENTITY)) {
+                Files.move(entry, place.resolve(content.relativize(entry)), StandardCopyOption.ATOMIC_MOVE);
+            }
+        }
+        sync(place);
+        Files.move(content.resolve(IDENTITY), place.resolve(IDENTITY), StandardCopyOption.ATOMIC_MOVE);
+        sync(place);
     }
 
     private static void sync(Path path) throws IOException {
@@ -92,8 +169,24 @@ public final class NewDirectory implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (lock) {
-            delete(isFinished ? folder : content);
+            if (isFinished) {
+                delete(folder);
+            } else {
+                discard();
+            }
         }
+    }
+
+    /** What was moved goes first, while the identity in the staging folder still shows whose it is. */
+    private void discard() throws IOException {
+        if (isInside && isPartlyMoved(place)) {
+            for (Path moved : dataIn(place)) {
+                delete(moved);
+            }
+            sync(place);
+        }
+        delete(folder.resolve(MOVING));
+        delete(content);
     }
 
     private static void delete(Path top) throws IOException {

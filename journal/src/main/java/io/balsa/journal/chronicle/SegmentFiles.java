@@ -1,11 +1,13 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.journal.errors.FileErrors;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -49,7 +51,9 @@ final class SegmentFiles {
     private Map<Long, Path> scan() throws IOException {
         Map<Long, Path> found = new TreeMap<>();
         for (Path life : list(directory)) {
-            if (Files.isDirectory(life) && life.getFileName().toString().startsWith(LIFE_PREFIX)) {
+            // Files.isDirectory would pass over a folder that cannot be read, and so over its segments.
+            if (isLife(life)
+                    && Files.readAttributes(life, BasicFileAttributes.class).isDirectory()) {
                 for (Path file : list(life)) {
                     long segment = segmentOf(file.getFileName().toString());
                     if (segment > 0) {
@@ -59,6 +63,11 @@ final class SegmentFiles {
             }
         }
         return found;
+    }
+
+    /** Whether an entry of a data directory is named as the folder of a life. */
+    static boolean isLife(Path entry) {
+        return String.valueOf(entry.getFileName()).startsWith(LIFE_PREFIX);
     }
 
     private static List<Path> list(Path folder) throws IOException {
@@ -191,7 +200,7 @@ final class SegmentFiles {
 
     byte @Nullable [] note(String name) throws IOException {
         Path file = directory.resolve(name);
-        return Files.exists(file) ? Files.readAllBytes(file) : null;
+        return FileErrors.exists(file) ? Files.readAllBytes(file) : null;
     }
 
     void note(String name, byte[] content) throws IOException {

@@ -4,6 +4,7 @@ import io.balsa.journal.Durability;
 import io.balsa.journal.Joining;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.WriteMode;
+import io.balsa.journal.errors.RepeatedWarning;
 import io.balsa.spi.JournalException;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -36,6 +37,10 @@ final class SpaceAhead {
     private final boolean maySkip;
     private final SyncSize syncSize;
     private final TouchAhead touch;
+    private final RepeatedWarning noRoom = new RepeatedWarning(
+            SpaceAhead.class,
+            "space for the journal could not be allocated; this is retried, and the node stops if it needs that space"
+                    + " first");
     private final Thread thread;
     private volatile @Nullable PreparedFile current;
     private volatile int used;
@@ -153,6 +158,18 @@ final class SpaceAhead {
     }
 
     private void run() {
+        try {
+            prepare();
+        } catch (RuntimeException | Error failure) {
+            System.getLogger(SpaceAhead.class.getName())
+                    .log(
+                            System.Logger.Level.ERROR,
+                            "no more space is allocated for the journal; the node will stop",
+                            failure);
+        }
+    }
+
+    private void prepare() {
         while (!stopping) {
             if (!prepareSome()) {
                 parked = true;
@@ -221,11 +238,20 @@ final class SpaceAhead {
         long from = file.filled();
         do {
             if (!file.fillSlice(segmentSize)) {
+                reportNoRoom(file);
                 return false;
             }
             onReady.run();
         } while (forces && file.filled() < limit && file.filled() - from < FORCE_EACH);
         return !forces || isForced(file);
+    }
+
+    private void reportNoRoom(PreparedFile file) {
+        IOException cause = file.failure();
+        // A file is closed once the loop has left it.
+        if (cause != null && !(cause instanceof ClosedChannelException)) {
+            noRoom.report(new IOException(file.path() + ": " + cause.getMessage(), cause));
+        }
     }
 
     private boolean isForced(PreparedFile file) {

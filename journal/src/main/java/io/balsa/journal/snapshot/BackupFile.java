@@ -1,18 +1,20 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.journal.errors.FileErrors;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A snapshot outside of any data directory. It has the same bytes as inside, see {@link SnapshotFormat}. One thread. */
 public final class BackupFile implements Closeable {
@@ -32,11 +34,7 @@ public final class BackupFile implements Closeable {
      * @throws IOException when it cannot be read, or is damaged; the message names it
      */
     public static BackupFile open(Path path) throws IOException {
-        check(path);
-        return openUnchecked(path);
-    }
-
-    private static BackupFile openUnchecked(Path path) throws IOException {
+        SnapshotCheck.requireIntact(path);
         SnapshotInUse file = new SnapshotInUse(path, () -> {});
         try {
             return new BackupFile(file);
@@ -47,36 +45,73 @@ public final class BackupFile implements Closeable {
     }
 
     /**
-     * Copies the newest snapshot in a data directory, whose node may run, and checks the copy. The file appears as a whole, and is durable
-     * then.
+     * Copies the newest intact snapshot in a data directory, whose node may run, and checks the copy. The file appears as a whole, and is
+     * durable then.
      *
-     * @throws IOException when there is no snapshot, none that is intact, or something at {@code target} already
+     * @param warnings is told each newer snapshot that is passed over, and why
+     * @throws IOException when there is no snapshot, none that is intact, something at {@code target} already, or that cannot be written
      */
-    public static SnapshotHead copyNewest(Path directory, Path target) throws IOException {
-        if (Files.exists(target)) {
-            throw new FileAlreadyExistsException(target + " exists already; choose another name");
+    public static SnapshotHead copyNewest(Path directory, Path target, Consumer<String> warnings) throws IOException {
+        if (FileErrors.exists(target)) {
+            throw new IOException(target + " exists already; choose another name");
         }
-        IOException failure = null;
-        for (Path snapshot : snapshotsIn(directory)) {
+        Folder folder = new Folder(directory.resolve(SnapshotFiles.FOLDER));
+        Set<Path> tried = new HashSet<>();
+        for (Path snapshot = next(folder, tried); snapshot != null; snapshot = next(folder, tried)) {
             try {
-                return copy(snapshot, target);
-            } catch (IOException cause) {
-                // The node may have replaced it meanwhile, or it is damaged: the other one will do.
-                failure = failure == null ? cause : failure;
+                SnapshotHead head = copy(snapshot, target);
+                reportRejected(folder, head.index(), warnings);
+                return head;
+            } catch (IOException failure) {
+                if (!isUnusable(snapshot, warnings)) {
+                    throw new IOException(
+                            "the backup " + target + " could not be written (" + FileErrors.describe(failure) + ")",
+                            failure);
+                }
             }
         }
-        throw failure == null ? new IOException(directory + " has no snapshot yet") : failure;
+        reportRejected(folder, 0, warnings);
+        throw new IOException(directory + (tried.isEmpty() ? " has no snapshot yet" : " has no intact snapshot")
+                + "; BGSAVE has the node take one");
     }
 
-    private static List<Path> snapshotsIn(Path directory) throws IOException {
-        return new Folder(directory.resolve(SnapshotFiles.FOLDER)).files(SnapshotName.WHOLE);
+    /** The newest that was not tried. The folder is listed each time, because a node that runs replaces its snapshots. */
+    private static @Nullable Path next(Folder folder, Set<Path> tried) throws IOException {
+        for (Path snapshot : folder.files(SnapshotName.WHOLE)) {
+            if (tried.add(snapshot)) {
+                return snapshot;
+            }
+        }
+        return null;
+    }
+
+    /** Whether a copy failed because of its source. Only then is another snapshot worth trying. */
+    private static boolean isUnusable(Path snapshot, Consumer<String> warnings) {
+        try {
+            SnapshotCheck.requireIntact(snapshot);
+            return false;
+        } catch (IOException failure) {
+            warnings.accept(
+                    Files.notExists(snapshot)
+                            ? "the snapshot " + snapshot + " was removed before it could be copied"
+                            : FileErrors.describe(failure));
+            return true;
+        }
+    }
+
+    private static void reportRejected(Folder folder, long afterIndex, Consumer<String> warnings) throws IOException {
+        for (Path rejected : folder.files(SnapshotName.REJECTED)) {
+            if (SnapshotName.index(rejected) > afterIndex) {
+                warnings.accept("the node has set the snapshot " + rejected + " aside as damaged");
+            }
+        }
     }
 
     private static SnapshotHead copy(Path snapshot, Path target) throws IOException {
         Path unfinished = target.resolveSibling(target.getFileName() + UNFINISHED);
         try {
             Files.copy(snapshot, unfinished, StandardCopyOption.REPLACE_EXISTING);
-            SnapshotHead head = check(unfinished);
+            SnapshotHead head = SnapshotCheck.requireIntact(unfinished);
             try (FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
                 channel.force(true);
             }
@@ -85,14 +120,6 @@ public final class BackupFile implements Closeable {
             return head;
         } finally {
             Files.deleteIfExists(unfinished);
-        }
-    }
-
-    private static SnapshotHead check(Path path) throws IOException {
-        try (BackupFile copy = openUnchecked(path);
-                InputStream state = copy.state()) {
-            state.transferTo(OutputStream.nullOutputStream());
-            return copy.head();
         }
     }
 

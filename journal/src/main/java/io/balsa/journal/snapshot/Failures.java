@@ -1,5 +1,6 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.journal.errors.FileErrors;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.AccessDeniedException;
@@ -28,14 +29,14 @@ final class Failures {
                     cause);
         }
         return new IOException(
-                "the snapshot " + file + " could not be written (" + cause.getMessage() + "); "
+                "the snapshot " + file + " could not be written (" + FileErrors.describe(cause) + "); "
                         + (isFull(file) ? "make room on that disk" : "check that disk, and who may write there"),
                 cause);
     }
 
     static IOException reading(Path file, long offset, IOException cause) {
         return new IOException(
-                "the snapshot " + file + " could not be read at offset " + offset + " (" + cause.getMessage()
+                "the snapshot " + file + " could not be read at offset " + offset + " (" + FileErrors.describe(cause)
                         + "); check the disk under it",
                 cause);
     }

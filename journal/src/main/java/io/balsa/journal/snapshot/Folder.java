@@ -1,8 +1,11 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.journal.errors.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -63,13 +66,12 @@ final class Folder {
 
     /** Files with that ending, highest index first. */
     List<Path> files(String ending) throws IOException {
-        if (!Files.isDirectory(path)) {
-            return List.of();
-        }
         try (Stream<Path> files = Files.list(path)) {
             return files.filter(file -> SnapshotName.endsWith(file, ending))
                     .sorted(Comparator.reverseOrder())
                     .toList();
+        } catch (NoSuchFileException | NotDirectoryException noneYet) {
+            return List.of();
         } catch (UncheckedIOException cause) {
             throw cause.getCause();
         }
@@ -118,7 +120,7 @@ final class Folder {
         IOException failure = failedSync;
         if (failure != null) {
             throw new IOException(
-                    "names of snapshots in " + path + " could not be made durable (" + failure.getMessage()
+                    "names of snapshots in " + path + " could not be made durable (" + FileErrors.describe(failure)
                             + "); check that disk and start the node again",
                     failure);
         }
@@ -133,7 +135,7 @@ final class Folder {
                     System.Logger.Level.WARNING,
                     "{0} is not needed and could not be deleted ({1}); delete it by hand where room is short",
                     file,
-                    cause.getMessage());
+                    FileErrors.describe(cause));
         }
     }
 }

@@ -47,6 +47,13 @@ final class ReceivedSnapshot implements SnapshotStore.Receiving {
             }
             return blocks.offset();
         } catch (IOException endOfWhatIsWhole) {
+            if (!(endOfWhatIsWhole instanceof DamagedSnapshot)) {
+                System.getLogger(ReceivedSnapshot.class.getName())
+                        .log(
+                                System.Logger.Level.WARNING,
+                                "{0}. The rest is received again",
+                                endOfWhatIsWhole.getMessage());
+            }
             return blocks == null ? 0 : blocks.offset();
         }
     }

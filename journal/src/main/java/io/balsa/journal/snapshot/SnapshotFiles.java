@@ -1,5 +1,6 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.journal.errors.FileErrors;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
@@ -57,7 +58,7 @@ public final class SnapshotFiles implements SnapshotStore {
             files.load();
             return files;
         } catch (IOException failure) {
-            throw new JournalException(String.valueOf(failure.getMessage()), failure);
+            throw new JournalException(FileErrors.describe(failure), failure);
         }
     }
 
@@ -67,7 +68,7 @@ public final class SnapshotFiles implements SnapshotStore {
             try {
                 return headOf(file);
             } catch (DamagedSnapshot damage) {
-                // The node takes the one before.
+                // The node takes the one before. SnapshotCheck reports the damage.
             }
         }
         return null;
@@ -147,7 +148,7 @@ public final class SnapshotFiles implements SnapshotStore {
                     .filter(file -> SnapshotName.index(file) <= newest.index())
                     .forEach(folder::delete);
         } catch (IOException unreadable) {
-            LOG.log(System.Logger.Level.WARNING, "old files stay: {0}", unreadable.getMessage());
+            LOG.log(System.Logger.Level.WARNING, "old files stay: {0}", FileErrors.describe(unreadable));
         }
     }
 

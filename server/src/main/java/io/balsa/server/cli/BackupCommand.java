@@ -1,12 +1,16 @@
 package io.balsa.server.cli;
 
+import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.snapshot.BackupFile;
 import io.balsa.server.console.StillBusy;
 import io.balsa.spi.SnapshotHead;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -34,18 +38,27 @@ final class BackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (!Files.isDirectory(directory)) {
+        if (Files.notExists(directory) || Files.isRegularFile(directory)) {
             throw new UserError("there is no directory " + directory);
         }
-        try (StillBusy busy = new StillBusy(spec.commandLine().getErr(), "copying")) {
-            SnapshotHead head = BackupFile.copyNewest(directory, file);
+        PrintWriter err = spec.commandLine().getErr();
+        List<String> skipped = new ArrayList<>();
+        try (StillBusy busy = new StillBusy(err, "copying")) {
+            SnapshotHead head = BackupFile.copyNewest(directory, file, skipped::add);
+            if (!skipped.isEmpty()) {
+                skipped.forEach(reason -> err.println("balsa: warning: " + reason));
+                err.println("balsa: warning: the backup is of another snapshot than the newest; for the present state,"
+                        + " run BGSAVE and back up again");
+                err.flush();
+            }
             spec.commandLine()
                     .getOut()
                     .println(file + " has the state up to index " + head.index() + ", of "
                             + Instant.ofEpochMilli(head.clusterTimeMs()));
             return ExitCode.OK;
         } catch (IOException e) {
-            throw new UserError(e.getMessage(), e);
+            skipped.add(FileErrors.describe(e));
+            throw new UserError(String.join("\n", skipped), e);
         }
     }
 }

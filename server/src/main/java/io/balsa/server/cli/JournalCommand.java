@@ -4,6 +4,7 @@ import io.balsa.journal.JournalDump;
 import io.balsa.server.console.StillBusy;
 import io.balsa.spi.JournalException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -34,7 +35,7 @@ final class JournalCommand {
     }
 
     @Command(
-            description = "Checks every record of a journal: 0 if a node can start from it, else 1.",
+            description = "Checks every record and snapshot of a node: 0 if a node can start from it, else 1.",
             mixinStandardHelpOptions = true)
     int verify(@Parameters(paramLabel = "DIR", description = "balsa.journal.directory of the node.") Path directory) {
         return print(directory, false);
@@ -44,7 +45,7 @@ final class JournalCommand {
         PrintWriter out = spec.commandLine().getOut();
         try (StillBusy busy = new StillBusy(spec.commandLine().getErr(), "reading the journal")) {
             return JournalDump.print(directory, records, out) ? ExitCode.OK : ExitCode.SOFTWARE;
-        } catch (JournalException e) {
+        } catch (JournalException | UncheckedIOException e) {
             throw new UserError(e.getMessage(), e);
         } finally {
             out.flush();

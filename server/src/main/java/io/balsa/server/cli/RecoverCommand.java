@@ -4,6 +4,7 @@ import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.config.ClusterConfig;
 import io.balsa.journal.JournalDump;
+import io.balsa.journal.errors.FileErrors;
 import io.balsa.offline.OfflineLog;
 import io.balsa.offline.SurvivingLog;
 import io.balsa.offline.Survivor;
@@ -13,11 +14,14 @@ import io.balsa.spi.Journal;
 import io.balsa.spi.JournalException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
@@ -36,8 +40,6 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true)
 final class RecoverCommand implements Callable<Integer> {
-    private static final String COPY = ".before-recovery";
-
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -46,6 +48,12 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Option(names = "--yes", description = "Do it, after the data directory was copied.")
     private boolean isMeant;
+
+    @Option(
+            names = "--copy-to",
+            paramLabel = "DIR",
+            description = "The folder for that copy; by default the one that holds the data directory.")
+    private @Nullable Path copyTo;
 
     @Option(
             names = "--survivors",
@@ -73,8 +81,10 @@ final class RecoverCommand implements Callable<Integer> {
                         + " of several");
             }
             return ExitCode.OK;
-        } catch (JournalException | IllegalArgumentException e) {
+        } catch (JournalException | UncheckedIOException | IllegalArgumentException e) {
             throw new UserError(e.getMessage(), e);
+        } catch (FileSystemException e) {
+            throw new IOException(FileErrors.describe(e), e);
         } finally {
             out.flush();
         }
@@ -102,16 +112,16 @@ final class RecoverCommand implements Callable<Integer> {
         if (self == null) {
             throw new UserError("balsa.cluster.members does not name node " + id);
         }
-        Path copy;
+        RecoveryCopy copy = new RecoveryCopy(node.directory(), copyTo, "");
         try (StillBusy busy = busy("copying " + node.directory())) {
-            copy = node.copy(COPY);
+            copy.make();
         }
         try (StillBusy busy = busy("opening the journal");
                 Journal journal = node.open()) {
             long index = new OfflineLog(journal).appendMembers(Membership.of(List.of(self)));
             out.println("node " + id + " is a cluster of its own from index " + index
                     + " on; everything in its log counts as committed");
-            out.println("its data as it was is in " + copy);
+            out.println("its data as it was is in " + copy.path());
         }
     }
 
@@ -127,10 +137,10 @@ final class RecoverCommand implements Callable<Integer> {
             return;
         }
         // A copy of this name is of an attempt with the same words, and so of the same log.
-        String suffix = COPY + "-" + survivors.name();
-        if (!Files.exists(node.beside(suffix))) {
+        RecoveryCopy copy = new RecoveryCopy(node.directory(), copyTo, "-" + survivors.name());
+        if (!Files.exists(copy.path())) {
             try (StillBusy busy = busy("copying " + node.directory())) {
-                node.copy(suffix);
+                copy.make();
             }
         }
         try (StillBusy busy = busy("opening the journal");
@@ -139,7 +149,7 @@ final class RecoverCommand implements Callable<Integer> {
         }
         out.println("node " + cluster.nodeId() + " is ready for recovery " + survivors.name()
                 + "; start the survivors when each of them has said so, with this name");
-        out.println("its data as it was is in " + node.beside(suffix));
+        out.println("its data as it was is in " + copy.path());
     }
 
     private static void tellLosses(Survivors survivors, Survivor own, PrintWriter out) {

@@ -3,6 +3,7 @@ package io.balsa.server.cli;
 import io.balsa.api.Membership;
 import io.balsa.config.BalsaConfig;
 import io.balsa.journal.chronicle.NewDirectory;
+import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.snapshot.BackupFile;
 import io.balsa.offline.OfflineLog;
 import io.balsa.server.console.StillBusy;
@@ -42,7 +43,7 @@ final class RestoreCommand implements Callable<Integer> {
     public Integer call() {
         StoppedNode node = StoppedNode.of(configuration);
         BalsaConfig config = node.config();
-        node.requireNew();
+        requireVacant(node);
         try (StillBusy busy = new StillBusy(spec.commandLine().getErr(), "copying");
                 BackupFile backup = BackupFile.open(file);
                 SnapshotStore.Content content = backup.content()) {
@@ -56,7 +57,16 @@ final class RestoreCommand implements Callable<Integer> {
                             + node.directory());
             return ExitCode.OK;
         } catch (IOException | JournalException | IllegalArgumentException e) {
-            throw new UserError(e.getMessage(), e);
+            throw new UserError(FileErrors.describe(e), e);
+        }
+    }
+
+    /** Before the backup is read, which may take long. */
+    private static void requireVacant(StoppedNode node) {
+        try {
+            NewDirectory.requireVacant(node.directory());
+        } catch (IOException | JournalException e) {
+            throw new UserError(FileErrors.describe(e), e);
         }
     }
 

@@ -69,12 +69,14 @@ class RestoreCommandTest {
     void halfACopyIsNotTakenForOne() throws IOException {
         start(machine).close();
         Path lost = Files.createSymbolicLink(machine.resolve("data/lost"), machine.resolve("nowhere"));
-        assertThatThrownBy(() -> node(machine).copy(".copy")).isInstanceOf(IOException.class);
-        assertThat(machine.resolve("data.copy")).doesNotExist();
+        RecoveryCopy copy = new RecoveryCopy(machine.resolve("data"), null, "");
+        assertThatThrownBy(copy::make).hasCauseInstanceOf(IOException.class);
+        assertThat(copy.path()).doesNotExist();
 
         Files.delete(lost);
-        node(machine).copy(".copy");
-        assertThat(machine.resolve("data.copy/identity")).hasSameBinaryContentAs(machine.resolve("data/identity"));
+        copy.make();
+        assertThat(machine.resolve("data.before-recovery/identity"))
+                .hasSameBinaryContentAs(machine.resolve("data/identity"));
     }
 
     private static void assertRestored(Path machine) throws IOException {
