@@ -28,6 +28,8 @@ public final class Draft {
     private int times;
     /** What the copies took before a request changed them. */
     private long copiedBytes;
+    /** Of the keys that it knows, and of their strings. Collections are shared with the store until one side changes them. */
+    private long ownBytes;
     /** Draws what is random. */
     private long index;
 
@@ -48,7 +50,9 @@ public final class Draft {
     void add(byte[] key, @Nullable Entry entry) {
         if (known.add(ByteBuffer.wrap(key))) {
             rely(key, Transactions.changedAt(entry));
+            ownBytes += HeapCost.ENTRY + key.length;
             if (entry != null) {
+                ownBytes += HeapCost.ENTRY + HeapCost.ofArray(entry.valueLength);
                 long before = store.table().usedBytes();
                 store.table().addCopy(entry);
                 copiedBytes += store.table().usedBytes() - before;
@@ -97,6 +101,16 @@ public final class Draft {
     /** What the requests have added to the keys, as {@link HeapCost} counts; less than 0 when they took away more. */
     public long growth() {
         return store.table().usedBytes() - copiedBytes;
+    }
+
+    /** Heap that the copies take, with what requests have added to them. */
+    public long copiesBytes() {
+        return ownBytes + Math.max(0, growth());
+    }
+
+    /** Heap that the recorded requests take. */
+    public long recordedBytes() {
+        return recorded.heapBytes();
     }
 
     /** How many requests changed something, or published. */

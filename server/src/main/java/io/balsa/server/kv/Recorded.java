@@ -19,6 +19,10 @@ final class Recorded {
         return count;
     }
 
+    long heapBytes() {
+        return requests.bytes.capacity();
+    }
+
     /** The time of the log by which the requests must be repeated: from then on a key has expired that they left alive. */
     long beforeMs() {
         return beforeMs;

@@ -99,7 +99,7 @@ public final class RedisServer implements AutoCloseable {
                     new ClientMemory(memory.maxMemoryClients()),
                     new Statistics(),
                     CommandTable.all(),
-                    new Scripts(config.scripts().cacheBytes()),
+                    new Scripts(config.scripts()),
                     new Subscriptions(),
                     new Redirection(replicated, roster));
             server = new RedisServer(listener, node);

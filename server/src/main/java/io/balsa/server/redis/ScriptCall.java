@@ -2,13 +2,12 @@ package io.balsa.server.redis;
 
 import io.balsa.server.resp.Arguments;
 import io.balsa.server.resp.ReplyWriter;
+import io.balsa.server.script.Budget;
 import io.balsa.server.script.Run;
 import io.balsa.server.script.Script;
 import io.balsa.server.script.ScriptException;
-import io.balsa.server.script.ScriptLimits;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /**
  * A script with what it is to work on.
@@ -37,11 +36,10 @@ record ScriptCall(Script script, List<byte[]> keys, List<byte[]> arguments, bool
     }
 
     /** Runs it on the copies of a trial, and writes what it returns. */
-    void run(Trial trial, ScriptConfig config, BooleanSupplier isKilled, ReplyWriter reply) throws ScriptException {
-        ScriptLimits limits = new ScriptLimits(config.timeoutNs(), config.memoryBytes());
+    void run(Trial trial, Budget budget, ReplyWriter reply) throws ScriptException {
         trial.readsOnly(readsOnly);
         try {
-            new Run(limits, trial, isKilled).execute(script, keys, arguments, reply);
+            new Run(budget, trial).execute(script, keys, arguments, reply);
         } finally {
             trial.readsOnly(false);
         }

@@ -89,6 +89,16 @@ final class ScriptCommands {
         }
     }
 
+    private static void flush(Call call) {
+        Arguments words = call.arguments;
+        if (words.count() == 3 && !words.is(2, "SYNC") && !words.is(2, "ASYNC")) {
+            call.error("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
+        } else {
+            call.node.scripts().clear();
+            call.reply().status("OK");
+        }
+    }
+
     private static void manage(Call call) {
         Arguments words = call.arguments;
         Scripts scripts = call.node.scripts();
@@ -99,10 +109,7 @@ final class ScriptCommands {
                     call.reply().bulk(script.sha());
                 }
             }
-            case "FLUSH 2", "FLUSH 3" -> {
-                scripts.clear();
-                call.reply().status("OK");
-            }
+            case "FLUSH 2", "FLUSH 3" -> flush(call);
             case "KILL 2" -> {
                 if (scripts.kill()) {
                     call.reply().status("OK");

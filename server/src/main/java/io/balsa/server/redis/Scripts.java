@@ -1,7 +1,10 @@
 package io.balsa.server.redis;
 
+import io.balsa.server.script.Budget;
 import io.balsa.server.script.Script;
+import io.balsa.server.script.ScriptCapacity;
 import io.balsa.server.script.ScriptException;
+import io.balsa.server.script.ScriptLimits;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -11,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,14 +29,26 @@ final class Scripts {
     private static final int TURNS = 256;
 
     private final long maxBytes;
+    private final ScriptLimits limits;
+    private final ScriptCapacity capacity;
     private final LinkedHashMap<String, Script> bySha = new LinkedHashMap<>(16, 0.75f, true);
     private final Set<AtomicBoolean> running = ConcurrentHashMap.newKeySet();
     private final ReentrantLock[] turns = new ReentrantLock[TURNS];
     private long bytes;
 
-    Scripts(long maxBytes) {
-        this.maxBytes = maxBytes;
+    Scripts(ScriptConfig config) {
+        Runtime runtime = Runtime.getRuntime();
+        this.maxBytes = config.cacheBytes();
+        this.limits = new ScriptLimits(config.timeoutNs(), config.memoryBytes());
+        this.capacity = new ScriptCapacity(
+                config.totalMemoryBytes() == 0 ? runtime.maxMemory() / 10 : config.totalMemoryBytes(),
+                config.processors() == 0 ? Math.max(1, runtime.availableProcessors() / 2) : config.processors());
         Arrays.setAll(turns, i -> new ReentrantLock(true));
+    }
+
+    /** For one run, from now on. The caller closes it. */
+    Budget budget(BooleanSupplier isKilled) {
+        return new Budget(limits, capacity, isKilled);
     }
 
     /** Who takes it is alone with a key among those on this node that take it too. */
@@ -51,9 +67,14 @@ final class Scripts {
         if (known != null) {
             return known;
         }
-        Script script = Script.compile(text);
-        add(script);
-        return script;
+        AtomicBoolean isKilled = began();
+        try (Budget budget = budget(isKilled::get)) {
+            Script script = Script.compile(text, budget);
+            add(script);
+            return script;
+        } finally {
+            ended(isKilled);
+        }
     }
 
     private synchronized void add(Script script) {

@@ -50,6 +50,8 @@ public final class ServerSection implements ConfigSection<ServerConfig> {
                 new ScriptConfig(
                         in.durationNs("script-timeout", MS, HOUR),
                         in.bytes("script-memory", 64 * KIB, 16L * KIB * MIB),
-                        in.bytes("script-cache", 64 * KIB, 16L * KIB * MIB)));
+                        in.bytes("script-cache", 64 * KIB, 16L * KIB * MIB),
+                        in.bytes("script-memory-total", 0, LONGEST),
+                        in.integer("script-processors", 0, 1024)));
     }
 }

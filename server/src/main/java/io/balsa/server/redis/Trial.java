@@ -8,9 +8,11 @@ import io.balsa.server.kv.Result;
 import io.balsa.server.redis.CommandSpec.Keys;
 import io.balsa.server.resp.Arguments;
 import io.balsa.server.resp.ReplyWriter;
+import io.balsa.server.script.Budget;
 import io.balsa.server.script.Commands;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -31,6 +33,10 @@ final class Trial implements Commands {
     private final Call call;
     private final Call gatherer;
     private final Needs needs;
+    private final Budget budget;
+    /** What the budget has been charged for the recorded writes. */
+    private long recordedBytes;
+
     private boolean readsOnly;
 
     private final Draft draft;
@@ -68,7 +74,8 @@ final class Trial implements Commands {
     }
 
     /** Copies what is needed. */
-    Trial(Call call, Needs needs) {
+    Trial(Call call, Needs needs, Budget budget) {
+        this.budget = budget;
         this.call = call;
         this.gatherer = call.forScript();
         this.needs = needs;
@@ -166,7 +173,11 @@ final class Trial implements Commands {
             throw new Again();
         }
         try {
-            return draft.execute(new UnsafeBuffer(request), 0, request.length);
+            byte[] answer = draft.execute(new UnsafeBuffer(request), 0, request.length);
+            budget.holdCopies(draft.copiesBytes());
+            budget.hold(draft.recordedBytes() - recordedBytes);
+            recordedBytes = draft.recordedBytes();
+            return answer;
         } catch (MissingKey e) {
             needs.keys.add(ByteBuffer.wrap(e.key()));
             throw new Again();
@@ -174,10 +185,29 @@ final class Trial implements Commands {
     }
 
     private void copy(List<byte[]> keys) {
-        if (!keys.isEmpty() || draft.isNew()) {
+        Iterator<byte[]> rest = keys.iterator();
+        while (rest.hasNext() || draft.isNew()) {
             call.request(Operation.SIZE);
-            requireAnswer(call.ask(() -> call.node.replicated().copy(keys, draft)));
+            requireAnswer(budget.await(() ->
+                    call.ask(() -> call.node.replicated().copy(() -> whileRoom(rest), draft))));
+            budget.holdCopies(draft.copiesBytes());
+            budget.check();
         }
+    }
+
+    /** Ends early when the copies no longer fit. Used on the node's loop, while this thread waits. */
+    private Iterator<byte[]> whileRoom(Iterator<byte[]> keys) {
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return keys.hasNext() && budget.tryHoldCopies(draft.copiesBytes());
+            }
+
+            @Override
+            public byte[] next() {
+                return keys.next();
+            }
+        };
     }
 
     /** @return whether all was as the commands saw it; else nothing was done */
@@ -190,8 +220,7 @@ final class Trial implements Commands {
         if (draft.isOfOneMoment() && needs.watched.isEmpty()) {
             return true;
         }
-        draft.writeQuestionTo(call.request(Operation.CHANGED));
-        return draft.isStill(requireAnswer(call.ask()));
+        return isUnchanged(draft);
     }
 
     /** Whether it is of no use to try again. */
@@ -201,8 +230,16 @@ final class Trial implements Commands {
         }
         Draft watched = new Draft(call.node.store().longestAnswer());
         needs.watched.forEach(key -> watched.rely(key.key(), key.changedAt()));
-        watched.writeQuestionTo(call.request(Operation.CHANGED));
-        return !watched.isStill(requireAnswer(call.ask()));
+        return !isUnchanged(watched);
+    }
+
+    private boolean isUnchanged(Draft keys) {
+        keys.writeQuestionTo(call.request(Operation.CHANGED));
+        byte[] changes = requireAnswer(call.ask());
+        if (changes[0] != Result.LIST) {
+            throw new Unanswered(ErrorText.ofResult(changes[0]));
+        }
+        return keys.isStill(changes);
     }
 
     private boolean write() {

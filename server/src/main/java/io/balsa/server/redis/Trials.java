@@ -1,9 +1,12 @@
 package io.balsa.server.redis;
 
 import io.balsa.server.resp.ReplyWriter;
+import io.balsa.server.script.Budget;
 import io.balsa.server.script.ScriptException;
+import io.balsa.server.script.Stopped;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -22,7 +25,7 @@ final class Trials {
     /** What is tried. */
     @FunctionalInterface
     private interface Body {
-        void run(Trial trial, BooleanSupplier isKilled) throws ScriptException;
+        void run(Trial trial, Budget budget) throws ScriptException;
     }
 
     private Trials(Call call) {
@@ -34,23 +37,23 @@ final class Trials {
     static void run(Call call, ScriptCall script) {
         Trials trials = new Trials(call);
         script.keys().forEach(key -> trials.needs.keys.add(ByteBuffer.wrap(key)));
-        trials.carryOut((trial, isKilled) -> script.run(trial, trials.config, isKilled, trials.reply));
+        trials.carryOut((trial, budget) -> script.run(trial, budget, trials.reply));
     }
 
     /** Carries out a transaction that has scripts, and answers. */
     static void run(Call call, List<Transaction.Queued> queued, List<Transaction.Watched> watched) {
         Trials trials = new Trials(call);
         trials.needs.watched.addAll(watched);
-        trials.carryOut((trial, isKilled) -> {
+        trials.carryOut((trial, budget) -> {
             trials.reply.array(queued.size());
             for (Transaction.Queued command : queued) {
-                trials.runPart(trial, isKilled, command);
+                trials.runPart(trial, budget, command);
             }
         });
     }
 
     /** A script that fails has changed nothing; if it has, the others cannot go on either. */
-    private void runPart(Trial trial, BooleanSupplier isKilled, Transaction.Queued command) throws ScriptException {
+    private void runPart(Trial trial, Budget budget, Transaction.Queued command) throws ScriptException {
         if (reply.length() > call.node.config().outputBufferBytes()) {
             throw new Trial.Unanswered(
                     "ERR the answers of the transaction are longer than balsa.server.output-buffer-limit; nothing was"
@@ -58,24 +61,27 @@ final class Trials {
         }
         if (!ScriptCommands.RUNNING.contains(command.spec().name())) {
             byte[] answer = trial.callWhole(command);
+            budget.hold(answer.length);
             reply.raw(answer, 0, answer.length);
             return;
         }
         ReplyWriter part = new ReplyWriter().version(call.session.version);
         int before = trial.effects();
         try {
+            // Compiling a long script takes turns on the processors too.
+            budget.releaseProcessor();
             ScriptCommands.find(
                             call.node.scripts(), command.words(), command.spec().name())
-                    .run(trial, config, isKilled, part);
+                    .run(trial, budget, part);
         } catch (ScriptException e) {
-            if (trial.effects() > before) {
+            if (e.isStopped() || trial.effects() > before) {
                 throw new Trial.Unanswered(
                         "EXECABORT Transaction discarded because a script failed: " + e.getMessage());
             }
             part.clear();
             part.error(e.getMessage());
         }
-        reply.raw(part.toByteArray(), 0, part.length());
+        reply.raw(part.toBuffer().array(), 0, part.length());
     }
 
     private void carryOut(Body body) {
@@ -85,9 +91,9 @@ final class Trials {
             if (!attempt(body, isKilled::get)) {
                 repeat(body, isKilled::get);
             }
-            call.reply().raw(reply.toByteArray(), 0, reply.length());
-        } catch (Trial.Unanswered e) {
-            call.error(e.getMessage());
+            call.reply().raw(reply.toBuffer().array(), 0, reply.length());
+        } catch (Trial.Unanswered | Stopped e) {
+            call.error(String.valueOf(e.getMessage()));
         } finally {
             call.node.scripts().ended(isKilled);
         }
@@ -99,12 +105,11 @@ final class Trials {
         ReentrantLock turn = needs.keys.isEmpty()
                 ? new ReentrantLock()
                 : call.node.scripts().turnOf(needs.keys.iterator().next());
-        turn.lock();
+        awaitTurn(turn);
         try {
             while (!attempt(body, isKilled)) {
                 if (System.nanoTime() - deadlineNs > 0) {
-                    throw new Trial.Unanswered("BUSY others change the keys of the script all the time, and"
-                            + " balsa.server.script-timeout is over; nothing was written");
+                    throw busy();
                 }
             }
         } finally {
@@ -112,19 +117,38 @@ final class Trials {
         }
     }
 
+    private void awaitTurn(ReentrantLock turn) {
+        try {
+            if (!turn.tryLock(config.timeoutNs(), TimeUnit.NANOSECONDS)) {
+                throw busy();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new Trial.Unanswered("ERR the connection is closing; nothing was written");
+        }
+    }
+
+    private static Trial.Unanswered busy() {
+        return new Trial.Unanswered("BUSY others change the keys of the script all the time, and"
+                + " balsa.server.script-timeout is over; nothing was written");
+    }
+
     /** @return whether there is a reply; else nothing was done, and it has to be tried again */
     private boolean attempt(Body body, BooleanSupplier isKilled) {
         reply.clear();
         reply.version(call.session.version);
-        try {
-            Trial trial = new Trial(call, needs);
+        try (Budget budget = call.node.scripts().budget(isKilled)) {
+            budget.check();
+            Trial trial = new Trial(call, needs, budget);
             try {
-                body.run(trial, isKilled);
+                body.run(trial, budget);
             } catch (ScriptException e) {
                 reply.clear();
                 reply.error(e.getMessage());
-                return trial.isTrue();
+                budget.releaseProcessor();
+                return e.isStopped() || trial.isTrue();
             }
+            budget.releaseProcessor();
             if (trial.commit()) {
                 return true;
             }

@@ -1,153 +1,208 @@
 package io.balsa.server.script;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static io.balsa.server.script.Values.NIL;
 
-import org.jspecify.annotations.Nullable;
-import org.luaj.vm2.Globals;
-import org.luaj.vm2.LuaClosure;
-import org.luaj.vm2.LuaError;
-import org.luaj.vm2.LuaTable;
-import org.luaj.vm2.LuaValue;
-import org.luaj.vm2.Varargs;
+import io.balsa.server.script.Code.Chunk;
+import java.util.Objects;
 
 /** The functions of Lua that belong to no library, as far as they reach nothing outside of the script. */
 final class BaseLibrary {
-    private static final LuaValue NEXT =
-            new Native(arguments -> arguments.checktable(1).next(arguments.arg(2)));
-    private static final LuaValue NEXT_INDEX = new Native(arguments -> {
-        int next = arguments.checkint(2) + 1;
-        LuaValue value = arguments.arg1().get(next);
-        return value.isnil() ? LuaValue.NIL : LuaValue.varargsOf(LuaValue.valueOf(next), value);
+    private static final Native NEXT = Native.shared(BaseLibrary::next);
+    private static final Native NEXT_INDEX = Native.shared(args -> {
+        int next = args.intValue(2) + 1;
+        Object value = args.table(1).get(next);
+        return value == NIL ? Values.NONE : Values.all((double) next, value);
     });
-    private static final LuaValue TO_STRING = LuaValue.valueOf("__tostring");
-    private static final LuaValue PROTECTED = LuaValue.valueOf("__metatable");
+    private static final Bytes TO_STRING = Bytes.constant("__tostring");
+    private static final Bytes PROTECTED = Bytes.constant("__metatable");
 
     private BaseLibrary() {}
 
     static Library addTo(Library all) {
-        return all.with("assert", BaseLibrary::require)
-                .with("error", BaseLibrary::fail)
-                .with("pcall", arguments -> attempt(arguments.arg1(), arguments.subargs(2), null))
-                .with("xpcall", arguments -> attempt(arguments.arg1(), arguments.subargs(3), arguments.arg(2)))
-                .with("next", NEXT)
-                .with("pairs", arguments -> LuaValue.varargsOf(NEXT, arguments.checktable(1), LuaValue.NIL))
-                .with("ipairs", arguments -> LuaValue.varargsOf(NEXT_INDEX, arguments.checktable(1), LuaValue.ZERO))
-                .with("rawequal", arguments -> LuaValue.valueOf(arguments.arg1().raweq(arguments.arg(2))))
-                .with("rawget", arguments -> arguments.checktable(1).rawget(arguments.arg(2)))
-                .with("rawset", BaseLibrary::set)
-                .with("select", BaseLibrary::select)
-                .with("setmetatable", BaseLibrary::setMetatable)
-                .with("getmetatable", BaseLibrary::metatable)
-                .with("tonumber", BaseLibrary::number)
-                .with("tostring", arguments -> string(argument(arguments, 1)))
-                .with(
-                        "type",
-                        arguments -> LuaValue.valueOf(argument(arguments, 1).typename()))
-                .with("loadstring", BaseLibrary::compile)
-                .with("load", BaseLibrary::compile)
-                .with("unpack", TableLibrary::unpack)
-                .with("collectgarbage", arguments -> LuaValue.ZERO)
-                .with("_VERSION", LuaValue.valueOf("Lua 5.1"));
+        return all.function("assert", BaseLibrary::require)
+                .function("error", BaseLibrary::fail)
+                .function("pcall", BaseLibrary::attempt)
+                .function("xpcall", BaseLibrary::attemptWithHandler)
+                .value("next", NEXT)
+                .function("pairs", args -> Values.all(NEXT, args.table(1), NIL))
+                .function("ipairs", args -> Values.all(NEXT_INDEX, args.table(1), 0.0))
+                .function("rawequal", args -> Values.rawEquals(args.any(1), args.any(2)))
+                .function("rawget", args -> args.table(1).get(args.any(2)))
+                .function("rawset", BaseLibrary::set)
+                .function("select", BaseLibrary::select)
+                .function("setmetatable", BaseLibrary::setMetatable)
+                .function("getmetatable", BaseLibrary::metatable)
+                .function("tonumber", BaseLibrary::number)
+                .function("tostring", args -> string(args.lua, args.any(1)))
+                .function("type", args -> args.lua.string(Values.typeName(args.any(1))))
+                .function("loadstring", args -> compile(args, args.string(1), args.string(1)))
+                .function("load", BaseLibrary::load)
+                .function("unpack", TableLibrary::unpack)
+                .function("collectgarbage", BaseLibrary::collect)
+                .function("gcinfo", args -> Math.floor(args.budget.measure() / 1024.0))
+                .value("_VERSION", Bytes.constant("Lua 5.1"));
     }
 
-    static LuaValue string(LuaValue value) {
-        if (value.isstring()) {
-            return Text.of(value);
+    private static Object string(Interpreter lua, Object value) {
+        Object handler = Operators.metamethod(value, TO_STRING);
+        if (handler != NIL) {
+            return Values.first(lua.call(handler, value));
         }
-        LuaValue own = value.metatag(TO_STRING);
-        return own.isnil() ? LuaValue.valueOf(value.tojstring()) : own.call(value);
+        lua.budget.charge(2 * Bytes.OVERHEAD);
+        return Values.describe(value);
     }
 
-    private static LuaValue argument(Varargs arguments, int i) {
-        if (i > arguments.narg()) {
-            throw new LuaError("bad argument #" + i + " (value expected)");
+    private static Object next(Args args) {
+        Table table = args.table(1);
+        int position = args.isNil(2) ? -1 : table.positionOf(args.get(2));
+        if (position < 0 && !args.isNil(2)) {
+            throw args.lua.error("invalid key to 'next'");
         }
-        return arguments.arg(i);
+        int next = table.next(position + 1, args.budget);
+        return next < 0 ? NIL : Values.all(table.keyAt(next), table.valueAt(next));
     }
 
-    private static Varargs require(Varargs arguments) {
-        if (!argument(arguments, 1).toboolean()) {
-            throw arguments.narg() > 1 ? new LuaError(Text.shown(arguments.arg(2))) : new LuaError("assertion failed!");
+    private static Object require(Args args) {
+        if (!Values.isTrue(args.any(1))) {
+            throw args.error(
+                    args.isNil(2) ? "assertion failed!" : args.string(2).toStringInC());
         }
-        return arguments;
+        return args.from(1);
     }
 
-    private static Varargs fail(Varargs arguments) {
-        LuaValue value = arguments.arg1();
-        boolean hasPlace = value.type() == LuaValue.TSTRING && arguments.optint(2, 1) > 0;
-        throw hasPlace ? new LuaError(Text.shown(value)) : new Errors.Thrown(value);
+    private static Object fail(Args args) {
+        int level = args.intValue(2, 1);
+        if (level <= 0 || !Values.isText(args.get(1))) {
+            throw new LuaError(args.get(1));
+        }
+        Activation call = args.caller;
+        // A frame that a tail call replaced is a level without a position.
+        while (call != null && level > 1) {
+            args.budget.step();
+            level -= 1 + (call instanceof Frame frame ? frame.tailCalls : 0);
+            call = call.caller;
+        }
+        String position = call == null || level < 1 ? "" : call.position();
+        throw new LuaError(args.buffer().add(position).add(args.bytes(1)).finish());
     }
 
-    /** @param handler of the error; null when it is returned as it is */
-    private static Varargs attempt(LuaValue function, Varargs arguments, @Nullable LuaValue handler) {
+    /** Redis gives the text of an error reply in place of its table, and after any other table its field {@code err}. */
+    private static Object attempt(Args args) {
+        Object function = args.any(1);
         try {
-            return LuaValue.varargsOf(LuaValue.TRUE, function.invoke(arguments));
+            return Interpreter.prepend(true, args.lua.callAndUnwind(function, args.from(2)));
         } catch (LuaError e) {
-            LuaValue value = Errors.valueOf(e);
-            return LuaValue.varargsOf(LuaValue.FALSE, handler == null ? Errors.textOf(value) : handler.call(value));
+            if (!(e.value instanceof Table table)) {
+                return Values.all(false, e.value);
+            }
+            Object text = table.get(RedisLibrary.ERR);
+            return Values.isText(text) ? Values.all(false, text) : Values.all(false, table, text);
         }
     }
 
-    private static LuaValue set(Varargs arguments) {
-        LuaTable table = arguments.checktable(1);
-        Run.meter().charge(Meter.PLACE);
-        table.rawset(arguments.arg(2), arguments.arg(3));
+    private static Object attemptWithHandler(Args args) {
+        Object handler = args.any(2);
+        try {
+            return Interpreter.prepend(true, args.lua.callAndUnwind(args.get(1), Values.NONE));
+        } catch (LuaError e) {
+            try {
+                return Values.all(false, Values.first(args.lua.callAndUnwind(handler, Values.all(e.value))));
+            } catch (LuaError inHandler) {
+                return Values.all(false, args.lua.string("error in error handling"));
+            }
+        }
+    }
+
+    private static Object set(Args args) {
+        args.lua.operators.rawSet(args.table(1), args.any(2), args.any(3));
+        return args.get(1);
+    }
+
+    private static Object select(Args args) {
+        if (args.get(1) instanceof Bytes text && text.length() > 0 && text.array[0] == '#') {
+            return args.count() - 1.0;
+        }
+        int index = args.intValue(1);
+        int first = index < 0 ? args.count() + index : Math.min(index, args.count());
+        if (first < 1) {
+            throw args.bad(1, "index out of range");
+        }
+        return args.from(first + 1);
+    }
+
+    private static Object setMetatable(Args args) {
+        Table table = args.table(1);
+        if (args.count() < 2 || !args.isNil(2) && !(args.get(2) instanceof Table)) {
+            throw args.bad(2, "nil or table expected");
+        }
+        if (Operators.metamethod(table, PROTECTED) != NIL) {
+            throw args.error("cannot change a protected metatable");
+        }
+        args.lua.operators.requireWritable(table);
+        table.metatable = args.isNil(2) ? null : args.table(2);
         return table;
     }
 
-    private static Varargs select(Varargs arguments) {
-        if (arguments.arg1().raweq(LuaValue.valueOf("#"))) {
-            return LuaValue.valueOf(arguments.narg() - 1);
-        }
-        int first = arguments.checkint(1);
-        int from = first < 0 ? arguments.narg() + first : first;
-        if (from < 1) {
-            throw new LuaError("bad argument #1 to 'select' (index out of range)");
-        }
-        return arguments.subargs(from + 1);
+    private static Object metatable(Args args) {
+        Object shown = Operators.metamethod(args.any(1), PROTECTED);
+        return shown != NIL ? shown : Objects.requireNonNullElse(Operators.metatable(args.get(1)), NIL);
     }
 
-    private static LuaValue setMetatable(Varargs arguments) {
-        LuaTable table = arguments.checktable(1);
-        LuaValue present = table.getmetatable();
-        if (present != null && !present.rawget(PROTECTED).isnil()) {
-            throw new LuaError("cannot change a protected metatable");
+    private static Object number(Args args) {
+        int base = args.intValue(2, 10);
+        if (base == 10) {
+            return Objects.requireNonNullElse(Values.number(args.any(1)), NIL);
         }
-        return table.setmetatable(arguments.isnil(2) ? null : arguments.checktable(2));
+        Bytes digits = args.string(1);
+        if (base < Character.MIN_RADIX || base > Character.MAX_RADIX) {
+            throw args.bad(2, "base out of range");
+        }
+        return Objects.requireNonNullElse(Numbers.parse(digits, base), NIL);
     }
 
-    private static LuaValue metatable(Varargs arguments) {
-        LuaValue metatable = argument(arguments, 1).getmetatable();
-        if (metatable == null) {
-            return LuaValue.NIL;
+    /** Takes a function that returns pieces of the source, or, as Lua 5.2 does, the source. */
+    private static Object load(Args args) {
+        Bytes name = Bytes.of("=(load)");
+        if (args.get(1) instanceof Bytes source) {
+            return compile(args, source, name);
         }
-        LuaValue shown = metatable.rawget(PROTECTED);
-        return shown.isnil() ? metatable : shown;
-    }
-
-    private static LuaValue number(Varargs arguments) {
-        LuaValue value = argument(arguments, 1);
-        if (arguments.isnoneornil(2) || arguments.checkint(2) == 10) {
-            return value.tonumber();
-        }
+        Object reader = args.function(1);
+        Buffer source = args.buffer();
         try {
-            String digits = Text.shown(value).strip();
-            return LuaValue.valueOf((double) Long.parseLong(digits, arguments.checkint(2)));
-        } catch (NumberFormatException e) {
-            return LuaValue.NIL;
+            while (true) {
+                Object piece = Values.first(args.lua.callAndUnwind(reader, Values.NONE));
+                if (piece == NIL || piece.equals(Bytes.EMPTY)) {
+                    return compile(args, args.keep(source.finish()), name);
+                }
+                if (!Values.isText(piece)) {
+                    throw args.error("reader function must return a string");
+                }
+                source.add(Values.text(piece).array);
+            }
+        } catch (LuaError e) {
+            return Values.all(NIL, e.value);
         }
     }
 
-    private static Varargs compile(Varargs arguments) {
-        String name = arguments.isnoneornil(2) ? "=(load)" : Text.shown(arguments.arg(2));
+    private static Object compile(Args args, Bytes source, Bytes defaultName) {
+        Chunk chunk = new Chunk((args.isNil(2) ? defaultName : args.string(2)).toStringInC(), source.length());
+        args.budget.charge(chunk.size());
         try {
-            byte[] text = Text.bytes(arguments, 1);
-            Run.meter().charge((long) Meter.PLACE * text.length);
-            Globals environment = Run.current().environment();
-            return new LuaClosure(Script.compile(text, name), environment);
+            return Closure.ofChunk(Compiler.compile(source.array, chunk, args.budget), args.lua.globals);
         } catch (ScriptException e) {
-            return LuaValue.varargsOf(
-                    LuaValue.NIL, LuaValue.valueOf(e.getMessage().getBytes(ISO_8859_1)));
+            return Values.all(NIL, args.lua.string(e.getMessage()));
         }
+    }
+
+    /** The JVM collects by itself, so only the count means something. */
+    private static Object collect(Args args) {
+        String option = args.isNil(1) ? "collect" : args.string(1).toStringInC();
+        return switch (option) {
+            case "count" -> args.budget.measure() / 1024.0;
+            case "step" -> true;
+            case "setpause", "setstepmul" -> 200.0;
+            case "collect", "stop", "restart" -> 0.0;
+            default -> throw args.bad(1, "invalid option '" + option + "'");
+        };
     }
 }

@@ -1,30 +1,28 @@
 package io.balsa.server.script;
 
-import org.luaj.vm2.LuaError;
-
 /** What stands for one character in a pattern of Lua: itself, a dot, a class such as {@code %d}, or a set in brackets. */
 final class CharacterClass {
     private CharacterClass() {}
 
     /** Where the one that begins at {@code from} ends. */
-    static int end(byte[] pattern, int from) {
+    static int end(byte[] pattern, int from, Args call) {
         if (pattern[from] == '%') {
             if (from + 1 == pattern.length) {
-                throw new LuaError("malformed pattern (ends with '%')");
+                throw call.error("malformed pattern (ends with '%')");
             }
             return from + 2;
         }
-        return pattern[from] == '[' ? endOfSet(pattern, from) : from + 1;
+        return pattern[from] == '[' ? endOfSet(pattern, from, call) : from + 1;
     }
 
-    private static int endOfSet(byte[] pattern, int from) {
+    private static int endOfSet(byte[] pattern, int from, Args call) {
         int at = from + 1;
         if (at < pattern.length && pattern[at] == '^') {
             at++;
         }
         do {
             if (at >= pattern.length) {
-                throw new LuaError("malformed pattern (missing ']')");
+                throw call.error("malformed pattern (missing ']')");
             }
             at += pattern[at] == '%' ? 2 : 1;
         } while (at >= pattern.length || pattern[at] != ']');
@@ -60,7 +58,7 @@ final class CharacterClass {
     private static boolean isOf(int character, byte name) {
         boolean isUpper = name >= 'A' && name <= 'Z';
         return switch (name | 0x20) {
-            case 'a', 'c', 'd', 'g', 'l', 'p', 's', 'u', 'w', 'x' ->
+            case 'a', 'c', 'd', 'l', 'p', 's', 'u', 'w', 'x', 'z' ->
                 isOfLower(character, (char) (name | 0x20)) != isUpper;
             default -> (name & 0xff) == character;
         };
@@ -76,12 +74,12 @@ final class CharacterClass {
             case 'a' -> isLower || isUpper;
             case 'c' -> character < ' ' || character == 0x7f;
             case 'd' -> isDigit;
-            case 'g' -> isVisible;
             case 'l' -> isLower;
             case 'p' -> isVisible && !isLower && !isUpper && !isDigit;
             case 's' -> character == ' ' || character >= '\t' && character <= '\r';
             case 'u' -> isUpper;
             case 'w' -> isLower || isUpper || isDigit;
+            case 'z' -> character == 0;
             default -> isDigit || (character | 0x20) >= 'a' && (character | 0x20) <= 'f';
         };
     }

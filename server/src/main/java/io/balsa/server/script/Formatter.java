@@ -2,22 +2,18 @@ package io.balsa.server.script;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.io.ByteArrayOutputStream;
-import java.math.BigDecimal;
-import java.math.RoundingMode;
-import java.util.Arrays;
 import java.util.Locale;
-import org.luaj.vm2.LuaError;
-import org.luaj.vm2.LuaValue;
-import org.luaj.vm2.Varargs;
 
-/** {@code string.format}. */
+/** {@code string.format}, which Lua leaves to C's {@code sprintf}. */
 final class Formatter {
+    private static final String FLAGS = "-+ #0";
     private static final int MOST_DIGITS = 2;
+    /** Lua copies a string of this length or more by itself, so that a zero byte does not end it. */
+    private static final int LONG_STRING = 100;
 
+    private final Args args;
     private final byte[] format;
-    private final Varargs arguments;
-    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final Buffer out;
     private int at;
     private int argument = 1;
 
@@ -26,45 +22,49 @@ final class Formatter {
     /** -1 for none. */
     private int precision;
 
-    private Formatter(Varargs arguments) {
-        this.format = Text.bytes(arguments, 1);
-        this.arguments = arguments;
+    private Formatter(Args args) {
+        this.args = args;
+        this.format = args.bytes(1);
+        this.out = args.buffer();
     }
 
-    static LuaValue format(Varargs arguments) {
-        return new Formatter(arguments).format();
+    static Object format(Args args) {
+        return new Formatter(args).format();
     }
 
-    private LuaValue format() {
-        Meter meter = Run.meter();
+    private Bytes format() {
         while (at < format.length) {
             byte next = format[at++];
             if (next != '%') {
-                out.write(next);
+                out.add(next);
             } else if (at < format.length && format[at] == '%') {
-                at++;
-                out.write('%');
+                out.add(format[at++]);
             } else {
+                if (++argument > args.count()) {
+                    throw args.bad(argument, "no value");
+                }
+                args.budget.touch(args.get(argument));
                 readSpecification();
-                byte[] text = convert(at < format.length ? format[at++] : 0);
-                meter.charge(text.length);
-                pad(text);
+                convert(at < format.length ? (char) (format[at++] & 0xff) : 0);
             }
         }
-        return LuaValue.valueOf(out.toByteArray());
+        return out.finish();
     }
 
     private void readSpecification() {
         int first = at;
-        while (at < format.length && "-+ #0".indexOf(format[at]) >= 0) {
+        while (at < format.length && FLAGS.indexOf(format[at]) >= 0) {
             at++;
         }
+        if (at - first > FLAGS.length()) {
+            throw args.error("invalid format (repeated flags)");
+        }
         flags = new String(format, first, at - first, ISO_8859_1);
-        width = Math.max(0, readNumber());
+        width = readNumber();
         precision = -1;
         if (at < format.length && format[at] == '.') {
             at++;
-            precision = Math.max(0, readNumber());
+            precision = readNumber();
         }
     }
 
@@ -74,102 +74,102 @@ final class Formatter {
         while (at < format.length && format[at] >= '0' && format[at] <= '9') {
             number = 10 * number + format[at++] - '0';
             if (at - first > MOST_DIGITS) {
-                throw new LuaError("invalid format (width or precision too long)");
+                throw args.error("invalid format (width or precision too long)");
             }
-        }
-        return at == first ? -1 : number;
-    }
-
-    private byte[] convert(byte conversion) {
-        argument++;
-        return switch (conversion) {
-            case 'c' -> new byte[] {(byte) number().tolong()};
-            case 's' -> {
-                byte[] text = Text.bytes(arguments, argument);
-                yield precision >= 0 && precision < text.length ? Arrays.copyOf(text, precision) : text;
-            }
-            case 'q' -> quoted(Text.bytes(arguments, argument));
-            case 'd', 'i' -> signed(digits(Long.toString(Math.abs(number().tolong()))), number().tolong() < 0);
-            case 'u' -> digits(Long.toUnsignedString(number().tolong())).getBytes(ISO_8859_1);
-            case 'o' -> digits(Long.toOctalString(number().tolong())).getBytes(ISO_8859_1);
-            case 'x' -> digits(Long.toHexString(number().tolong())).getBytes(ISO_8859_1);
-            case 'X' ->
-                digits(Long.toHexString(number().tolong()).toUpperCase(Locale.ROOT))
-                        .getBytes(ISO_8859_1);
-            case 'e', 'E', 'f', 'F', 'g', 'G' -> real((char) conversion, number().todouble());
-            default -> throw new LuaError("invalid option '%" + (char) conversion + "' to 'format'");
-        };
-    }
-
-    private LuaValue value() {
-        if (argument > arguments.narg()) {
-            throw new LuaError("bad argument #" + argument + " to 'format' (no value)");
-        }
-        return arguments.arg(argument);
-    }
-
-    private LuaValue number() {
-        LuaValue number = value().tonumber();
-        if (number.isnil()) {
-            throw new LuaError(
-                    "bad argument #" + argument + " to 'format' (number expected, got " + value().typename() + ")");
         }
         return number;
     }
 
-    private String digits(String digits) {
-        return "0".repeat(Math.max(0, precision - digits.length())) + digits;
+    private void convert(char conversion) {
+        switch (conversion) {
+            case 'c' -> character((char) (args.intValue(argument) & 0xff));
+            case 's' -> string(args.string(argument));
+            case 'q' -> quote(args.bytes(argument));
+            case 'd', 'i' -> {
+                long value = args.longValue(argument);
+                integer(sign(value < 0), Long.toUnsignedString(Math.abs(value)), false);
+            }
+            case 'u', 'o', 'x', 'X' -> unsigned(conversion, Numbers.toUnsigned(args.number(argument)));
+            case 'e', 'E', 'f', 'F', 'g', 'G' -> real(conversion, args.number(argument));
+            default -> throw args.error("invalid option '%" + (conversion == 0 ? "" : conversion) + "' to 'format'");
+        }
     }
 
-    private byte[] signed(String magnitude, boolean isNegative) {
-        String sign = isNegative ? "-" : flags.contains("+") ? "+" : flags.contains(" ") ? " " : "";
-        return (sign + magnitude).getBytes(ISO_8859_1);
+    private void character(char value) {
+        if (value != 0) {
+            pad("", String.valueOf(value), false);
+        } else if (!has('-')) {
+            out.add(" ".repeat(Math.max(0, width - 1)));
+        }
     }
 
-    private byte[] real(char conversion, double value) {
-        boolean isFinite = !Double.isNaN(value) && !Double.isInfinite(value);
+    private void string(Bytes text) {
+        if (precision < 0 && text.length() >= LONG_STRING) {
+            out.add(text.array);
+        } else {
+            int length = Math.min(text.lengthInC(), precision < 0 ? LONG_STRING : precision);
+            pad("", new String(text.array, 0, length, ISO_8859_1), false);
+        }
+    }
+
+    private void unsigned(char conversion, long value) {
+        String digits = Long.toUnsignedString(value, conversion == 'u' ? 10 : conversion == 'o' ? 8 : 16);
+        boolean hasPrefix = has('#') && value != 0 && (conversion == 'x' || conversion == 'X');
+        integer(
+                hasPrefix ? "0" + conversion : "",
+                conversion == 'X' ? digits.toUpperCase(Locale.ROOT) : digits,
+                conversion == 'o' && has('#'));
+    }
+
+    private void integer(String prefix, String digits, boolean needsLeadingZero) {
+        String shown = precision == 0 && digits.equals("0")
+                ? ""
+                : "0".repeat(Math.max(0, precision - digits.length())) + digits;
+        pad(prefix, needsLeadingZero && !shown.startsWith("0") ? "0" + shown : shown, precision < 0);
+    }
+
+    private void real(char conversion, double value) {
         int digits = precision < 0 ? 6 : precision;
         double magnitude = Math.abs(value);
-        String text = Character.toLowerCase(conversion) == 'g' || !isFinite
-                ? Text.general(magnitude, digits, flags.contains("#"))
-                : Character.toLowerCase(conversion) == 'f'
-                        ? new BigDecimal(magnitude)
-                                .setScale(digits, RoundingMode.HALF_EVEN)
-                                .toPlainString()
-                        : Text.scientific(magnitude, digits);
-        boolean isUpper = Character.isUpperCase(conversion);
-        return signed(isUpper ? text.toUpperCase(Locale.ROOT) : text, value < 0 || 1 / value < 0);
+        String text = switch (Double.isFinite(value) ? Character.toLowerCase(conversion) : 'g') {
+            case 'e' -> Numbers.scientific(magnitude, digits, has('#'));
+            case 'f' -> Numbers.fixed(magnitude, digits, has('#'));
+            default -> Numbers.general(magnitude, digits, has('#'));
+        };
+        String shown = Character.isUpperCase(conversion) ? text.toUpperCase(Locale.ROOT) : text;
+        pad(sign(Numbers.hasSign(value)), shown, Double.isFinite(value));
     }
 
-    private static byte[] quoted(byte[] text) {
-        ByteArrayOutputStream quoted = new ByteArrayOutputStream(text.length + 2);
-        quoted.write('"');
+    private String sign(boolean isNegative) {
+        return isNegative ? "-" : has('+') ? "+" : has(' ') ? " " : "";
+    }
+
+    private boolean has(char flag) {
+        return flags.indexOf(flag) >= 0;
+    }
+
+    private void quote(byte[] text) {
+        out.add('"');
         for (byte next : text) {
-            if (next == '"' || next == '\\' || next == '\n') {
-                quoted.write('\\');
-            }
-            if (next == 0 || next == '\r') {
-                quoted.writeBytes((next == 0 ? "\\000" : "\\r").getBytes(ISO_8859_1));
-            } else {
-                quoted.write(next);
+            switch (next) {
+                case '"', '\\', '\n' -> out.add('\\').add(next);
+                case '\r' -> out.add("\\r");
+                case 0 -> out.add("\\000");
+                default -> out.add(next);
             }
         }
-        quoted.write('"');
-        return quoted.toByteArray();
+        out.add('"');
     }
 
-    private void pad(byte[] text) {
-        int missing = width - text.length;
-        boolean isLeft = flags.contains("-");
-        boolean isZeros = flags.contains("0") && !isLeft && precision < 0 && text.length > 0;
-        int signs = isZeros && "+- ".indexOf(text[0]) >= 0 ? 1 : 0;
-        out.write(text, 0, signs);
-        for (int i = 0; i < missing && !isLeft; i++) {
-            out.write(isZeros ? '0' : ' ');
-        }
-        out.write(text, signs, text.length - signs);
-        for (int i = 0; i < missing && isLeft; i++) {
-            out.write(' ');
+    /** @param takesZeros whether the flag 0 applies */
+    private void pad(String prefix, String text, boolean takesZeros) {
+        int missing = Math.max(0, width - prefix.length() - text.length());
+        if (has('-')) {
+            out.add(prefix + text + " ".repeat(missing));
+        } else if (takesZeros && has('0')) {
+            out.add(prefix + "0".repeat(missing) + text);
+        } else {
+            out.add(" ".repeat(missing) + prefix + text);
         }
     }
 }

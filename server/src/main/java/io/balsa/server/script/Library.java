@@ -1,60 +1,27 @@
 package io.balsa.server.script;
 
-import org.luaj.vm2.LuaError;
-import org.luaj.vm2.LuaTable;
-import org.luaj.vm2.LuaValue;
+/** Builds a table that all runs share, so that none may change it. */
+final class Library {
+    private final Budget budget = Budget.unlimited();
+    private final Table table = Table.create(0, 0, budget);
 
-/** A table that all scripts share, so none may change it. */
-final class Library extends LuaTable {
-    private boolean isSealed;
-
-    Library with(String name, Native.Body body) {
-        return with(name, new Native(body));
+    Library function(String name, Native.Body body) {
+        return value(name, Native.shared(body));
     }
 
-    Library with(String name, LuaValue value) {
-        rawset(LuaValue.valueOf(name), value);
+    /** @param value one that is shared too */
+    Library value(String name, Object value) {
+        table.put(Bytes.constant(name), value, budget);
         return this;
     }
 
-    Library seal() {
-        isSealed = true;
+    Library metatable(Table metatable) {
+        table.metatable = metatable;
         return this;
     }
 
-    @Override
-    public void rawset(LuaValue key, LuaValue value) {
-        requireOpen();
-        super.rawset(key, value);
-    }
-
-    @Override
-    public void rawset(int key, LuaValue value) {
-        requireOpen();
-        super.rawset(key, value);
-    }
-
-    @Override
-    public void set(LuaValue key, LuaValue value) {
-        requireOpen();
-        super.set(key, value);
-    }
-
-    @Override
-    public void set(int key, LuaValue value) {
-        requireOpen();
-        super.set(key, value);
-    }
-
-    @Override
-    public LuaValue setmetatable(LuaValue metatable) {
-        requireOpen();
-        return super.setmetatable(metatable);
-    }
-
-    private void requireOpen() {
-        if (isSealed) {
-            throw new LuaError("Attempt to modify a readonly table");
-        }
+    Table build() {
+        table.mark = HeapObject.SHARED;
+        return table.readOnly();
     }
 }

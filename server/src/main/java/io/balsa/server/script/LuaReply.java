@@ -1,95 +1,150 @@
 package io.balsa.server.script;
 
-import io.balsa.server.resp.ReplyWriter;
-import org.luaj.vm2.LuaError;
-import org.luaj.vm2.LuaTable;
-import org.luaj.vm2.LuaValue;
-import org.luaj.vm2.Varargs;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-/** Writes what a script returned as the reply that Redis makes of it. */
+import io.balsa.server.resp.ReplyWriter;
+
+/** Writes what a script returned as the reply that Redis makes of it. The reply is charged to the script. */
 final class LuaReply {
-    private static final int DEEPEST = 100;
-    private static final LuaValue DOUBLE = LuaValue.valueOf("double");
-    private static final LuaValue MAP = LuaValue.valueOf("map");
-    private static final LuaValue SET = LuaValue.valueOf("set");
+    private static final int DEEPEST = 1000;
+    /** More than the type, a number and the line ends of one value take. */
+    private static final int FRAMING = 48;
+
+    private static final Bytes BIG_NUMBER = Bytes.constant("big_number");
+    private static final Bytes VERBATIM = Bytes.constant("verbatim_string");
+    private static final Bytes FORMAT = Bytes.constant("format");
+    private static final Bytes STRING = Bytes.constant("string");
 
     private final ReplyWriter out;
-    private final Meter meter;
+    private final Interpreter lua;
+    private final int lengthBefore;
+    private long heldBytes;
     private int depth;
 
-    LuaReply(ReplyWriter out, Meter meter) {
+    LuaReply(ReplyWriter out, Interpreter lua) {
         this.out = out;
-        this.meter = meter;
+        this.lua = lua;
+        this.lengthBefore = out.length();
     }
 
-    void write(LuaValue value) {
-        switch (value.type()) {
-            case LuaValue.TSTRING -> {
-                byte[] text = Text.bytes(value);
-                meter.charge(text.length);
-                out.bulk(text, 0, text.length);
-            }
-            case LuaValue.TNUMBER -> out.integer((long) value.todouble());
-            case LuaValue.TBOOLEAN -> bool(value.toboolean());
-            case LuaValue.TTABLE -> table((LuaTable) value);
+    void write(Object value) {
+        makeRoom(value instanceof Bytes text ? text.length() : 0);
+        switch (value) {
+            case Bytes text -> out.bulk(text.array, 0, text.length());
+            case Double number -> out.integer(Numbers.toLong(number));
+            case Boolean bool -> bool(bool);
+            case Table table -> table(table);
             default -> out.nil();
         }
     }
 
+    private void makeRoom(int bytes) {
+        long needed = (long) out.length() - lengthBefore + FRAMING + bytes;
+        lua.budget.hold(needed - heldBytes);
+        lua.budget.step();
+        heldBytes = needed;
+        Budget.stringLength(lengthBefore + needed);
+    }
+
     private void bool(boolean value) {
-        if (value) {
-            out.integer(1);
+        if (lua.protocol == 3 && out.version() == 3) {
+            raw(value ? "#t" : "#f");
+        } else if (value || lua.protocol == 3) {
+            out.integer(value ? 1 : 0);
         } else {
             out.nil();
         }
     }
 
-    private void table(LuaTable table) {
+    private void table(Table table) {
         if (++depth > DEEPEST) {
-            throw new LuaError("reached lua stack limit: the reply is nested too deeply");
+            throw new LuaError(lua.string("reached lua stack limit: the reply is nested too deeply"));
         }
-        LuaValue error = table.rawget(Errors.ERR);
-        LuaValue status = table.rawget(RedisLibrary.OK);
-        LuaValue real = table.rawget(DOUBLE);
-        if (error.isstring()) {
-            out.error(Text.shown(error));
-        } else if (status.isstring()) {
-            out.status(Text.shown(status).replace('\r', ' ').replace('\n', ' '));
-        } else if (real.type() == LuaValue.TNUMBER) {
-            out.real(real.todouble());
-        } else if (table.rawget(MAP).istable()) {
-            map((LuaTable) table.rawget(MAP), true);
-        } else if (table.rawget(SET).istable()) {
-            map((LuaTable) table.rawget(SET), false);
+        if (table.get(RedisLibrary.ERR) instanceof Bytes error) {
+            out.error(errorText(line(error)));
+        } else if (table.get(RedisLibrary.OK) instanceof Bytes status) {
+            out.status(line(status).replace('\r', ' ').replace('\n', ' '));
+        } else if (table.get(RedisLibrary.DOUBLE) instanceof Double real) {
+            out.real(real);
+        } else if (table.get(BIG_NUMBER) instanceof Bytes digits) {
+            bigNumber(digits);
+        } else if (table.get(VERBATIM) instanceof Table verbatim
+                && verbatim.get(FORMAT) instanceof Bytes format
+                && verbatim.get(STRING) instanceof Bytes text) {
+            verbatim(format, text);
+        } else if (table.get(RedisLibrary.MAP) instanceof Table map) {
+            entries(map, true);
+        } else if (table.get(RedisLibrary.SET) instanceof Table set) {
+            entries(set, false);
         } else {
             array(table);
         }
         depth--;
     }
 
-    /** Up to the first nil, as Redis does. */
-    private void array(LuaTable table) {
-        int size = 0;
-        while (!table.get(size + 1).isnil()) {
-            size++;
-            meter.step();
+    private static String errorText(String text) {
+        int end = text.length();
+        while (end > 0 && "\r\n".indexOf(text.charAt(end - 1)) >= 0) {
+            end--;
         }
+        return text.substring(0, end);
+    }
+
+    private String line(Bytes text) {
+        makeRoom(text.length());
+        return text.toStringInC();
+    }
+
+    private void bigNumber(Bytes digits) {
+        makeRoom(digits.length());
+        String text = digits.toString().replace('\r', ' ').replace('\n', ' ');
+        if (out.version() == 3) {
+            raw("(" + text);
+        } else {
+            write(Bytes.of(text));
+        }
+    }
+
+    private void verbatim(Bytes format, Bytes text) {
+        if (out.version() == 3) {
+            String name = (line(format) + "   ").substring(0, 3);
+            makeRoom(text.length());
+            raw("=" + (text.length() + 4) + "\r\n" + name + ":" + text);
+        } else {
+            write(text);
+        }
+    }
+
+    private void raw(String line) {
+        byte[] bytes = (line + "\r\n").getBytes(ISO_8859_1);
+        out.raw(bytes, 0, bytes.length);
+    }
+
+    /** Up to the first nil. */
+    private void array(Table table) {
+        int size = table.firstGap() - 1;
         out.array(size);
         for (int i = 1; i <= size; i++) {
             write(table.get(i));
         }
     }
 
-    private void map(LuaTable table, boolean hasValues) {
-        int size = table.keyCount();
-        ReplyWriter header = hasValues ? out.map(size) : out.set(size);
-        Varargs entry = table.next(LuaValue.NIL);
-        while (!entry.arg1().isnil() && header == out) {
-            write(entry.arg1());
+    private void entries(Table table, boolean hasValues) {
+        Budget budget = lua.budget;
+        int size = 0;
+        for (int at = table.next(0, budget); at >= 0; at = table.next(at + 1, budget)) {
+            size++;
+        }
+        if (hasValues) {
+            out.map(size);
+        } else {
+            out.set(size);
+        }
+        for (int at = table.next(0, budget); at >= 0; at = table.next(at + 1, budget)) {
+            write(table.keyAt(at));
             if (hasValues) {
-                write(entry.arg(2));
+                write(table.valueAt(at));
             }
-            entry = table.next(entry.arg1());
         }
     }
 }

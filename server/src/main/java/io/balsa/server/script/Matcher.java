@@ -1,32 +1,38 @@
 package io.balsa.server.script;
 
 import java.util.Arrays;
-import org.luaj.vm2.LuaError;
-import org.luaj.vm2.LuaValue;
-import org.luaj.vm2.Varargs;
 
-/** Searches for a pattern as Lua describes it. LuaJ has such a search, which nothing could end when it tries too much. */
+/** Searches for a pattern as Lua describes it. */
 final class Matcher {
-    private static final int DEEPEST = 200;
+    private static final int DEEPEST = 1000;
     private static final int MOST_CAPTURES = 32;
     private static final int OPEN = -1;
     private static final int POSITION = -2;
 
-    private final Meter meter = Run.meter();
+    private final Args call;
+    private final Budget budget;
     private final byte[] text;
     private final byte[] pattern;
+    private final boolean isAnchored;
     private final int[] starts = new int[MOST_CAPTURES];
     private final int[] lengths = new int[MOST_CAPTURES];
     private int captures;
     private int depth;
 
-    Matcher(byte[] text, byte[] pattern) {
+    /** @param mayAnchor whether a leading ^ is an anchor, as it is everywhere but in {@code gmatch} */
+    Matcher(Args call, byte[] text, Bytes pattern, boolean mayAnchor) {
+        this.call = call;
+        this.budget = call.budget;
         this.text = text;
-        this.pattern = pattern;
+        // In Lua 5.1 a zero byte ends the pattern.
+        int length = pattern.lengthInC();
+        this.pattern = length == pattern.length() ? pattern.array : Arrays.copyOf(pattern.array, length);
+        this.isAnchored = mayAnchor && length > 0 && pattern.array[0] == '^';
+        budget.scan(length);
     }
 
     boolean isAnchored() {
-        return pattern.length > 0 && pattern[0] == '^';
+        return isAnchored;
     }
 
     boolean hasCaptures() {
@@ -37,39 +43,41 @@ final class Matcher {
     int matchAt(int from) {
         captures = 0;
         depth = 0;
+        budget.step();
         return match(from, isAnchored() ? 1 : 0);
     }
 
     /** The captures, or the whole match when there are none. */
-    Varargs captures(int from, int to) {
-        LuaValue[] values = new LuaValue[Math.max(1, captures)];
+    Object[] captures(int from, int to) {
+        Object[] values = new Object[Math.max(1, captures)];
+        int kept = call.keptCount();
         for (int i = 0; i < values.length; i++) {
-            values[i] = capture(i, from, to);
+            values[i] = call.keep(capture(i, from, to));
         }
-        return LuaValue.varargsOf(values);
+        call.dropKept(kept);
+        return values;
     }
 
-    LuaValue capture(int i, int from, int to) {
+    Object capture(int i, int from, int to) {
         if (i >= captures) {
             if (i != 0) {
-                throw new LuaError("invalid capture index");
+                throw call.error("invalid capture index");
             }
             return part(from, to - from);
         }
         if (lengths[i] == OPEN) {
-            throw new LuaError("unfinished capture");
+            throw call.error("unfinished capture");
         }
-        return lengths[i] == POSITION ? LuaValue.valueOf(starts[i] + 1) : part(starts[i], lengths[i]);
+        return lengths[i] == POSITION ? (Object) (starts[i] + 1.0) : part(starts[i], lengths[i]);
     }
 
-    private LuaValue part(int from, int length) {
-        meter.charge(length);
-        return LuaValue.valueOf(Arrays.copyOfRange(text, from, from + length));
+    private Bytes part(int from, int length) {
+        return call.lua.string(text, from, length);
     }
 
     private int match(int from, int rule) {
         if (++depth > DEEPEST) {
-            throw new LuaError("pattern too complex");
+            throw call.error("pattern too complex");
         }
         int end = matchOn(from, rule);
         depth--;
@@ -80,7 +88,7 @@ final class Matcher {
         int at = from;
         int rule = firstRule;
         while (rule < pattern.length) {
-            meter.step();
+            budget.step();
             if (pattern[rule] == '(') {
                 boolean isPosition = byteAt(rule + 1) == ')';
                 return open(at, rule + (isPosition ? 2 : 1), isPosition ? POSITION : OPEN);
@@ -123,7 +131,6 @@ final class Matcher {
             return found;
         }
         while (count < most && isOne(from + count, rule, end)) {
-            meter.step();
             count++;
         }
         int found = -1;
@@ -135,7 +142,7 @@ final class Matcher {
 
     private int open(int at, int rule, int kind) {
         if (captures == MOST_CAPTURES) {
-            throw new LuaError("too many captures");
+            throw call.error("too many captures");
         }
         starts[captures] = at;
         lengths[captures++] = kind;
@@ -152,7 +159,7 @@ final class Matcher {
             last--;
         }
         if (last < 0) {
-            throw new LuaError("invalid pattern capture");
+            throw call.error("invalid pattern capture");
         }
         lengths[last] = at - starts[last];
         int end = match(at, rule);
@@ -173,14 +180,14 @@ final class Matcher {
 
     private int balanced(int from, int rule) {
         if (rule + 1 >= pattern.length) {
-            throw new LuaError("missing arguments to '%b'");
+            throw call.error("unbalanced pattern");
         }
         if (from >= text.length || text[from] != pattern[rule]) {
             return -1;
         }
         int open = 1;
         for (int at = from + 1; at < text.length; at++) {
-            meter.step();
+            budget.step();
             if (text[at] == pattern[rule + 1]) {
                 if (--open == 0) {
                     return at + 1;
@@ -194,7 +201,7 @@ final class Matcher {
 
     private int frontier(int at, int rule) {
         if (byteAt(rule) != '[') {
-            throw new LuaError("missing '[' after '%f' in pattern");
+            throw call.error("missing '[' after '%f' in pattern");
         }
         int end = endOfClass(rule);
         int before = at == 0 ? 0 : text[at - 1] & 0xff;
@@ -206,22 +213,27 @@ final class Matcher {
     }
 
     private int repetition(int at, int capture) {
-        if (capture < 0 || capture >= captures || lengths[capture] < 0) {
-            throw new LuaError("invalid capture index");
+        if (capture < 0 || capture >= captures || lengths[capture] == OPEN) {
+            throw call.error("invalid capture index");
         }
         int length = lengths[capture];
+        budget.scan(Math.max(0, length));
         int start = starts[capture];
-        boolean isSame =
-                text.length - at >= length && Arrays.equals(text, start, start + length, text, at, at + length);
+        boolean isSame = length >= 0
+                && text.length - at >= length
+                && Arrays.equals(text, start, start + length, text, at, at + length);
         return isSame ? at + length : -1;
     }
 
     private boolean isOne(int at, int rule, int end) {
+        budget.scan(end - rule);
         return at < text.length && CharacterClass.matches(pattern, rule, end, text[at] & 0xff);
     }
 
     private int endOfClass(int rule) {
-        return CharacterClass.end(pattern, rule);
+        int end = CharacterClass.end(pattern, rule, call);
+        budget.scan(end - rule);
+        return end;
     }
 
     private int byteAt(int rule) {

@@ -1,23 +1,37 @@
 package io.balsa.server.script;
 
-import org.luaj.vm2.Varargs;
-import org.luaj.vm2.lib.VarArgFunction;
+/** A Lua function written in Java. */
+final class Native extends HeapObject {
+    static final int SIZE = 128;
 
-/** A function of Lua that Java carries out. */
-final class Native extends VarArgFunction {
     @FunctionalInterface
     interface Body {
-        Varargs call(Varargs arguments);
+        /** @return one value, or an {@code Object[]} of any number of them */
+        Object call(Args args);
     }
 
-    private final Body body;
+    final Body body;
+    private final Object[] captured;
 
-    Native(Body body) {
+    /** @param captured the Lua values that the body keeps alive */
+    Native(Body body, Object... captured) {
         this.body = body;
+        this.captured = captured;
+    }
+
+    static Native shared(Body body) {
+        Native function = new Native(body);
+        function.mark = SHARED;
+        return function;
     }
 
     @Override
-    public Varargs invoke(Varargs arguments) {
-        return body.call(arguments);
+    long size() {
+        return SIZE;
+    }
+
+    @Override
+    void trace(Census census) {
+        census.addAll(captured);
     }
 }

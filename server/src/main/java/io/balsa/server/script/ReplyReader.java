@@ -3,101 +3,82 @@ package io.balsa.server.script;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.balsa.server.resp.Real;
-import java.util.Arrays;
 import java.util.Objects;
-import org.luaj.vm2.LuaTable;
-import org.luaj.vm2.LuaValue;
 
 /** Turns a reply of the Redis protocol into what Lua scripts get for it. */
 final class ReplyReader {
+    private static final Bytes COUNTED = Bytes.constant("ignore_error_stats_update");
+
+    private final Args call;
+    private final Budget budget;
     private final byte[] reply;
     private int at;
 
-    ReplyReader(byte[] reply) {
+    ReplyReader(Args call, byte[] reply) {
+        this.call = call;
+        this.budget = call.budget;
         this.reply = reply;
     }
 
-    LuaValue read() {
+    Object read() {
         byte type = reply[at++];
-        byte[] line = line();
+        String line = line();
         return switch (type) {
-            case '+' -> field(RedisLibrary.OK, LuaValue.valueOf(line));
-            case '-' -> Errors.table(LuaValue.valueOf(line));
-            case ':' -> LuaValue.valueOf((double) number(line));
-            case '$' -> bulk((int) number(line));
-            case '=' -> verbatim((int) number(line));
-            case '*', '>' -> array((int) number(line));
-            case '%' -> field(LuaValue.valueOf("map"), map((int) number(line)));
-            case '~' -> field(LuaValue.valueOf("set"), set((int) number(line)));
-            case ',' -> field(LuaValue.valueOf("double"), LuaValue.valueOf(real(line)));
-            case '#' -> LuaValue.valueOf(line[0] == 't');
-            case '_' -> LuaValue.NIL;
+            case '+' -> Table.of(RedisLibrary.OK, call.lua.string(line), budget);
+            case '-' -> error(line);
+            case ':' -> (double) Long.parseLong(line);
+            case '$' -> bulk(Integer.parseInt(line));
+            case '=' -> verbatim(Integer.parseInt(line));
+            case '*', '>' -> line.equals("-1") ? false : aggregate(type, Integer.parseInt(line));
+            case '%' -> Table.of(RedisLibrary.MAP, aggregate(type, Integer.parseInt(line)), budget);
+            case '~' -> Table.of(RedisLibrary.SET, aggregate(type, Integer.parseInt(line)), budget);
+            case ',' -> Table.of(RedisLibrary.DOUBLE, Objects.requireNonNullElse(Real.parse(line), Double.NaN), budget);
+            case '#' -> line.equals("t");
+            case '_' -> Values.NIL;
             default -> throw new IllegalArgumentException("a reply of type " + (char) type);
         };
     }
 
-    private byte[] line() {
+    /** Redis marks the errors of commands, and scripts can see the mark. */
+    private Table error(String text) {
+        Table error = Table.of(RedisLibrary.ERR, call.lua.string(text), budget);
+        error.put(COUNTED, true, budget);
+        return error;
+    }
+
+    private String line() {
         int from = at;
         while (reply[at] != '\r') {
             at++;
         }
         at += 2;
-        return Arrays.copyOfRange(reply, from, at - 2);
+        return new String(reply, from, at - 2 - from, ISO_8859_1);
     }
 
-    private static long number(byte[] line) {
-        return Long.parseLong(new String(line, ISO_8859_1));
-    }
-
-    private static double real(byte[] line) {
-        return Objects.requireNonNullElse(Real.parse(new String(line, ISO_8859_1)), Double.NaN);
-    }
-
-    private LuaValue bulk(int length) {
+    private Object bulk(int length) {
         if (length < 0) {
-            return LuaValue.FALSE;
+            return false;
         }
         at += length + 2;
-        return LuaValue.valueOf(Arrays.copyOfRange(reply, at - length - 2, at - 2));
+        return call.lua.string(reply, at - length - 2, length);
     }
 
     /** A text after its format, such as {@code txt:}. */
-    private LuaValue verbatim(int length) {
+    private Object verbatim(int length) {
         at += 4;
         return bulk(length - 4);
     }
 
-    private LuaValue array(int size) {
-        if (size < 0) {
-            return LuaValue.FALSE;
-        }
-        LuaTable table = new LuaTable(size, 0);
+    /** Grows element by element as in Redis, because the order of {@code pairs} depends on that. */
+    private Table aggregate(byte type, int size) {
+        Table table = call.keep(Table.create(0, 0, budget));
+        int kept = call.keptCount();
         for (int i = 1; i <= size; i++) {
-            table.rawset(i, read());
+            budget.step();
+            Object key = type == '%' || type == '~' ? call.keep(read()) : (Object) (double) i;
+            table.put(key, type == '~' ? true : call.keep(read()), budget);
+            call.dropKept(kept);
         }
-        return table;
-    }
-
-    private LuaTable map(int size) {
-        LuaTable table = new LuaTable(0, size);
-        for (int i = 0; i < size; i++) {
-            LuaValue key = read();
-            table.rawset(key, read());
-        }
-        return table;
-    }
-
-    private LuaTable set(int size) {
-        LuaTable table = new LuaTable(0, size);
-        for (int i = 0; i < size; i++) {
-            table.rawset(read(), LuaValue.TRUE);
-        }
-        return table;
-    }
-
-    private static LuaTable field(LuaValue name, LuaValue value) {
-        LuaTable table = new LuaTable(0, 1);
-        table.rawset(name, value);
         return table;
     }
 }

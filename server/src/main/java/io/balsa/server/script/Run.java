@@ -2,93 +2,90 @@ package io.balsa.server.script;
 
 import io.balsa.server.resp.ReplyWriter;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
-import org.luaj.vm2.LuaClosure;
-import org.luaj.vm2.LuaError;
-import org.luaj.vm2.LuaTable;
-import org.luaj.vm2.LuaValue;
 
-/** One run of a script, on the thread that calls it. That is a virtual one, and others get their turns. */
+/** Runs scripts on the thread that calls it. */
 public final class Run {
-    private static final ScopedValue<Run> CURRENT = ScopedValue.newInstance();
+    private static final Bytes KEYS = Bytes.constant("KEYS");
+    private static final Bytes ARGV = Bytes.constant("ARGV");
+    private static final Bytes GLOBALS = Bytes.constant("_G");
 
-    private final Meter meter;
+    private final Budget budget;
     private final Commands commands;
-    /** Of the protocol, for the replies that the script sees. */
-    private int version = 2;
 
-    private @Nullable Environment environment;
-
-    /** @param isKilled whether somebody wants it to end; asked now and then */
-    public Run(ScriptLimits limits, Commands commands, BooleanSupplier isKilled) {
-        this.meter = new Meter(limits, isKilled);
+    /** @param budget that the caller closes */
+    public Run(Budget budget, Commands commands) {
+        this.budget = budget;
         this.commands = commands;
     }
 
-    /** The one on whose behalf a function of Lua is called. */
-    static Run current() {
-        return CURRENT.get();
-    }
-
-    static Meter meter() {
-        return current().meter;
+    /** A run that shares nothing with others. @param isKilled whether it has to end; polled */
+    public Run(ScriptLimits limits, Commands commands, BooleanSupplier isKilled) {
+        this(new Budget(limits, new ScriptCapacity(Long.MAX_VALUE, 1), isKilled), commands);
     }
 
     /**
-     * Runs the script once and writes what it returns.
+     * Runs the script once and writes what it returns. The reply stays charged to the budget.
      *
-     * @throws ScriptException when it fails
+     * @throws ScriptException when it fails; a part of a reply may have been written
      */
     public void execute(Script script, List<byte[]> keys, List<byte[]> arguments, ReplyWriter out)
             throws ScriptException {
+        Interpreter lua = new Interpreter(budget, commands);
+        budget.root(lua);
         try {
-            String error = ScopedValue.where(CURRENT, this).call(() -> attempt(script, keys, arguments, out));
-            if (error != null) {
-                throw new ScriptException(error);
-            }
+            attempt(lua, script, keys, arguments, out);
         } catch (Stopped e) {
-            throw new ScriptException(e.getMessage());
+            throw ScriptException.stopped(e);
         } catch (StackOverflowError e) {
             throw new ScriptException("ERR stack overflow script: " + script.sha());
+        } finally {
+            budget.root(null);
         }
     }
 
-    /** @return the reply of the error that ended it; null for none */
-    private @Nullable String attempt(Script script, List<byte[]> keys, List<byte[]> arguments, ReplyWriter out) {
+    private void attempt(Interpreter lua, Script script, List<byte[]> keys, List<byte[]> arguments, ReplyWriter out)
+            throws ScriptException {
+        Args outermost = (Args) lua.top();
+        define(lua, KEYS, keys);
+        define(lua, ARGV, arguments);
+        lua.globals.put(GLOBALS, lua.globals, budget);
+        // In Redis a new global would stay for the next script.
+        lua.globals.readOnly();
         try {
-            environment = new Environment(meter, table(keys), table(arguments));
-            new LuaReply(out, meter).write(new LuaClosure(script.code(), environment).call());
-            return null;
+            Object result = Values.first(lua.call(Closure.ofChunk(script.code(), lua.globals)));
+            new LuaReply(out, lua).write(outermost.keep(result));
         } catch (LuaError e) {
-            return Errors.reply(e, script);
+            String message = message(outermost.keep(e.value));
+            budget.hold(message.length());
+            throw new ScriptException(message + " script: " + script.sha() + ", on " + place(lua.top()) + ".");
         }
     }
 
-    Environment environment() {
-        return Objects.requireNonNull(environment);
-    }
-
-    /** {@code redis.setresp}. */
-    void version(int newVersion) {
-        version = newVersion;
-    }
-
-    /** The reply to a command as Lua has it. */
-    LuaValue call(List<byte[]> words) {
-        long beganNs = System.nanoTime();
-        byte[] reply = commands.call(words, version);
-        meter.paused(System.nanoTime() - beganNs);
-        meter.charge(reply.length);
-        return new ReplyReader(reply).read();
-    }
-
-    private static LuaTable table(List<byte[]> values) {
-        LuaTable table = new LuaTable(values.size(), 0);
+    private void define(Interpreter lua, Bytes name, List<byte[]> values) {
+        Table table = Table.create(0, 0, budget);
+        lua.globals.put(name, table, budget);
         for (int i = 0; i < values.size(); i++) {
-            table.rawset(i + 1, LuaValue.valueOf(values.get(i)));
+            Bytes value = new Bytes(values.get(i));
+            budget.charge(value.size());
+            table.put(i + 1, value, budget);
         }
-        return table;
+    }
+
+    /** Of the failed function, or of its caller if it is native. */
+    private static String place(Activation failed) {
+        Activation call = failed instanceof Args && failed.caller != null ? failed.caller : failed;
+        if (call instanceof Frame frame) {
+            return frame.code.chunk().name + ":" + frame.line();
+        }
+        return call.caller == null ? "@" + Script.NAME + ":1" : "=[C]:-1";
+    }
+
+    private static String message(Object error) {
+        if (error instanceof Table table) {
+            Object text = table.get(RedisLibrary.ERR);
+            return Values.isText(text) ? Values.text(text).toStringInC() : "ERR unknown error";
+        }
+        return "ERR " + Values.describe(error).toStringInC();
     }
 }

@@ -2,32 +2,26 @@ package io.balsa.server.script;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.balsa.server.script.Code.Chunk;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.luaj.vm2.LuaError;
-import org.luaj.vm2.Prototype;
-import org.luaj.vm2.compiler.LuaC;
+import java.util.Set;
 
 /** A script that was compiled. Immutable; any thread. */
 public final class Script {
     static final String NAME = "user_script";
-    /** As in {@code #!lua flags=no-writes}. */
-    private static final Pattern FIRST_LINE = Pattern.compile("#!lua(?:\\s+(.*))?");
 
-    private static final Pattern NO_WRITES = Pattern.compile("flags=(?:\\S*,)?no-writes(?:,\\S*)?");
+    private static final String FLAGS_OPTION = "flags=";
+    private static final Set<String> FLAGS =
+            Set.of("no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
 
     private final String sha;
     private final int length;
     private final boolean readsOnly;
-    private final Prototype code;
+    private final Code code;
 
-    private Script(String sha, int length, boolean readsOnly, Prototype code) {
+    private Script(String sha, int length, boolean readsOnly, Code code) {
         this.sha = sha;
         this.length = length;
         this.readsOnly = readsOnly;
@@ -36,41 +30,56 @@ public final class Script {
 
     /** @throws ScriptException when it is no Lua; the message says where */
     public static Script compile(byte[] text) throws ScriptException {
+        return compile(text, Budget.unlimited());
+    }
+
+    /** The same, within the time and memory of a budget. */
+    public static Script compile(byte[] text, Budget budget) throws ScriptException {
         byte[] source = text.clone();
         boolean readsOnly = false;
         if (source.length > 2 && source[0] == '#' && source[1] == '!') {
-            readsOnly = isReadOnly(firstLine(source));
+            readsOnly = isReadOnly(source);
             source[0] = '-';
             source[1] = '-';
         }
-        return new Script(sha1(text), text.length, readsOnly, compile(source, "@" + NAME));
-    }
-
-    static Prototype compile(byte[] source, String name) throws ScriptException {
-        if (source.length > 0 && source[0] == 0x1b) {
-            throw new ScriptException("ERR Error compiling script (new function): it is binary; send its text");
-        }
+        Chunk chunk = new Chunk("@" + NAME, text.length);
+        chunk.mark = HeapObject.SHARED;
         try {
-            return LuaC.instance.compile(new ByteArrayInputStream(source), name);
-        } catch (LuaError e) {
+            if (source.length > 0 && source[0] == 0x1b) {
+                throw new ScriptException("it is binary; send its text");
+            }
+            budget.holdCopies(chunk.size());
+            return new Script(sha1(text), text.length, readsOnly, Compiler.compile(source, chunk, budget));
+        } catch (ScriptException e) {
             throw new ScriptException("ERR Error compiling script (new function): " + e.getMessage());
-        } catch (StackOverflowError e) {
-            throw new ScriptException("ERR Error compiling script (new function): it is nested too deeply");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        } catch (Stopped e) {
+            throw ScriptException.stopped(e);
         }
     }
 
-    private static String firstLine(byte[] source) {
-        return new String(source, ISO_8859_1).lines().findFirst().orElse("").strip();
-    }
-
-    private static boolean isReadOnly(String line) throws ScriptException {
-        Matcher matcher = FIRST_LINE.matcher(line);
-        if (!matcher.matches()) {
-            throw new ScriptException("ERR Unexpected engine in script shebang: write #!lua");
+    /** Reads a first line such as {@code #!lua flags=no-writes}. A misspelled flag is an error, since the script would be allowed to write. */
+    private static boolean isReadOnly(byte[] source) throws ScriptException {
+        String text = new String(source, ISO_8859_1);
+        if (text.indexOf('\n') < 0) {
+            throw new ScriptException("ERR Invalid script shebang");
         }
-        return matcher.group(1) != null && NO_WRITES.matcher(matcher.group(1)).find();
+        String[] words = text.substring(0, text.indexOf('\n')).split("\\s+");
+        if (!words[0].equals("#!lua")) {
+            throw new ScriptException("ERR Unexpected engine in script shebang: " + words[0]);
+        }
+        boolean readsOnly = false;
+        for (int i = 1; i < words.length; i++) {
+            if (!words[i].startsWith(FLAGS_OPTION)) {
+                throw new ScriptException("ERR Unknown lua shebang option: " + words[i]);
+            }
+            for (String flag : words[i].substring(FLAGS_OPTION.length()).split(",")) {
+                if (!flag.isEmpty() && !FLAGS.contains(flag)) {
+                    throw new ScriptException("ERR Unexpected flag in script shebang: " + flag);
+                }
+                readsOnly |= flag.equals("no-writes");
+            }
+        }
+        return readsOnly;
     }
 
     /** What EVALSHA calls it: 40 hexadecimal characters. */
@@ -96,7 +105,7 @@ public final class Script {
         return readsOnly;
     }
 
-    Prototype code() {
+    Code code() {
         return code;
     }
 }

@@ -2,11 +2,11 @@ package io.balsa.server.script;
 
 import java.util.Objects;
 
-/** A script took more than it may, or was ended by somebody. An error, because scripts can catch exceptions. */
+/** A script exceeded a limit or was killed. Scripts cannot catch it. The message is the client's reply. */
 @SuppressWarnings("serial") // Never leaves its thread.
-final class Stopped extends Error {
-    Stopped(String reply) {
-        super(reply, null, false, false);
+public final class Stopped extends Error {
+    Stopped(String reason) {
+        super("ERR Error running script: " + reason + "; nothing was written", null, false, false);
     }
 
     @Override

@@ -1,109 +1,214 @@
 package io.balsa.server.script;
 
-import java.io.ByteArrayOutputStream;
-import org.luaj.vm2.LuaError;
-import org.luaj.vm2.LuaTable;
-import org.luaj.vm2.LuaValue;
-import org.luaj.vm2.Varargs;
+import static io.balsa.server.script.Values.NIL;
 
-/** {@code table}, and {@code unpack}. */
+/** {@code table}, and {@code unpack}. None of them uses metamethods, except for the order of {@code sort}. */
 final class TableLibrary {
-    static final LuaTable ALL = new Library()
-            .with("concat", TableLibrary::concat)
-            .with("insert", TableLibrary::insert)
-            .with("remove", TableLibrary::remove)
-            .with("sort", TableLibrary::sort)
-            .with("getn", arguments -> LuaValue.valueOf(arguments.checktable(1).length()))
-            .with("maxn", TableLibrary::greatest)
-            .with("unpack", TableLibrary::unpack)
-            .seal();
-
-    /** As many as Redis allows. */
-    private static final int MOST_VALUES = 8000;
+    static final Table ALL = new Library()
+            .function("concat", TableLibrary::concat)
+            .function("insert", TableLibrary::insert)
+            .function("remove", TableLibrary::remove)
+            .function("sort", args -> new Sort(args).all())
+            .function("getn", args -> (double) args.table(1).length())
+            .function("setn", args -> {
+                args.table(1);
+                throw args.error("'setn' is obsolete");
+            })
+            .function("maxn", TableLibrary::greatest)
+            .function("foreach", TableLibrary::forEach)
+            .function("foreachi", TableLibrary::forEachIndex)
+            .function("unpack", TableLibrary::unpack)
+            .build();
 
     private TableLibrary() {}
 
-    private static LuaValue concat(Varargs arguments) {
-        LuaTable table = arguments.checktable(1);
-        byte[] between = arguments.isnoneornil(2) ? new byte[0] : Text.bytes(arguments, 2);
-        int last = arguments.isnoneornil(4) ? table.length() : arguments.checkint(4);
-        Meter meter = Run.meter();
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        for (int i = arguments.optint(3, 1); i <= last; i++) {
-            LuaValue value = table.get(i);
-            if (!value.isstring()) {
-                throw new LuaError("invalid value (" + value.typename() + ") at index " + i + " in table for 'concat'");
+    private static Object concat(Args args) {
+        byte[] between = args.isNil(2) ? Bytes.EMPTY.array : args.bytes(2);
+        Table table = args.table(1);
+        int first = args.intValue(3, 1);
+        int last = args.intValue(4, table.length());
+        Buffer out = args.buffer();
+        for (long i = first; i <= last; i++) {
+            Object value = table.get((int) i);
+            if (!Values.isText(value)) {
+                throw args.error(
+                        "invalid value (" + Values.typeName(value) + ") at index " + i + " in table for 'concat'");
             }
-            byte[] bytes = Text.bytes(value);
-            meter.charge((long) bytes.length + between.length);
-            meter.step();
-            out.writeBytes(bytes);
+            out.add(Values.text(value).array);
             if (i < last) {
-                out.writeBytes(between);
+                out.add(between);
             }
         }
-        return LuaValue.valueOf(out.toByteArray());
+        return out.finish();
     }
 
-    private static LuaValue insert(Varargs arguments) {
-        LuaTable table = arguments.checktable(1);
-        Run.meter().charge(Meter.PLACE);
+    private static Object insert(Args args) {
+        Table table = args.table(1);
+        if (args.count() != 2 && args.count() != 3) {
+            throw args.error("wrong number of arguments to 'insert'");
+        }
         int end = table.length() + 1;
-        if (arguments.narg() == 2) {
-            table.set(end, arguments.arg(2));
-        } else if (arguments.narg() == 3) {
-            int place = arguments.checkint(2);
-            for (int i = end; i > place; i--) {
-                table.set(i, table.get(i - 1));
-                Run.meter().step();
-            }
-            table.set(place, arguments.arg(3));
-        } else {
-            throw new LuaError("wrong number of arguments to 'insert'");
+        int place = args.count() == 2 ? end : args.intValue(2);
+        for (int i = end; i > place; i--) {
+            put(args, table, i, table.get(i - 1));
         }
-        return LuaValue.NONE.arg1();
+        put(args, table, place, args.get(args.count()));
+        return Values.NONE;
     }
 
-    private static Varargs remove(Varargs arguments) {
-        LuaTable table = arguments.checktable(1);
+    private static Object remove(Args args) {
+        Table table = args.table(1);
         int length = table.length();
-        int place = arguments.optint(2, length);
-        if (length == 0 || place < 1 || place > length) {
-            return LuaValue.NONE;
+        int place = args.intValue(2, length);
+        if (place < 1 || place > length) {
+            return Values.NONE;
         }
-        LuaValue removed = table.get(place);
+        Object removed = table.get(place);
         for (int i = place; i < length; i++) {
-            table.set(i, table.get(i + 1));
-            Run.meter().step();
+            put(args, table, i, table.get(i + 1));
         }
-        table.set(length, LuaValue.NIL);
+        put(args, table, length, NIL);
         return removed;
     }
 
-    private static Varargs sort(Varargs arguments) {
-        arguments.checktable(1).sort(arguments.isnoneornil(2) ? LuaValue.NIL : arguments.checkfunction(2));
-        return LuaValue.NONE;
+    private static void put(Args args, Table table, int index, Object value) {
+        args.budget.step();
+        args.lua.operators.requireWritable(table);
+        table.put(index, value, args.budget);
     }
 
-    private static LuaValue greatest(Varargs arguments) {
+    private static Object greatest(Args args) {
+        Table table = args.table(1);
         double greatest = 0;
-        for (LuaValue key : arguments.checktable(1).keys()) {
-            greatest = key.type() == LuaValue.TNUMBER ? Math.max(greatest, key.todouble()) : greatest;
+        for (int at = table.next(0, args.budget); at >= 0; at = table.next(at + 1, args.budget)) {
+            greatest = table.keyAt(at) instanceof Double key ? Math.max(greatest, key) : greatest;
         }
-        return LuaValue.valueOf(greatest);
+        return greatest;
     }
 
-    static Varargs unpack(Varargs arguments) {
-        LuaTable table = arguments.checktable(1);
-        long first = arguments.optlong(2, 1);
-        long last = arguments.isnoneornil(3) ? table.length() : arguments.checklong(3);
-        if (last - first >= MOST_VALUES) {
-            throw new LuaError("too many results to unpack");
+    private static Object forEach(Args args) {
+        Table table = args.table(1);
+        Object function = args.function(2);
+        for (int at = table.next(0, args.budget); at >= 0; at = table.next(at + 1, args.budget)) {
+            Object result = Values.first(args.lua.call(function, table.keyAt(at), table.valueAt(at)));
+            if (result != NIL) {
+                return result;
+            }
         }
-        LuaValue[] values = new LuaValue[(int) Math.max(0, last - first + 1)];
+        return Values.NONE;
+    }
+
+    private static Object forEachIndex(Args args) {
+        Table table = args.table(1);
+        Object function = args.function(2);
+        for (int i = 1, length = table.length(); i <= length; i++) {
+            Object result = Values.first(args.lua.call(function, (double) i, table.get(i)));
+            if (result != NIL) {
+                return result;
+            }
+        }
+        return Values.NONE;
+    }
+
+    static Object unpack(Args args) {
+        Table table = args.table(1);
+        int first = args.intValue(2, 1);
+        long count = Math.max(0, 1L + args.intValue(3, table.length()) - first);
+        if (count + args.count() > Args.MAX_RESULTS) {
+            throw args.error("too many results to unpack");
+        }
+        Object[] values = new Object[(int) count];
         for (int i = 0; i < values.length; i++) {
-            values[i] = table.get((int) first + i);
+            values[i] = table.get(first + i);
         }
-        return LuaValue.varargsOf(values);
+        return values;
+    }
+
+    /** Quicksort with the median of three. It is not stable, and leaves equal elements in the same order as Lua 5.1. */
+    private static final class Sort {
+        private final Args args;
+        private final Table table;
+        private final Object order;
+
+        Sort(Args args) {
+            this.args = args;
+            this.table = args.table(1);
+            this.order = args.isNil(2) ? NIL : args.function(2);
+        }
+
+        Object all() {
+            sort(1, table.length());
+            return Values.NONE;
+        }
+
+        private void sort(int first, int last) {
+            int low = first;
+            int high = last;
+            while (low < high && !sortsEndsAndMiddle(low, high)) {
+                int pivot = partition(low, high);
+                // Only the smaller part takes stack.
+                if (pivot - low < high - pivot) {
+                    sort(low, pivot - 1);
+                    low = pivot + 1;
+                } else {
+                    sort(pivot + 1, high);
+                    high = pivot - 1;
+                }
+            }
+        }
+
+        /** @return whether there are no other elements */
+        private boolean sortsEndsAndMiddle(int low, int high) {
+            if (less(table.get(high), table.get(low))) {
+                swap(low, high);
+            }
+            int middle = (low + high) >>> 1;
+            if (middle > low && less(table.get(middle), table.get(low))) {
+                swap(middle, low);
+            } else if (middle > low && less(table.get(high), table.get(middle))) {
+                swap(middle, high);
+            }
+            return high - low <= 2;
+        }
+
+        private int partition(int low, int high) {
+            int middle = (low + high) >>> 1;
+            Object pivot = table.get(middle);
+            swap(middle, high - 1);
+            int up = low;
+            int down = high - 1;
+            while (true) {
+                while (less(table.get(++up), pivot)) {
+                    requireConsistent(up <= high);
+                }
+                while (less(pivot, table.get(--down))) {
+                    requireConsistent(down >= low);
+                }
+                if (down < up) {
+                    swap(high - 1, up);
+                    return up;
+                }
+                swap(up, down);
+            }
+        }
+
+        private void requireConsistent(boolean isInRange) {
+            if (!isInRange) {
+                throw args.error("invalid order function for sorting");
+            }
+        }
+
+        private boolean less(Object a, Object b) {
+            args.budget.step();
+            return order == NIL
+                    ? args.lua.operators.less(a, b)
+                    : Values.isTrue(Values.first(args.lua.call(order, a, b)));
+        }
+
+        private void swap(int i, int j) {
+            Object first = table.get(i);
+            put(args, table, i, table.get(j));
+            put(args, table, j, first);
+        }
     }
 }

@@ -1,7 +1,8 @@
 /**
- * Lua as scripts of Redis clients use it: the language comes from LuaJ, its libraries stand here, because those of LuaJ neither format
- * numbers nor can be bounded. A script reaches nothing but {@link io.balsa.server.script.Commands}, and is bounded in time, memory and depth. It knows
- * replies of the Redis protocol, and nothing of the store. Imports {@code resp}; used by {@code redis}. A run belongs to its thread.
+ * Lua 5.1 as Redis runs it. LuaJ compiles the source ({@code Compiler} is the only class that sees its values); the values, the instruction loop
+ * and the libraries are here, because LuaJ's own give other results than Redis and cannot be bounded. A script reaches nothing but
+ * {@link io.balsa.server.script.Commands}, and all its work is charged to a {@link io.balsa.server.script.Budget}. The package knows replies of the
+ * Redis protocol, and nothing of the store. Imports {@code resp}; used by {@code redis}. A run belongs to its thread.
  */
 @NullMarked
 package io.balsa.server.script;

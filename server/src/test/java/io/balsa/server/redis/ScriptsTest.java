@@ -305,6 +305,7 @@ class ScriptsTest {
                 "eval \"return redis.call('subscribe', 'c')\" 0 | ERR This Redis command is not allowed from script",
                 "eval 'x = 1' 0 | ERR user_script:1: Attempt to modify a readonly table",
                 "evalsha abc 0 | NOSCRIPT No matching script. Please use EVAL.",
+                "script flush now | ERR SCRIPT FLUSH only support SYNC",
                 "script load | ERR unknown subcommand 'load'. Try SCRIPT HELP.",
             })
     void mistakesAreExplained(String command, String error) throws Exception {

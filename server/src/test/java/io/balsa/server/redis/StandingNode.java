@@ -53,7 +53,7 @@ final class StandingNode {
                 new ClientMemory(0),
                 new Statistics(),
                 CommandTable.all(),
-                new Scripts(0),
+                new Scripts(ScriptConfig.USUAL),
                 new Subscriptions(),
                 new Redirection(new Standing(status), () -> roster));
     }
