@@ -8,6 +8,7 @@ import io.balsa.loop.ClosingSteps;
 import io.balsa.loop.Loop;
 import io.balsa.message.MessageTaker;
 import io.balsa.message.OwnMessages;
+import io.balsa.request.LossProbe;
 import io.balsa.request.OpenRequests;
 import io.balsa.request.OwnSession;
 import io.balsa.request.RequestOutcomes;
@@ -24,8 +25,6 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class ClientLoop implements Loop {
     private static final long LIVELY_NS = 20_000_000;
-    /** The same for all requests: a connection that is lost loses everything that was sent over it. */
-    private static final long EPOCH = 1;
 
     private final ClientTransport transport;
     private final CallDesk desk;
@@ -35,6 +34,7 @@ public final class ClientLoop implements Loop {
     private final OpenRequests requests;
     private final RequestSender sender;
     private final RequestOutcomes outcomes;
+    private final LossProbe probe;
     private final FrameSink sink = new ToNode();
     private final LeaderSearch search;
     private final NodeConnection connection;
@@ -42,6 +42,9 @@ public final class ClientLoop implements Loop {
     private final CallDesk.Taker taker;
     private final int maxPayloadLength;
     private final int framesPerTurn;
+    /** Rises with each check for losses. A connection that is lost loses what was sent in any epoch. */
+    private long epoch = 1;
+
     private long sequence;
     private boolean wasCalled;
     private long calledAtNs;
@@ -65,7 +68,8 @@ public final class ClientLoop implements Loop {
         search = new LeaderSearch(addresses);
         connection = new NodeConnection(
                 transport, settings.times(), search, new Greeting(envelope, session, messages), requests);
-        outcomes = new RequestOutcomes(requests, desk, connection);
+        probe = new LossProbe(requests);
+        outcomes = new RequestOutcomes(requests, desk, new Replies());
         IncomingFrames.Readers readers = new IncomingFrames.Readers(outcomes, new IncomingMessages(messages, own));
         incoming = new IncomingFrames(envelope, connection, addresses, readers, desk);
         taker = this::onCall;
@@ -109,12 +113,22 @@ public final class ClientLoop implements Loop {
         }
         work += calls;
         if (connection.takesRequests()) {
-            work += sender.send(sink, search.nodeId(), EPOCH, nowNs);
+            probeForLosses(nowNs);
+            work += sender.send(sink, search.nodeId(), epoch, nowNs);
         }
         work += transport.flush();
         work += desk.sweep(nowNs, connection.isAtLeader());
         desk.flush(nowNs);
         return work;
+    }
+
+    private void probeForLosses(long nowNs) {
+        if (own.mayProbe() && probe.isDue(nowNs, search.electionNs())) {
+            long correlationId = probe.check(++epoch, nowNs);
+            if (correlationId != 0) {
+                sender.sendProbe(sink, search.nodeId(), correlationId);
+            }
+        }
     }
 
     @Override
@@ -175,6 +189,24 @@ public final class ClientLoop implements Loop {
             throw new IllegalArgumentException(
                     "the transport takes frames of at most " + possible + " bytes, too short for a command of "
                             + maxPayloadLength + "; lower the client's longest command");
+        }
+    }
+
+    /** What replies mean beyond the outcome of a call. */
+    private final class Replies implements RequestOutcomes.Sender {
+        @Override
+        public void onRefused(Reason reason) {
+            connection.onRefused(reason);
+        }
+
+        @Override
+        public void onApplied() {
+            connection.onApplied();
+        }
+
+        @Override
+        public boolean onProbeAnswered(long correlationId) {
+            return probe.onAnswer(correlationId, 1);
         }
     }
 

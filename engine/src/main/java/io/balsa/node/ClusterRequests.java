@@ -12,9 +12,12 @@ import io.balsa.core.Raft;
 import io.balsa.membership.ChangeState;
 import io.balsa.membership.MembershipCodec;
 import io.balsa.service.ResultBuffer;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,20 +26,27 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterRequests {
     private static final int MOST_BYTES = 1 << 20;
+    /** A sender repeats a request within an election timeout of its link's return: far fewer others come meanwhile. */
+    private static final int MOST_REMEMBERED = 4096;
 
     private final ClusterRequestDecoder request = new ClusterRequestDecoder();
     private final ClusterReplyEncoder reply = new ClusterReplyEncoder();
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(512);
     private final ResultBuffer result = new ResultBuffer(MOST_BYTES);
-    /** Who waits for the change that is under way, and for the next leader. */
-    private final Requester changer = new Requester();
+    /** The latest remote requests, so that one that is sent again is answered again and not carried out twice. */
+    private final LinkedHashMap<Key, TrackedRequest> remembered = new LinkedHashMap<>();
 
-    private final Requester mover = new Requester();
     private final LoopContext context;
     private final Answers answers;
     private final MemberVersions versions;
     private LongConsumer sendAgain = token -> {};
+    /** The change and the transfer that are under way. */
+    private @Nullable TrackedRequest changer;
+
+    private @Nullable TrackedRequest mover;
     private int successor;
+
+    private record Key(long process, long correlationId) {}
 
     public ClusterRequests(LoopContext context, Answers answers, MemberVersions versions) {
         this.versions = versions;
@@ -44,15 +54,36 @@ public final class ClusterRequests {
         this.answers = answers;
     }
 
-    /** Takes a request, when this node leads. */
+    /** Takes a request of this process. */
     void take(Requester from, DirectBuffer payload, int offset, int length) {
-        if (!context.isLeader()) {
-            lost(from);
+        carryOut(new TrackedRequest(from), ClusterRequestReader.read(request, payload, offset, length));
+    }
+
+    /** Takes a request of another process, which may have sent it before. */
+    void takeRemote(Requester from, long process, DirectBuffer payload, int offset, int length) {
+        Key key = new Key(process, from.correlationId);
+        TrackedRequest known = remembered.get(key);
+        if (known != null) {
+            known.onRepeated(from);
             return;
         }
+        TrackedRequest tracked = new TrackedRequest(from);
         MembershipChange change = ClusterRequestReader.read(request, payload, offset, length);
-        if (change == null) {
-            answers.unknown(from, Reason.FAILED);
+        if (change != null && request.kind() != ClusterRequestKind.MEMBERS) {
+            remembered.put(key, tracked);
+            if (remembered.size() > MOST_REMEMBERED) {
+                remembered.pollFirstEntry();
+            }
+        }
+        carryOut(tracked, change);
+    }
+
+    /** @param change null when the request is damaged */
+    private void carryOut(TrackedRequest from, @Nullable MembershipChange change) {
+        if (!context.isLeader()) {
+            lost(from);
+        } else if (change == null) {
+            unknown(from, Reason.FAILED);
         } else if (request.kind() == ClusterRequestKind.CHANGE
                 || request.kind() == ClusterRequestKind.CHANGE_OF_LEARNERS) {
             change(from, change);
@@ -65,22 +96,22 @@ public final class ClusterRequests {
         }
     }
 
-    private void change(Requester from, MembershipChange change) {
+    private void change(TrackedRequest from, MembershipChange change) {
         if (!change.learners().isEmpty() && isAnyTooEarly(Requester.NONE)) {
             refused(from, ClusterRefusal.EARLIER_RELEASE);
         } else {
-            begin(changer, from, context.raft().members().change(change));
+            changer = begin(changer, from, context.raft().members().change(change));
         }
     }
 
-    private void readmit(Requester from, int member) {
+    private void readmit(TrackedRequest from, int member) {
         Raft raft = context.raft();
         if (member == raft.envelope().nodeId()) {
             done(from);
         } else if (isAnyTooEarly(member)) {
             refused(from, ClusterRefusal.EARLIER_RELEASE);
         } else {
-            begin(changer, from, raft.members().readmit(member));
+            changer = begin(changer, from, raft.members().readmit(member));
         }
     }
 
@@ -93,61 +124,72 @@ public final class ClusterRequests {
                                 .anyMatch(voter -> voter.id() != exempt && versions.of(voter.id(), raft) == 0);
     }
 
-    private void transfer(Requester from, int target) {
+    private void transfer(TrackedRequest from, int target) {
         if (target == context.raft().envelope().nodeId()) {
             done(from);
             return;
         }
-        begin(mover, from, context.raft().members().transfer(target));
-        successor = target;
+        ClusterRefusal refusal = context.raft().members().transfer(target);
+        mover = begin(mover, from, refusal);
+        if (refusal == null) {
+            successor = target;
+        }
     }
 
-    private void begin(Requester waiting, Requester from, @Nullable ClusterRefusal refusal) {
+    /** @return the request that waits from now on */
+    private @Nullable TrackedRequest begin(
+            @Nullable TrackedRequest waiting, TrackedRequest from, @Nullable ClusterRefusal refusal) {
         if (refusal != null) {
             refused(from, refusal);
-            return;
+            return waiting;
         }
-        if (waiting.kind != Requester.NONE) {
+        if (waiting != null) {
             // It began in an earlier leadership of this node, and nobody here learned how it ended.
-            answers.unknown(waiting, Reason.LEADER_LOST);
+            unknown(waiting, Reason.LEADER_LOST);
         }
-        waiting.set(from.kind, from.source, from.correlationId);
+        return from;
     }
 
     /** Once a turn: tells how it ended. */
     public void poll() {
-        if (changer.kind != Requester.NONE) {
-            lookAtChange(context.raft().members().changeState());
+        if (changer != null) {
+            lookAtChange(changer, context.raft().members().changeState());
         }
-        if (mover.kind != Requester.NONE) {
-            lookAtLeader(context.raft());
+        if (mover != null) {
+            lookAtLeader(mover, context.raft());
         }
     }
 
-    private void lookAtChange(ChangeState state) {
+    private void lookAtChange(TrackedRequest waiting, ChangeState state) {
         switch (state) {
             case UNDER_WAY -> {
                 return;
             }
-            case DONE -> done(changer);
+            case DONE -> done(waiting);
             case REFUSED -> {
                 ClusterRefusal why = context.raft().members().changeRefusal();
-                refused(changer, why == null ? ClusterRefusal.NOT_CAUGHT_UP : why);
+                refused(waiting, why == null ? ClusterRefusal.NOT_CAUGHT_UP : why);
             }
-            case LOST -> lost(changer);
-            case OVERDUE -> answers.unknown(changer, Reason.DEADLINE);
-            case UNKNOWN -> answers.unknown(changer, Reason.LEADER_LOST);
+            case LOST -> lost(waiting);
+            case OVERDUE -> unknown(waiting, Reason.DEADLINE);
+            case UNKNOWN -> unknown(waiting, Reason.LEADER_LOST);
         }
-        changer.kind = Requester.NONE;
+        changer = null;
     }
 
     /** It certainly had no effect. Who sent it to this node asks the next leader. */
-    private void lost(Requester from) {
-        if (from.kind == Requester.LOCAL) {
-            sendAgain.accept(from.correlationId);
-        } else {
-            answers.notAppended(from, Reason.NOT_LEADER);
-        }
+    private void lost(TrackedRequest from) {
+        from.answer(to -> {
+            if (to.kind == Requester.LOCAL) {
+                sendAgain.accept(to.correlationId);
+            } else {
+                answers.notAppended(to, Reason.NOT_LEADER);
+            }
+        });
+    }
+
+    private void unknown(TrackedRequest from, Reason reason) {
+        from.answer(to -> answers.unknown(to, reason));
     }
 
     /** What sends a request of this process to the next leader. */
@@ -155,33 +197,33 @@ public final class ClusterRequests {
         sendAgain = again;
     }
 
-    private void lookAtLeader(Raft raft) {
+    private void lookAtLeader(TrackedRequest waiting, Raft raft) {
         int leader = raft.leaderId();
         if (leader == 0 || context.isLeader() && !raft.takesCommands()) {
             return;
         }
         if (!context.isLeader() && (successor == 0 || successor == leader)) {
-            done(mover);
+            done(waiting);
         } else {
-            refused(mover, ClusterRefusal.NOT_TAKEN_OVER);
+            refused(waiting, ClusterRefusal.NOT_TAKEN_OVER);
         }
-        mover.kind = Requester.NONE;
+        mover = null;
     }
 
     /** Whether nobody waits for the end of anything here. */
     public boolean isQuiet() {
-        return changer.kind == Requester.NONE && mover.kind == Requester.NONE;
+        return changer == null && mover == null;
     }
 
-    private void done(Requester to) {
+    private void done(TrackedRequest to) {
         answer(to, 0);
     }
 
-    private void refused(Requester to, ClusterRefusal why) {
+    private void refused(TrackedRequest to, ClusterRefusal why) {
         answer(to, why.code());
     }
 
-    private void answer(Requester to, int refusal) {
+    private void answer(TrackedRequest to, int refusal) {
         Raft raft = context.raft();
         ClusterOutcome.Done told = raft.members().told();
         byte[] configuration = MembershipCodec.encode(told.membership());
@@ -190,7 +232,12 @@ public final class ClusterRequests {
                 .index(told.index())
                 .leaderId(told.leaderId())
                 .putConfiguration(configuration, 0, configuration.length);
-        result.reset().putBytes(frame, 0, reply.limit());
-        answers.applied(to, raft.commitIndex(), raft.term(), result);
+        byte[] encoded = Arrays.copyOf(frame.byteArray(), reply.limit());
+        long index = raft.commitIndex();
+        long term = raft.term();
+        to.answer(requester -> {
+            result.reset().putBytes(new UnsafeBuffer(encoded), 0, encoded.length);
+            answers.applied(requester, index, term, result);
+        });
     }
 }

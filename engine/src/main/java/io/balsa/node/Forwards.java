@@ -4,7 +4,9 @@ import io.balsa.api.Reason;
 import io.balsa.call.CallDesk;
 import io.balsa.call.CallForms;
 import io.balsa.codec.RepliesDecoder;
+import io.balsa.request.LossProbe;
 import io.balsa.request.OpenRequests;
+import io.balsa.request.OwnSession;
 import io.balsa.request.RequestOutcomes;
 import io.balsa.request.RequestSender;
 import io.balsa.spi.CommandNumber;
@@ -20,7 +22,7 @@ public final class Forwards implements RequestOutcomes.Sender {
     /** In place of an epoch: no later leader makes this node forget what it took itself. */
     private static final long HERE = Long.MAX_VALUE;
 
-    /** After which a request that nobody answered is sent again to the same leader. */
+    /** After which a request that nobody answered is sent again to the same leader, if that answers no probes. */
     private static final int REPEAT_ELECTION_TIMEOUTS = 2;
     /** Each repetition in a row waits twice as long as the one before, up to so many times the first pause. */
     private static final int LONGEST_REPEAT_PAUSE = 32;
@@ -34,6 +36,8 @@ public final class Forwards implements RequestOutcomes.Sender {
     private final OpenRequests requests;
     private final RequestSender sender;
     private final RequestOutcomes outcomes;
+    private final OwnSession session;
+    private final LossProbe probe;
     private long knownTerm;
     /** Rises whenever a leader is found, also the same one again: what was sent to it before may be lost. */
     private long epoch;
@@ -74,6 +78,8 @@ public final class Forwards implements RequestOutcomes.Sender {
                 submissions::nextSequence,
                 context.limits().commandsPerTurn());
         this.outcomes = new RequestOutcomes(requests, desk, this);
+        this.session = callers.session();
+        this.probe = new LossProbe(requests);
     }
 
     /** Whether commands wait that were not sent yet; later ones go behind them. */
@@ -141,6 +147,9 @@ public final class Forwards implements RequestOutcomes.Sender {
         // After a long pause the links begin anew, and what was under way is gone.
         boolean stoodStill = nowNs - watchedAtNs > context.raftConfig().electionTimeoutNs();
         if (isOther || leader != 0 && (!wasLed || stoodStill)) {
+            if (isOther) {
+                requests.cancelRetransmissions(epoch);
+            }
             knownLeader = leader;
             knownTerm = term;
             epoch++;
@@ -162,12 +171,31 @@ public final class Forwards implements RequestOutcomes.Sender {
             requests.loseSentBefore(changedIn);
             requests.repeatSentBefore(foundIn);
         }
-        if (nowNs - repeatDueNs >= 0) {
-            repeatUnanswered(nowNs);
+        if (leader != 0 && !context.isLeader()) {
+            recoverLosses(leader, nowNs);
         }
     }
 
-    /** A link may lose requests while the leader is heard all the time. What was sent before the last pause began goes once more. */
+    /** A link may lose requests and answers while the leader stays. */
+    private void recoverLosses(int leader, long nowNs) {
+        if (!session.mayProbe()) {
+            if (nowNs - repeatDueNs >= 0) {
+                repeatUnanswered(nowNs);
+            }
+        } else if (probe.isDue(nowNs, context.raftConfig().electionTimeoutNs())) {
+            long correlationId = probe.check(++epoch, nowNs);
+            if (correlationId != 0) {
+                sender.sendProbe(context.links().to(leader), leader, correlationId);
+            }
+        }
+    }
+
+    @Override
+    public boolean onProbeAnswered(long correlationId) {
+        return answering == knownLeader && probe.onAnswer(correlationId, changedIn);
+    }
+
+    /** For a leader of an earlier release, which answers no probes. What was sent before the last pause began goes once more. */
     private void repeatUnanswered(long nowNs) {
         boolean isAnyRepeated = requests.retransmitSentBefore(epoch);
         epoch++;

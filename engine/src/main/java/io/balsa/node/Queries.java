@@ -122,6 +122,16 @@ public final class Queries {
         return waiting;
     }
 
+    /** Position behind the reads that wait now. */
+    long end() {
+        return reads.tail();
+    }
+
+    /** Whether all reads before such a position were answered. */
+    boolean areServedBefore(long position) {
+        return reads.isEmpty() || reads.head() >= position;
+    }
+
     /** Whether there is no room for more. */
     public boolean isFull() {
         return waiting >= context.limits().maxPendingReads();

@@ -5,6 +5,7 @@ import io.balsa.codec.EntryType;
 import io.balsa.codec.RequestKind;
 import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.RequestsDecoder.RequestDecoder;
+import io.balsa.request.LossProbe;
 import io.balsa.service.Service;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -21,17 +22,19 @@ public final class RemoteRequests {
     private final Queries queries;
     private final ClusterRequests cluster;
     private final SessionRequests sessions;
+    private final ProbeAnswers probes;
     private final Service service;
     private final Answers answers;
 
     /** What takes requests that are no plain commands. */
-    public record Takers(Queries queries, ClusterRequests cluster, SessionRequests sessions) {}
+    public record Takers(Queries queries, ClusterRequests cluster, SessionRequests sessions, ProbeAnswers probes) {}
 
     public RemoteRequests(
             LoopContext context, Submissions submissions, Takers takers, Service service, Answers answers) {
         this.queries = takers.queries();
         this.cluster = takers.cluster();
         this.sessions = takers.sessions();
+        this.probes = takers.probes();
         this.service = service;
         this.context = context;
         this.submissions = submissions;
@@ -84,8 +87,10 @@ public final class RemoteRequests {
             if (seen.isNew(submission.session, submission.sequence)) {
                 takeNew(kind, from);
             }
+        } else if (kind == LossProbe.REQUEST_KIND) {
+            probes.take(from);
         } else {
-            // Of a newer version; no reason on the wire says that, so the sender's patience has to end it.
+            // Of a newer version; no reason on the wire says that, so the sender has to find it lost.
             context.counters().dropped(DropReason.CONTENT);
         }
     }
@@ -94,7 +99,7 @@ public final class RemoteRequests {
         if (kind == RequestKind.SUBMIT.value()) {
             submissions.append(from, submission);
         } else if (kind == RequestKind.CLUSTER.value()) {
-            cluster.take(from, submission.buffer, submission.offset, submission.length);
+            cluster.takeRemote(from, submission.session, submission.buffer, submission.offset, submission.length);
         } else {
             sessions.take(from, submission.buffer, submission.offset, submission.length);
         }

@@ -15,6 +15,7 @@ import io.balsa.config.Address;
 import io.balsa.membership.MembershipCodec;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -68,6 +69,13 @@ public final class ClusterCalls {
         change.promoted().forEach(id -> put(group, id, MemberChange.PROMOTE));
         return calls.call(CallForms.CLUSTER, payload, 0, request.limit(), timeout.toNanos())
                 .thenApply(ClusterCalls::outcomeOf);
+    }
+
+    /** Whether the payload of such a call only asks for the members, so that it can be sent any number of times. */
+    static boolean asksForMembers(DirectBuffer payload, int offset, int length) {
+        return length >= ClusterRequestEncoder.BLOCK_LENGTH
+                && payload.getByte(offset + ClusterRequestEncoder.kindEncodingOffset())
+                        == ClusterRequestKind.MEMBERS.value();
     }
 
     private static void put(ClusterRequestEncoder.MemberEncoder group, Member member, MemberChange change) {

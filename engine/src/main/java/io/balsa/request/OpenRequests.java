@@ -302,17 +302,69 @@ public final class OpenRequests {
     public void repeatSentBefore(long epoch) {
         for (long position = records.head(); position < records.tail(); position = after(position)) {
             if (isSentBefore(epoch, position)) {
-                if (isQueryAt(position)) {
-                    sendAgain(token(position));
-                } else if (number(position) != 0) {
-                    sendAgainInDoubt(token(position));
-                }
+                repeatIfHarmless(position);
+            }
+        }
+    }
+
+    /** @return false for a request that might take effect twice */
+    private boolean repeatIfHarmless(long position) {
+        if (isQueryAt(position) || asksForMembers(position)) {
+            sendAgain(token(position));
+        } else if (number(position) != 0) {
+            sendAgainInDoubt(token(position));
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private boolean asksForMembers(long position) {
+        return kind(position) == CallForms.CLUSTER
+                && ClusterCalls.asksForMembers(buffer(), payloadOffset(position), payloadLength(position));
+    }
+
+    /** Whether a request of an earlier epoch is not answered yet. */
+    boolean hasSentBefore(long epoch) {
+        for (long position = records.head(); position < records.tail(); position = records.after(position)) {
+            if (isSentBefore(epoch, position) && sentIn(position) != REPEATED) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * The leader has answered all commands and queries of these epochs that it received, so those that are still open were lost. A change or a
+     * transfer may still be in progress. It is sent once more under the same token, by which this leader recognizes it. Commands without a
+     * session end as unknown.
+     *
+     * @param toEpoch exclusive
+     */
+    void recoverSentBetween(long fromEpoch, long toEpoch) {
+        for (long position = records.head(); position < records.tail(); position = after(position)) {
+            if (!isSentBefore(toEpoch, position) || sentIn(position) < fromEpoch || repeatIfHarmless(position)) {
+                continue;
+            }
+            if (kind(position) == CallForms.CLUSTER) {
+                retransmit(position);
+            } else {
+                desk.unknown(token(position), Reason.LEADER_LOST);
+            }
+        }
+    }
+
+    /** Another leader would not recognize the changes and transfers that wait to be sent once more: they count as sent in that epoch. */
+    public void cancelRetransmissions(long epoch) {
+        for (long position = records.head(); position < records.tail(); position = records.after(position)) {
+            if (records.isInUse(position) && sentIn(position) == REPEATED && kind(position) == CallForms.CLUSTER) {
+                records.buffer().putLong(records.offset(position) + SENT_IN, epoch);
             }
         }
     }
 
     /**
-     * Commands of a session that the same node has left unanswered for long are sent once more as they were. It drops those that it has, whose
+     * For a leader that answers no probes. Commands of a session that it has left unanswered for long are sent once more as they were. It drops those that it has, whose
      * answers are still good, and takes those that were lost on their way.
      *
      * @return whether there are any
@@ -322,12 +374,16 @@ public final class OpenRequests {
         for (long position = records.head(); position < records.tail(); position = after(position)) {
             if (isSentBefore(epoch, position) && number(position) != 0) {
                 isAny = true;
-                desk.doubt(token(position));
-                records.buffer().putLong(records.offset(position) + SENT_IN, REPEATED);
-                unsentFrom = Math.min(unsentFrom, position);
+                retransmit(position);
             }
         }
         return isAny;
+    }
+
+    private void retransmit(long position) {
+        desk.doubt(token(position));
+        records.buffer().putLong(records.offset(position) + SENT_IN, REPEATED);
+        unsentFrom = Math.min(unsentFrom, position);
     }
 
     private boolean isSentBefore(long epoch, long position) {

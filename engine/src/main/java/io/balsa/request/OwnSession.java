@@ -42,6 +42,7 @@ public final class OwnSession {
     private long firstNumber;
 
     private boolean isAnswered = true;
+    private boolean mayProbe;
     private boolean isWithout;
     private boolean isWanted;
     private boolean isOpening;
@@ -62,6 +63,11 @@ public final class OwnSession {
     /** Whether the node that would be asked answers requests about sessions, or the cluster. The first release drops them. */
     boolean isAnswered() {
         return isAnswered;
+    }
+
+    /** Whether the node that would be asked answers a {@link LossProbe}. */
+    public boolean mayProbe() {
+        return mayProbe;
     }
 
     public boolean isOpen() {
@@ -106,6 +112,7 @@ public final class OwnSession {
     public void poll(long turnNs, int version) {
         nowNs = turnNs;
         isAnswered = version == 0 || version >= KNOWN_FROM;
+        mayProbe = version >= LossProbe.KNOWN_FROM;
         if (id == 0 && !isAnswered) {
             isWithout = true;
         }

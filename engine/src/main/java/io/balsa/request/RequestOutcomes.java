@@ -25,6 +25,11 @@ public final class RequestOutcomes {
 
         /** The node applied something. */
         default void onApplied() {}
+
+        /** The node answered a {@link LossProbe}. @return false when no such probe was sent to it */
+        default boolean onProbeAnswered(long correlationId) {
+            return false;
+        }
     }
 
     public RequestOutcomes(OpenRequests requests, CallDesk desk, Sender sender) {
@@ -49,7 +54,9 @@ public final class RequestOutcomes {
     private void onReply(ReplyDecoder reply, RepliesDecoder replies) {
         long token = reply.correlationId();
         int status = reply.statusRaw();
-        if (!requests.isSent(token)) {
+        if (LossProbe.isProbe(token) && status == ReplyStatus.APPLIED.value()) {
+            ignored += sender.onProbeAnswered(token) ? 0 : 1;
+        } else if (!requests.isSent(token)) {
             ignored++;
         } else if (status == ReplyStatus.APPLIED.value()) {
             sender.onApplied();

@@ -74,6 +74,23 @@ public final class RequestSender {
         return total;
     }
 
+    /** Sends a {@link LossProbe}, if the sink has room for it. */
+    public void sendProbe(FrameSink sink, int nodeId, long correlationId) {
+        makeRoom(frameLength(0));
+        envelope.write(frame, nodeId, RequestsEncoder.TEMPLATE_ID, RequestsEncoder.BLOCK_LENGTH);
+        encoder.wrap(frame, Envelope.LENGTH)
+                .requestCount(1)
+                .next()
+                .correlationId(correlationId)
+                .session(process)
+                .sequence(0)
+                .timeoutMs(0)
+                .kind(RequestKind.NULL_VAL)
+                .putPayload(frame, 0, 0);
+        frame.putByte(FRAME_HEADER_LENGTH + RequestEncoder.kindEncodingOffset(), LossProbe.REQUEST_KIND);
+        sink.send(frame, 0, encoder.limit());
+    }
+
     private int sendOne(FrameSink sink, int nodeId, long epoch, long nowNs) {
         int count = pack(Math.min(Envelope.USUAL_FRAME_LENGTH, sink.maxFrameLength()), nowNs);
         if (count > 0 && !sink.send(frame, 0, encode(nodeId, count, nowNs))) {

@@ -92,6 +92,7 @@ final class FrameRouter implements TransportHandler {
     private void onSnapshot(DirectBuffer frame) {
         NodeSnapshots snapshots = edges.snapshots;
         if (snapshots == null) {
+            counters.dropped(DropReason.TEMPLATE);
             return;
         }
         int body = received.bodyOffset();

@@ -21,6 +21,7 @@ import io.balsa.node.GuardedStateMachine;
 import io.balsa.node.LoopContext;
 import io.balsa.node.LoopCounters;
 import io.balsa.node.PendingEntries;
+import io.balsa.node.ProbeAnswers;
 import io.balsa.node.Queries;
 import io.balsa.node.ReadGrants;
 import io.balsa.node.RemoteRequests;
@@ -67,6 +68,7 @@ final class LoopParts {
     final Forwards forwards;
     final Queries queries;
     final ReadGrants grants;
+    final ProbeAnswers probes;
     final Applier applier;
     final CallIntake intake;
     final FrameRouter router;
@@ -106,11 +108,11 @@ final class LoopParts {
         cluster = new ClusterRequests(context, answers, admission.versions());
         SessionRequests sessions = sessions(setup.service());
         forwards = new Forwards(context, callers, submissions, cluster, sessions);
-        cluster.onLost(forwards::sendAgain);
         ResultBuffer result = new ResultBuffer(limits.maxResultLength());
         GuardedStateMachine service = new GuardedStateMachine(setup.service(), counters, desk.interrupts());
         queries = new Queries(context, service, result, answers);
         grants = new ReadGrants(context);
+        probes = new ProbeAnswers(context, queries, answers);
         Applier.Target target = new Applier.Target(journal, service, result, forwards);
         applier = new Applier(context, target, pending, answers, restored);
         clusterTime = new ClusterTime(context, setup.service());
@@ -123,6 +125,7 @@ final class LoopParts {
     }
 
     private void connect(CoreEvents events) {
+        cluster.onLost(forwards::sendAgain);
         events.connect(raft, admission, pending, grants);
         events.onTruncation(new TruncatedCalls(context, pending, forwards, session)::takeBack);
     }
@@ -132,7 +135,7 @@ final class LoopParts {
     }
 
     private FrameRouter.Edges edges(SessionRequests sessions, Service service) {
-        RemoteRequests.Takers takers = new RemoteRequests.Takers(queries, cluster, sessions);
+        RemoteRequests.Takers takers = new RemoteRequests.Takers(queries, cluster, sessions, probes);
         RemoteRequests requests = new RemoteRequests(context, submissions, takers, service, answers);
         return new FrameRouter.Edges(requests, forwards, queries, grants, clients, messages, pending, snapshots);
     }

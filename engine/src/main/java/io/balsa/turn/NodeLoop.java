@@ -82,6 +82,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         work += parts.queries.serve(parts.applier.appliedIndex());
         work += parts.grants.grant();
         parts.cluster.poll();
+        parts.probes.poll(parts.applier.appliedIndex());
         parts.resignation.poll();
         if (parts.resignation.refusesCalls()) {
             parts.desk.close();

@@ -224,4 +224,13 @@ class HandOverTest {
         assertThat(next.count(Counter.LEADERSHIPS)).isOne();
         assertThat(leader.isLeader() || third.isLeader()).isTrue();
     }
+
+    @Test
+    void aRefusedTransferDoesNotChangeTheOutcomeOfTheOneInProgress() {
+        var first = leader.cluster.transfer(next.id, PATIENCE);
+        var second = leader.cluster.transfer(third.id, PATIENCE);
+
+        assertThat(cluster.outcome(second)).isEqualTo(new ClusterOutcome.Refused(ClusterRefusal.TRANSFER_UNDER_WAY));
+        assertThat(cluster.outcome(first).isDone()).isTrue();
+    }
 }

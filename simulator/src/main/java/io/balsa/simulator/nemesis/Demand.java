@@ -17,6 +17,8 @@ public enum Demand {
     AN_OUTCOME_FOR_EACH_CALL,
     A_WRITE_ACKNOWLEDGED,
     A_READ_ANSWERED,
+    /** A call whose request or answer is lost under the same leader ends long before its timeout. */
+    A_LOST_CALL_RECOVERED,
     /** Whoever did not hear the newest message to its session was told that it missed some. */
     EVERY_GAP_TOLD,
     /** Of written plans: {@link DemandAction.ElectWithin}. */

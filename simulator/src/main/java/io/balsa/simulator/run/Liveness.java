@@ -1,6 +1,9 @@
 package io.balsa.simulator.run;
 
 import io.balsa.simulator.ClusterCall;
+import io.balsa.simulator.InFlight;
+import io.balsa.simulator.MessageType;
+import io.balsa.simulator.Network;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.Seconds;
@@ -12,6 +15,7 @@ import io.balsa.simulator.nemesis.Parameter;
 import io.balsa.simulator.nemesis.Parameters;
 import io.balsa.simulator.nemesis.Stage;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -94,9 +98,36 @@ final class Liveness {
                 callThrough(client, REMOTE_NS);
             }
         }
+        recoverLostCalls();
         becomeEqual();
         stage.requireAllUp();
         bringBackLost();
+    }
+
+    /** Calls through a follower and a remote client lose their requests, or their answers, while the leader stays. */
+    private void recoverLostCalls() {
+        Node follower =
+                up().stream().filter(node -> !node.isLeader()).findFirst().orElse(null);
+        if (follower == null) {
+            return;
+        }
+        MessageType lost = simulation.nowNs() / Stage.MS % 2 == 0 ? MessageType.REQUESTS : MessageType.REPLIES;
+        List<Operation> writes = new ArrayList<>();
+        ClusterCall members;
+        try (Network.HoldRule rule = simulation.network().hold(message -> message.type() == lost)) {
+            members = follower.members(Duration.ofHours(1));
+            writes.add(judge.write(simulation.client(follower.id()), OWN_KEY));
+            simulation.clients().stream()
+                    .filter(SimClient::isRemote)
+                    .limit(1)
+                    .forEach(client -> writes.add(judge.write(client, OWN_KEY)));
+            passUntil(simulation.nowNs() + electionNs / 2);
+        }
+        simulation.network().drop(InFlight::isHeld);
+        within(
+                WRITE_WITHIN * electionNs + REMOTE_NS,
+                Demand.A_LOST_CALL_RECOVERED,
+                () -> !members.isOpen() && writes.stream().noneMatch(Operation::isOpen));
     }
 
     /** The way back that {@code docs/operating.md} has for nodes that lost their data: they are readmitted, one after the other. */
