@@ -32,8 +32,8 @@ final class WithinLimits extends Checker {
 
         void add(SentFrame append, long acknowledged) {
             Sent newest = messages.peekLast();
-            // Another leadership, or one that went back because something was lost: what it had sent counts no more.
-            if (newest != null && (newest.term() != append.term() || append.prevLogIndex() < newest.lastIndex())) {
+            // Another leadership, or one that begins elsewhere with this peer: what it had sent counts no more.
+            if (newest != null && (newest.term() != append.term() || append.prevLogIndex() != newest.lastIndex())) {
                 messages.clear();
             }
             while (!messages.isEmpty() && messages.getFirst().lastIndex() <= acknowledged) {
