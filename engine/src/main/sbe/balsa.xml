@@ -6,6 +6,7 @@
     - All numbers are little endian. Fields are only ever appended, with a new sinceVersion; templates are never reused.
     - A frame on the wire starts with `messageHeader`, which also is the envelope: what does not fit the receiver is
       dropped after reading these 48 bytes and nothing else.
+    - A field `history` is the `io.balsa.incarnation.HistoryId` of the sender's log. `Envelope.write` fills it.
     - `entry` and the templates from 30 on carry no messageHeader: `entry` is framed by its own length, and the journal's
       records by the store that holds them.
 -->
@@ -114,6 +115,7 @@
         <field name="lastLogIndex" id="3" type="int64"/>
         <field name="lastLogTerm" id="4" type="int64"/>
         <field name="kind" id="5" type="VoteKind"/>
+        <field name="history" id="40" type="int64" sinceVersion="5"/>
     </sbe:message>
 
     <sbe:message name="VoteReply" id="2">
@@ -121,6 +123,7 @@
         <field name="campaignId" id="2" type="int64"/>
         <field name="kind" id="3" type="VoteKind"/>
         <field name="granted" id="4" type="BooleanType"/>
+        <field name="history" id="40" type="int64" sinceVersion="5"/>
     </sbe:message>
 
     <sbe:message name="AppendEntries" id="3" description="AppendEntries RPC (Raft 5.3); without entries a heartbeat">
@@ -131,6 +134,7 @@
         <field name="leaderCommit" id="5" type="int64"/>
         <field name="readRound" id="6" type="int64" description="Newest confirmation round of reads; echoed"/>
         <field name="entryCount" id="7" type="int32"/>
+        <field name="history" id="40" type="int64" sinceVersion="5"/>
         <data name="frames" id="8" type="varDataEncoding" description="entryCount templates `entry`, back to back"/>
     </sbe:message>
 
@@ -144,15 +148,18 @@
         <field name="rejectedIndex" id="7" type="int64" description="CONFLICT: prevLogIndex of the append refused"/>
         <field name="result" id="8" type="AppendResult"/>
         <field name="votesWithheldNs" id="9" type="int64" sinceVersion="3" description="For so long after that append the sender votes only as the leader wishes; 0: not promised"/>
+        <field name="history" id="40" type="int64" sinceVersion="5"/>
     </sbe:message>
 
     <sbe:message name="ReadIndexRequest" id="5" description="ReadIndex (dissertation 6.4), asked by a follower">
         <field name="correlationId" id="1" type="int64"/>
+        <field name="history" id="40" type="int64" sinceVersion="5"/>
     </sbe:message>
 
     <sbe:message name="ReadIndexReply" id="6">
         <field name="correlationId" id="1" type="int64"/>
         <field name="readIndex" id="2" type="int64" description="Apply up to here, then read; negative: not the leader"/>
+        <field name="history" id="40" type="int64" sinceVersion="5"/>
     </sbe:message>
 
     <sbe:message name="SnapshotOffer" id="7" description="The leader's log begins after what the receiver needs: a snapshot that the sender has">
@@ -163,6 +170,7 @@
         <field name="clusterTimeMs" id="5" type="int64"/>
         <field name="configurationIndex" id="6" type="int64" description="Of the entry that put the configuration in force"/>
         <field name="length" id="7" type="int64" description="Of the whole snapshot, in bytes"/>
+        <field name="history" id="40" type="int64" sinceVersion="5"/>
         <data name="configuration" id="8" type="varDataEncoding" description="Template `configuration`"/>
     </sbe:message>
 
@@ -218,6 +226,7 @@
         <field name="term" id="4" type="int64"/>
         <field name="maxCommandLength" id="5" type="int32" description="bytes"/>
         <field name="electionTimeoutNs" id="11" type="int64" description="As configured: how long followers bear with a silent leader"/>
+        <field name="history" id="40" type="int64" sinceVersion="5"/>
         <group name="member" id="6" dimensionType="groupSizeEncoding">
             <field name="id" id="7" type="int32"/>
             <field name="priority" id="8" type="int32"/>
@@ -250,6 +259,7 @@
         <field name="index" id="1" type="int64" description="Of the entry that put the configuration in force"/>
         <field name="term" id="2" type="int64" description="Of that entry"/>
         <field name="committed" id="3" type="BooleanType"/>
+        <field name="history" id="40" type="int64" sinceVersion="5"/>
         <data name="configuration" id="4" type="varDataEncoding" description="Template `configuration`"/>
     </sbe:message>
 
@@ -264,6 +274,7 @@
         <field name="life" id="3" type="int64" description="The process that is meant, as `receiverIncarnation` names one; 0: only a question"/>
         <field name="index" id="4" type="int64" description="Of the configuration that names the generation; committed in this term"/>
         <field name="generation" id="5" type="int32"/>
+        <field name="history" id="40" type="int64" sinceVersion="5"/>
     </sbe:message>
 
     <sbe:message name="ReadmissionReply" id="25" sinceVersion="4" description="The envelope tells the process and its generation: heard from any life">

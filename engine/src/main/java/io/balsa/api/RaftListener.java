@@ -29,6 +29,23 @@ public interface RaftListener {
     default void onRefusedBy(int nodeId, Refusal why) {}
 
     /**
+     * A node has the same cluster name, but its log began with another bootstrap or backup. Neither node listens to the other. Reported as
+     * {@link #onRefused} is; by default through that, with {@link Refusal#OTHER_CLUSTER}.
+     */
+    default void onOtherHistory(int nodeId) {
+        onRefused(nodeId, Refusal.OTHER_CLUSTER);
+    }
+
+    /**
+     * This node is empty and its file makes it a voter, but another member of that file belongs to a cluster that does not list this node.
+     * It founds no cluster, and waits to be added to that one. Reported once after each start; by default through {@link #onRefusedBy}, with
+     * {@link Refusal#NO_MEMBER}.
+     */
+    default void onNotListed(int nodeId) {
+        onRefusedBy(nodeId, Refusal.NO_MEMBER);
+    }
+
+    /**
      * The state machine is more than a second behind what is committed: after a start it replays the log, or the node was away
      * and gets what it missed. Reads here may be old, or wait. Told once, until {@link #onCaughtUp}.
      */

@@ -114,6 +114,9 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
         addresses.learn(welcome, frame, members, membersLength);
         connection.version(received.version());
         connection.onIncarnation(received.senderIncarnation());
+        if (!connection.acceptsHistory(received.history(), leaderId)) {
+            term = 0;
+        }
         connection.onWelcome(received.sender(), leaderId, term, electionNs, nowNs);
         desk.withoutLeader(Reason.NO_LEADER);
         return true;

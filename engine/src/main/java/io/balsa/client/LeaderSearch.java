@@ -87,6 +87,11 @@ final class LeaderSearch {
         return Plausible.isTerm(term, this.term) && RestoredTerms.isBetween(this.term, term);
     }
 
+    /** Another cluster answers from now on, whose terms may be lower. */
+    void forgetTerm() {
+        term = 0;
+    }
+
     /** A node told who it is and whom it follows. One that lags behind what is known already says nothing of the leader. */
     void arrived(int nodeId, int leaderId, long term, long electionNs) {
         this.nodeId = nodeId;

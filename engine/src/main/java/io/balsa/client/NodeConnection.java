@@ -1,6 +1,7 @@
 package io.balsa.client;
 
 import io.balsa.api.Reason;
+import io.balsa.incarnation.HistoryId;
 import io.balsa.request.OpenRequests;
 import io.balsa.request.RequestOutcomes;
 import io.balsa.spi.ClientTransport;
@@ -57,6 +58,8 @@ final class NodeConnection implements RequestOutcomes.Sender {
     private boolean isUnsure;
     /** In this turn. */
     private boolean isWelcomed;
+    /** Of the cluster that answered last with a leader. */
+    private long history = HistoryId.UNKNOWN;
 
     private boolean isLeaving;
     private boolean isMoving;
@@ -149,6 +152,28 @@ final class NodeConnection implements RequestOutcomes.Sender {
             requests.loseSentBefore(Long.MAX_VALUE);
         }
         incarnation = answering;
+    }
+
+    /**
+     * Before {@link #onWelcome}: the history of the node's log. Another one that has a leader belongs to a cluster that took the place of the
+     * known one, with sessions and terms of its own.
+     *
+     * @return false for a node of another history without a leader: its term says nothing about the known cluster
+     */
+    boolean acceptsHistory(long reported, int leaderId) {
+        if (!HistoryId.isNamed(reported) || !HistoryId.isSound(reported)) {
+            return true;
+        }
+        boolean isOther = HistoryId.differ(history, reported);
+        if (leaderId == 0) {
+            return !isOther;
+        }
+        if (isOther) {
+            requests.loseCluster();
+            search.forgetTerm();
+        }
+        history = reported;
+        return true;
     }
 
     /** The node answered a hello of this connection. */

@@ -68,6 +68,7 @@ public record RaftConfig(
                 .require(changes.priorityDelayNs() >= 0, "must not be negative", "priority-transfer-delay")
                 .require(changes.learnerStartNs() > 0, "must be longer than nothing", "learner-start-limit")
                 .require(changes.slowDiskNs() >= 0, "must not be negative", "slow-disk-transfer-delay")
+                .require(changes.bootstrapWaitNs() >= 0, "must not be negative", "bootstrap-wait")
                 .require(leaseClockDriftNs >= 0, "must not be negative", "lease-clock-drift")
                 .enforce();
     }
@@ -134,12 +135,35 @@ public record RaftConfig(
      * @param priorityDelayNs  so long a member of higher priority has kept up before a leader hands over to it; 0 for never
      * @param learnerStartNs   a change is refused when a new member has not answered at all after so long
      * @param slowDiskNs       a leader whose disk takes so long for a write that the others have committed hands over; 0 for never
+     * @param bootstrapWaitNs  so long an empty node waits for all members of its file before it founds a cluster with a majority of them
      */
     public record Changes(
-            long learnerTimeoutNs, long learnerSilenceNs, long priorityDelayNs, long learnerStartNs, long slowDiskNs) {
+            long learnerTimeoutNs,
+            long learnerSilenceNs,
+            long priorityDelayNs,
+            long learnerStartNs,
+            long slowDiskNs,
+            long bootstrapWaitNs) {
+        private static final long BOOTSTRAP_WAIT_NS = 5_000 * MS;
+
         /** The defaults of {@code reference.conf}. */
         public static final Changes USUAL =
                 new Changes(1_800_000 * MS, 10_000 * MS, 10_000 * MS, 30_000 * MS, 500 * MS);
+
+        /** With the usual wait before a cluster is founded. */
+        public Changes(
+                long learnerTimeoutNs,
+                long learnerSilenceNs,
+                long priorityDelayNs,
+                long learnerStartNs,
+                long slowDiskNs) {
+            this(learnerTimeoutNs, learnerSilenceNs, priorityDelayNs, learnerStartNs, slowDiskNs, BOOTSTRAP_WAIT_NS);
+        }
+
+        /** The same with another wait before a cluster is founded. */
+        public Changes bootstrapWaitNs(long value) {
+            return new Changes(learnerTimeoutNs, learnerSilenceNs, priorityDelayNs, learnerStartNs, slowDiskNs, value);
+        }
 
         /** New members answer as soon as later, and no leader hands over because of its disk. */
         public Changes(long learnerTimeoutNs, long learnerSilenceNs, long priorityDelayNs) {

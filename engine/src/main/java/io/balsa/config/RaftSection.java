@@ -37,7 +37,8 @@ final class RaftSection implements ConfigSection<RaftConfig> {
                         in.durationNs("learner-silence-limit", 10 * MS, DAY),
                         in.durationNs("priority-transfer-delay", 0, DAY),
                         in.durationNs("learner-start-limit", 10 * MS, DAY),
-                        in.durationNs("slow-disk-transfer-delay", 0, 10 * MINUTE)),
+                        in.durationNs("slow-disk-transfer-delay", 0, 10 * MINUTE),
+                        in.durationNs("bootstrap-wait", 0, 366 * DAY)),
                 in.durationNs("lease-clock-drift", 0, 500 * MS));
     }
 }

@@ -117,12 +117,21 @@ final class Contacts {
         }
     }
 
-    /** A node is heard that is no member. If it was one, it learns that it is none. */
+    /** A node is heard that is no member. If it was one, or the file names it as a voter, it learns that it is none. */
     void onStranger(int id) {
         Member member = state.configurations.formerMember(id);
         if (member != null && state.configurations.index() <= state.commitIndex()) {
             dismiss(List.of(member));
+        } else if (member == null && state.membership().find(id) == null) {
+            dismiss(state.configurations.fileVoters().stream()
+                    .filter(voter -> voter.id() == id)
+                    .toList());
         }
+    }
+
+    /** Whether this node speaks to a node in order to tell it that it is no member. */
+    boolean isDismissing() {
+        return !former.isEmpty();
     }
 
     /** Whether nobody leads for so long that the others may not know this node any more. */
@@ -167,19 +176,20 @@ final class Contacts {
             return false;
         }
         boolean isCommitted = message.committedRaw() == BooleanType.TRUE.value();
+        state.bootstrap.onIntroduction(from, membership);
         onTold(message.index(), message.term(), isCommitted, membership);
         answer(from, message.index(), message.term(), membership);
         return true;
     }
 
-    /** Whoever takes itself for a member by an older configuration than the committed one is told that. */
+    /** Answers a node that takes itself for a member by an older configuration than the committed one, or by its file alone. */
     private void answer(int from, long index, long term, Membership membership) {
         long present = state.configurations.index();
         Member sender = membership.find(from);
         boolean isOutdated = present <= state.commitIndex() && !isAhead(present, index, term);
+        boolean wouldFound = index == 0 && new Quorum(membership).isVoter(from);
         if (sender != null
-                && isOutdated
-                && state.configurations.haveChanged()
+                && (wouldFound || isOutdated && state.configurations.haveChanged())
                 && state.membership().find(from) == null) {
             dismiss(List.of(sender));
         }
@@ -197,7 +207,7 @@ final class Contacts {
     private void onTold(long index, long term, boolean isCommitted, Membership membership) {
         if (isCommitted && membership.find(state.nodeId) == null) {
             checkRemoved(index, term);
-        } else if (isCommitted && new Quorum(membership).isVoter(state.nodeId)) {
+        } else if (isCommitted && index > 0 && new Quorum(membership).isVoter(state.nodeId)) {
             admittedAt = Math.max(admittedAt, index);
         }
         if (isCommitted && index > 0) {
@@ -220,10 +230,10 @@ final class Contacts {
 
     /**
      * Who waits to become a member is told of configurations without it, too. An admission that is not committed here may have been
-     * overwritten. If it was not, the others tell of it first.
+     * overwritten. If it was not, the others tell of it first. A file alone admits nobody: it may have been edited.
      */
     private void checkRemoved(long index, long term) {
-        boolean isAdmitted = state.configurations.lastIndexWithMember(state.nodeId, state.commitIndex()) >= 0;
+        boolean isAdmitted = state.configurations.lastIndexWithMember(state.nodeId, state.commitIndex()) > 0;
         long namedAt = state.configurations.lastIndexWithMember(state.nodeId);
         boolean wasMember = isAdmitted && isAhead(namedAt, index, term) || admittedAt >= 0 && index > admittedAt;
         if (!isRemoved && wasMember) {

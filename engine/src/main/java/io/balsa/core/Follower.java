@@ -3,6 +3,7 @@ package io.balsa.core;
 import io.balsa.api.RoleName;
 import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.EntryType;
+import io.balsa.incarnation.HistoryId;
 import io.balsa.spi.EntryFrame;
 
 /**
@@ -63,7 +64,7 @@ final class Follower extends Role {
         if (state.mayCampaign()) {
             return roles.candidate.preVote();
         }
-        if (state.own.isAsking()) {
+        if (state.own.isAsking() || state.bootstrap.isWaiting()) {
             // The timer stays expired, so that it campaigns as soon as it may: a first start takes no longer for the
             // question.
             return this;
@@ -85,13 +86,43 @@ final class Follower extends Role {
         state.pledge.give();
         state.resetElectionTimer();
         leaderCommit = append.leaderCommit();
+        if (!HistoryId.isCommitted(state.history.id())) {
+            followHistoryOf(append);
+        }
         long prevIndex = append.prevLogIndex();
+        if (!state.committedLog.admits(from, prevIndex, append.prevLogTerm())) {
+            return this;
+        }
         if (agreesAt(prevIndex, append.prevLogTerm())) {
             take(append, prevIndex);
         } else {
             replies.onRefused(append);
         }
         return this;
+    }
+
+    /**
+     * Rule 34: no entry of one history matches an entry of another. A tentative id that is not the leader's belongs to a first leader
+     * that lost, so nothing in this log is committed, and all of it goes.
+     */
+    private void followHistoryOf(AppendEntriesDecoder append) {
+        RaftLog log = state.log;
+        long leaders = append.history();
+        EntryFrame first = append.prevLogIndex() == 0 ? state.incoming.first() : null;
+        long firstTerm = first == null ? 0 : first.term();
+        boolean isOverwritten =
+                first != null && log.firstIndex() == 1 && log.lastIndex() > 0 && log.termAt(1) != firstTerm;
+        if (log.lastIndex() > 0
+                && state.commitIndex() == 0
+                && (isOverwritten || HistoryId.differ(state.history.id(), leaders))) {
+            truncateFrom(1);
+            log.beginHistory(HistoryId.EMPTY, 0);
+        }
+        if (log.lastIndex() == 0 && (first != null || HistoryId.isCommitted(leaders))) {
+            log.beginHistory(leaders, firstTerm);
+        } else if (verifiedIndex > 0 && HistoryId.isCommitted(leaders)) {
+            state.history.name(leaders);
+        }
     }
 
     /** Step 2 of AppendEntries in Figure 2. What was purged was committed, and so agrees (Rule 8). */
@@ -108,6 +139,9 @@ final class Follower extends Role {
         long lastVerified = isTakenWhole ? state.log.lastIndex() : takeOneByOne(prevIndex);
         // What was purged was committed, so every later leader has it, and need not send it after a snapshot.
         verifiedIndex = Math.max(verifiedIndex, Math.max(lastVerified, state.log.firstIndex() - 1));
+        if (prevIndex >= state.commitIndex()) {
+            state.committedLog.onAgreed();
+        }
         state.commitTo(Math.min(append.leaderCommit(), lastVerified));
         replies.onAccepted(append, verifiedIndex);
     }
@@ -132,6 +166,7 @@ final class Follower extends Role {
         RaftLog log = state.log;
         long index = entry.index();
         if (index <= log.lastIndex()) {
+            state.committedLog.require(state.leaderId(), index, entry.term());
             if (index < log.firstIndex() || log.termAt(index) == entry.term()) {
                 return true;
             }

@@ -1,11 +1,13 @@
 package io.balsa.core;
 
+import io.balsa.api.PeerState;
 import io.balsa.api.PeerStatus;
 import io.balsa.api.RoleName;
 import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.codec.AppendResult;
 import io.balsa.codec.EntryType;
+import io.balsa.incarnation.HistoryId;
 import io.balsa.membership.Quorum;
 import io.balsa.membership.ReadRounds;
 import io.balsa.spi.EntryFrame;
@@ -31,6 +33,7 @@ final class Leader extends Role {
     private final Reconfiguration reconfiguration;
     private final Transfer transfer;
     private final Lease lease;
+    private final HistoryNaming naming;
     private final UnsafeBuffer nothing = new UnsafeBuffer(0, 0);
     private long openingIndex;
     private boolean isGoing;
@@ -48,11 +51,15 @@ final class Leader extends Role {
         transfer = new Transfer(state, progress);
         reconfiguration = new Reconfiguration(state, progress, transfer, reads);
         lease = new Lease(state, progress);
+        naming = new HistoryNaming(state);
     }
 
     /** Begins a leadership with an entry of its own term: a no-op, or the members where the log does not name them yet. */
     Leader enter() {
         state.leaderId(state.nodeId);
+        if (state.history.id() == HistoryId.EMPTY) {
+            state.log.beginHistory(HistoryId.tentative(state.drawName()), state.term());
+        }
         progress.reset(state.membership(), state.log.lastIndex(), state.nowNs());
         openingIndex = state.configurations.isFromLog() ? appendNoOp() : reconfiguration.append(state.membership());
         journalProgress = state.log.durablePosition();
@@ -163,6 +170,10 @@ final class Leader extends Role {
         long replyTo = reply.requestId();
         if (peer == null || !peer.isPlausible(replyTo) || reply.matchIndex() > state.log.lastIndex()) {
             state.observer.onDropped("reply to no request of this leadership");
+            if (peer != null && peer.isPlausible(replyTo) && peer.state() == PeerState.PROBE) {
+                // Its snapshot reaches beyond this log. The last entry here shows it the contradiction (Rule 36).
+                peer.becomeProbe(state.log.lastIndex() + 1);
+            }
             return this;
         }
         peer.onHeard(state.nowNs(), reply.readRound());
@@ -175,6 +186,9 @@ final class Leader extends Role {
         }
         if (reply.result() == AppendResult.ACCEPTED) {
             peer.onAccepted(reply.matchIndex());
+            if (state.history.id() == HistoryId.UNNAMED) {
+                naming.onAccepted(from, reply.history());
+            }
         } else if (reply.result() == AppendResult.CONFLICT) {
             replicator.onConflict(peer, reply);
         }
@@ -214,6 +228,9 @@ final class Leader extends Role {
             count();
         }
         reconfiguration.poll();
+        if (state.history.id() == HistoryId.UNNAMED) {
+            naming.poll(progress.all());
+        }
     }
 
     private void count() {

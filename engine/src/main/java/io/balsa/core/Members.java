@@ -176,6 +176,8 @@ public final class Members {
         Membership present = state.membership();
         return state.configurations.haveChanged()
                 || state.contacts.isForsaken()
+                || state.contacts.isDismissing()
+                || state.bootstrap.isWaiting()
                 || !present.learners().isEmpty() && !present.voters().isEmpty();
     }
 
@@ -193,6 +195,11 @@ public final class Members {
     /** Other members fell silent or spoke again. {@code isSilent} is kept, and tells of each member whether it was silent for long. */
     public void onSilence(IntPredicate isSilent) {
         state.onSilence(isSilent);
+    }
+
+    /** A frame of another node passed the check of histories, and told that one. */
+    public void onHistory(int id, long history) {
+        state.bootstrap.onHistory(id, history);
     }
 
     /** A frame came from a node that is no member. */

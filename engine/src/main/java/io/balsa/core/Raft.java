@@ -88,6 +88,7 @@ public final class Raft {
             state.own.accept();
         }
         state.contacts.poll();
+        state.bootstrap.poll();
         if (!isGathered && (state.leaderId() != 0 || !state.pledge.binds())) {
             gather();
         }
@@ -261,6 +262,15 @@ public final class Raft {
         if (state.goOnAfter(head)) {
             state.onMembershipChanged();
         }
+    }
+
+    /**
+     * Whether a snapshot that the leader of the present term offers may be fetched now.
+     *
+     * @throws BrokenInvariantException when it contradicts what is committed here (Rule 36)
+     */
+    public boolean admitsSnapshot(long index, long term) {
+        return state.committedLog.admits(state.leaderId(), index, term) && state.history.isStored();
     }
 
     /** What a snapshot stands for that reflects the log up to this index, which is committed. */

@@ -3,6 +3,8 @@ package io.balsa.core;
 import io.balsa.codec.EntryType;
 import io.balsa.config.RaftConfig;
 import io.balsa.frame.AppendBatch;
+import io.balsa.incarnation.History;
+import io.balsa.incarnation.HistoryId;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.Plausible;
@@ -20,6 +22,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class RaftLog {
     private final Journal journal;
+    private final History history;
     private final LogTail tail;
     private final TermRuns terms = new TermRuns();
     private final DurableMarks marks;
@@ -37,9 +40,10 @@ final class RaftLog {
     /** Something was written since the journal was last told to make all durable. */
     private boolean isFlushOwed;
 
-    RaftLog(Journal journal, RaftConfig config) {
+    RaftLog(Journal journal, RaftConfig config, History history) {
         Recovered recovered = journal.recovered();
         this.journal = journal;
+        this.history = history;
         this.firstIndex = recovered.firstIndex();
         this.lastIndex = recovered.lastIndex();
         this.writtenIndex = lastIndex;
@@ -196,6 +200,12 @@ final class RaftLog {
         }
     }
 
+    /** The log is empty, and what comes next is of that history, with an entry 1 of that term. */
+    void beginHistory(long id, long firstTerm) {
+        Check.that(lastIndex == 0, "a history begins with an empty log", lastIndex, firstIndex);
+        history.begin(id, firstTerm, history.id() == HistoryId.EMPTY ? 0 : writtenPosition);
+    }
+
     /** Whether the log holds the last entry of a snapshot, or the one before its first is that entry. */
     boolean reaches(SnapshotHead head) {
         return head.index() >= firstIndex - 1 && head.index() <= lastIndex && termAt(head.index()) == head.term();
@@ -233,7 +243,8 @@ final class RaftLog {
      */
     int persist() {
         int written = 0;
-        while (writtenIndex < lastIndex) {
+        history.poll(durablePosition);
+        while (writtenIndex < lastIndex && history.isStored()) {
             long last = tail.run(writtenIndex + 1, lastIndex, maxExcerptBytes);
             int length = tail.runLength();
             if (!journal.isReady(length)) {

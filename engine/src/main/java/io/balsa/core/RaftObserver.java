@@ -25,6 +25,9 @@ public interface RaftObserver {
     /** This node is no member any more: a configuration without it is committed. Told once. */
     default void onRemoved(long configurationIndex) {}
 
+    /** This node has no log, and a member of its file belongs to a cluster that does not list it (Rule 35). Told once. */
+    default void onNotListed(int memberId) {}
+
     /** This node begins a new generation: who objected to it before does not any more. */
     default void onReadmitted() {}
 

@@ -6,6 +6,7 @@ import io.balsa.config.RaftConfig;
 import io.balsa.frame.AppendBatch;
 import io.balsa.frame.Envelope;
 import io.balsa.frame.Outbox;
+import io.balsa.incarnation.History;
 import io.balsa.incarnation.KnownIncarnations;
 import io.balsa.incarnation.OwnIncarnation;
 import io.balsa.membership.Configurations;
@@ -37,6 +38,9 @@ final class RaftState {
     final Pledge pledge;
     final OwnIncarnation own;
     final KnownIncarnations lives;
+    final History history;
+    final Bootstrap bootstrap = new Bootstrap(this);
+    final CommittedLogGuard committedLog = new CommittedLogGuard(this);
     final Outbox outbox;
     final AppendBatch incoming;
     final RaftObserver observer;
@@ -67,7 +71,8 @@ final class RaftState {
         nodeId = setup.identity().nodeId();
         config = setup.config();
         observer = setup.observer();
-        log = new RaftLog(setup.journal(), config);
+        history = new History(setup.journal(), setup.restored() != null);
+        log = new RaftLog(setup.journal(), config, history);
         hardState = new HardState(log, recovered.term(), recovered.votedFor());
         configurations = new Configurations(setup.initialMembers(), recovered);
         takenIds = new TakenIds(setup.journal());
@@ -77,7 +82,7 @@ final class RaftState {
         pledge = Pledge.of(setup.journal(), config);
         lives = new KnownIncarnations(setup.journal());
         own = OwnIncarnation.of(nodeId, setup.journal(), setup.names());
-        outbox = new Outbox(setup.transport(), new Envelope(setup.identity(), own, lives));
+        outbox = new Outbox(setup.transport(), new Envelope(setup.identity(), own, lives, history));
         incoming = new AppendBatch(log.tail().buffer());
         commitIndex = log.firstIndex() - 1;
         SnapshotHead restored = setup.restored();
@@ -97,6 +102,7 @@ final class RaftState {
                     head.index(),
                     commitIndex);
             observer.onTruncated(log.firstIndex());
+            history.onLogReplaced();
             log.beginAfter(head);
             configurations.beginAfter(head);
         }
@@ -123,7 +129,19 @@ final class RaftState {
     /** Raises the commit index; it never falls. */
     void commitTo(long index) {
         Check.that(index <= log.lastIndex(), "commit stays within the log", index, log.lastIndex());
+        if (commitIndex == 0 && index > 0) {
+            if (!history.isStored()) {
+                // No state, and so no snapshot, before a restart knows whose it is.
+                return;
+            }
+            history.commit();
+        }
         commitIndex = Math.max(commitIndex, index);
+    }
+
+    /** Any 64 bits, for the name of something new. */
+    long drawName() {
+        return setup.names().getAsLong();
     }
 
     int leaderId() {
@@ -171,7 +189,11 @@ final class RaftState {
      */
     boolean mayCampaign() {
         int openingLength = MembershipCodec.encode(membership()).length;
-        return !isStopping && own.mayVote() && isNeeded() && log.takes(EntryFrame.frameLength(openingLength));
+        return !isStopping
+                && own.mayVote()
+                && bootstrap.isAllowed()
+                && isNeeded()
+                && log.takes(EntryFrame.frameLength(openingLength));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.balsa.core;
 
 import io.balsa.codec.VoteKind;
 import io.balsa.codec.VoteRequestDecoder;
+import io.balsa.incarnation.HistoryId;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +46,7 @@ final class Voter {
 
     /** The vote that entering the request's term would cast: the candidate's id, or 0. */
     int voteIn(VoteRequestDecoder request, int from) {
-        return state.own.mayVote() && isUpToDate(request) ? from : 0;
+        return mayVoteOn(request) && isUpToDate(request) ? from : 0;
     }
 
     /** Answers a request for a real vote, in the present term or an older one. Returns whether it was granted. */
@@ -75,7 +76,7 @@ final class Voter {
 
     /** Why a pre-vote is refused; null when it is granted. */
     private @Nullable VoteRefusal preVoteRefusal(VoteRequestDecoder request, boolean mayYield) {
-        if (!state.own.mayVote()) {
+        if (!mayVoteOn(request)) {
             return VoteRefusal.MAY_NOT_VOTE;
         }
         if (request.term() <= state.term()) {
@@ -93,7 +94,7 @@ final class Voter {
     /** Why a vote is refused; null when it is granted. A later term than ours is one that a leader in contact kept us from entering. */
     private @Nullable VoteRefusal voteRefusal(VoteRequestDecoder request, int from) {
         int votedFor = state.hardState.votedFor();
-        if (!state.own.mayVote()) {
+        if (!mayVoteOn(request)) {
             return VoteRefusal.MAY_NOT_VOTE;
         }
         if (request.term() < state.term()) {
@@ -125,6 +126,12 @@ final class Voter {
     @Nullable
     VoteRefusal refusalOf(int candidate) {
         return refusals.get(candidate);
+    }
+
+    /** A candidate without a history would found a cluster (Rule 35). */
+    private boolean mayVoteOn(VoteRequestDecoder request) {
+        boolean founds = request.lastLogIndex() == 0 && !HistoryId.isCommitted(request.history());
+        return state.own.mayVote() && (!founds || state.bootstrap.isAllowed());
     }
 
     private boolean hearsLeader() {

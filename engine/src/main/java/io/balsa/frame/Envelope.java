@@ -1,6 +1,7 @@
 package io.balsa.frame;
 
 import io.balsa.codec.MessageHeaderEncoder;
+import io.balsa.incarnation.History;
 import io.balsa.incarnation.KnownIncarnations;
 import io.balsa.incarnation.OwnIncarnation;
 import io.balsa.spi.NodeIdentity;
@@ -28,6 +29,7 @@ public final class Envelope {
     private final int nodeId;
     private final OwnIncarnation own;
     private final KnownIncarnations lives;
+    private final History history;
 
     /** Of a client, or a node that remembers nothing. {@code incarnation}: the life of its data directory. */
     public Envelope(NodeIdentity identity, long incarnation) {
@@ -35,6 +37,11 @@ public final class Envelope {
     }
 
     public Envelope(NodeIdentity identity, OwnIncarnation own, KnownIncarnations lives) {
+        this(identity, own, lives, new History());
+    }
+
+    public Envelope(NodeIdentity identity, OwnIncarnation own, KnownIncarnations lives, History history) {
+        this.history = history;
         this.clusterName = identity.clusterName();
         this.clusterId = identity.clusterId();
         this.groupId = identity.groupId();
@@ -73,6 +80,11 @@ public final class Envelope {
         return lives;
     }
 
+    /** Where this node's log comes from. */
+    public History history() {
+        return history;
+    }
+
     /** Highest life of a peer's data directory heard of; 0 for none. */
     public long incarnationOf(int peer) {
         return lives.of(peer);
@@ -83,7 +95,7 @@ public final class Envelope {
         lives.judge(peer, peerIncarnation, 0);
     }
 
-    /** Writes the header of a frame to a member, or to a client (receiver 0), at the beginning of {@code frame}. */
+    /** Writes the header of a frame to a member, or to a client (receiver 0), at the beginning of {@code frame}; and the field {@code history}, where the template has it. */
     public void write(MutableDirectBuffer frame, int receiver, int templateId, int blockLength) {
         header.wrap(frame, 0)
                 .blockLength(blockLength)
@@ -97,5 +109,9 @@ public final class Envelope {
                 .reserved(own.origin())
                 .senderIncarnation(own.number())
                 .receiverIncarnation(receiver == 0 ? 0 : lives.addressOf(receiver));
+        int historyAt = FrameShape.historyOffset(templateId);
+        if (historyAt != FrameShape.NO_HISTORY && historyAt < blockLength) {
+            frame.putLong(LENGTH + historyAt, history.id(), MessageHeaderEncoder.BYTE_ORDER);
+        }
     }
 }

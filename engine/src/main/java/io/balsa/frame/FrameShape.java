@@ -34,20 +34,52 @@ final class FrameShape {
     /** Instead of a length: the template is not spoken on that way. */
     static final int NOT_SPOKEN = -1;
 
+    /** Instead of an offset: the template has no field {@code history}. */
+    static final int NO_HISTORY = -1;
+
     private static final int DATA_HEADER = RequestDecoder.payloadHeaderLength();
 
     private FrameShape() {}
 
     /** Length of the fixed block, as that version has it at least, of what one member says to another. */
     static int ofMember(int templateId, int version) {
+        if (templateId == AppendReplyDecoder.TEMPLATE_ID
+                && version < AppendReplyDecoder.votesWithheldNsSinceVersion()) {
+            return AppendReplyDecoder.votesWithheldNsEncodingOffset();
+        }
+        return inVersion(version, templateId, ofMember(templateId));
+    }
+
+    /** Of each template that has it, {@code history} is the first field of version 5. */
+    private static int inVersion(int version, int templateId, int presentLength) {
+        int historyAt = historyOffset(templateId);
+        boolean endsEarlier = version < AppendEntriesDecoder.historySinceVersion() && historyAt != NO_HISTORY;
+        return endsEarlier && presentLength != NOT_SPOKEN ? historyAt : presentLength;
+    }
+
+    /** Where the block of a template has the field {@code history}. Templates without it only answer or follow those with it. */
+    static int historyOffset(int templateId) {
+        return switch (templateId) {
+            case VoteRequestDecoder.TEMPLATE_ID -> VoteRequestDecoder.historyEncodingOffset();
+            case VoteReplyDecoder.TEMPLATE_ID -> VoteReplyDecoder.historyEncodingOffset();
+            case AppendEntriesDecoder.TEMPLATE_ID -> AppendEntriesDecoder.historyEncodingOffset();
+            case AppendReplyDecoder.TEMPLATE_ID -> AppendReplyDecoder.historyEncodingOffset();
+            case ReadIndexRequestDecoder.TEMPLATE_ID -> ReadIndexRequestDecoder.historyEncodingOffset();
+            case ReadIndexReplyDecoder.TEMPLATE_ID -> ReadIndexReplyDecoder.historyEncodingOffset();
+            case SnapshotOfferDecoder.TEMPLATE_ID -> SnapshotOfferDecoder.historyEncodingOffset();
+            case IntroductionDecoder.TEMPLATE_ID -> IntroductionDecoder.historyEncodingOffset();
+            case ReadmissionDecoder.TEMPLATE_ID -> ReadmissionDecoder.historyEncodingOffset();
+            case WelcomeDecoder.TEMPLATE_ID -> WelcomeDecoder.historyEncodingOffset();
+            default -> NO_HISTORY;
+        };
+    }
+
+    private static int ofMember(int templateId) {
         return switch (templateId) {
             case VoteRequestDecoder.TEMPLATE_ID -> VoteRequestDecoder.BLOCK_LENGTH;
             case VoteReplyDecoder.TEMPLATE_ID -> VoteReplyDecoder.BLOCK_LENGTH;
             case AppendEntriesDecoder.TEMPLATE_ID -> AppendEntriesDecoder.BLOCK_LENGTH;
-            case AppendReplyDecoder.TEMPLATE_ID ->
-                version < AppendReplyDecoder.votesWithheldNsSinceVersion()
-                        ? AppendReplyDecoder.votesWithheldNsEncodingOffset()
-                        : AppendReplyDecoder.BLOCK_LENGTH;
+            case AppendReplyDecoder.TEMPLATE_ID -> AppendReplyDecoder.BLOCK_LENGTH;
             case ReadIndexRequestDecoder.TEMPLATE_ID -> ReadIndexRequestDecoder.BLOCK_LENGTH;
             case ReadIndexReplyDecoder.TEMPLATE_ID -> ReadIndexReplyDecoder.BLOCK_LENGTH;
             case RequestsDecoder.TEMPLATE_ID -> RequestsDecoder.BLOCK_LENGTH;
@@ -74,10 +106,10 @@ final class FrameShape {
     }
 
     /** As {@link #ofMember}, for what a node says to a client. */
-    static int toClient(int templateId) {
+    static int toClient(int templateId, int version) {
         return switch (templateId) {
             case RepliesDecoder.TEMPLATE_ID -> RepliesDecoder.BLOCK_LENGTH;
-            case WelcomeDecoder.TEMPLATE_ID -> WelcomeDecoder.BLOCK_LENGTH;
+            case WelcomeDecoder.TEMPLATE_ID -> inVersion(version, templateId, WelcomeDecoder.BLOCK_LENGTH);
             case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.BLOCK_LENGTH;
             case MessagesDecoder.TEMPLATE_ID -> MessagesDecoder.BLOCK_LENGTH;
             default -> NOT_SPOKEN;

@@ -1,6 +1,8 @@
 package io.balsa.frame;
 
+import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.MessageHeaderDecoder;
+import io.balsa.incarnation.HistoryId;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -70,7 +72,7 @@ public final class ReceivedFrame {
         return switch (speaker) {
             case MEMBER -> FrameShape.ofMember(template, header.version());
             case CLIENT -> FrameShape.ofClient(template);
-            case NODE -> FrameShape.toClient(template);
+            case NODE -> FrameShape.toClient(template, header.version());
         };
     }
 
@@ -105,6 +107,15 @@ public final class ReceivedFrame {
     /** Which life of the receiver's data directory is meant; 0 for any. */
     public long receiverIncarnation() {
         return header.receiverIncarnation();
+    }
+
+    /** The {@link HistoryId} of the sender; {@link HistoryId#UNKNOWN} when the frame has none, or is too short for it. */
+    public long history() {
+        int at = FrameShape.historyOffset(header.templateId());
+        boolean isThere = at != FrameShape.NO_HISTORY
+                && header.version() >= AppendEntriesDecoder.historySinceVersion()
+                && at + Long.BYTES <= Math.min(header.blockLength(), length - Envelope.LENGTH);
+        return isThere ? buffer.getLong(bodyOffset() + at, MessageHeaderDecoder.BYTE_ORDER) : HistoryId.UNKNOWN;
     }
 
     /** Where the fixed block begins. */

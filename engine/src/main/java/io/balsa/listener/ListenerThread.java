@@ -70,6 +70,16 @@ public final class ListenerThread implements RaftListener {
     }
 
     @Override
+    public void onOtherHistory(int nodeId) {
+        tell(() -> listener.onOtherHistory(nodeId));
+    }
+
+    @Override
+    public void onNotListed(int nodeId) {
+        tell(() -> listener.onNotListed(nodeId));
+    }
+
+    @Override
     public void onCatchingUp(long appliedIndex, long committedIndex) {
         tell(() -> listener.onCatchingUp(appliedIndex, committedIndex));
     }

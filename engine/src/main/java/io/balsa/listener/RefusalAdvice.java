@@ -8,7 +8,22 @@ final class RefusalAdvice {
             "Put its newest data directory back. When that is lost, balsa member readmit takes the node in"
                     + " again, as docs/operating.md says";
 
+    /** In the logs of both nodes. */
+    static final String OTHER_HISTORY =
+            "their logs have different histories. They were restored from different backups, or their clusters were"
+                    + " founded separately under one name. Decide which data to keep. Stop each node that has the"
+                    + " other, move its data directory away, and start it empty. If it is a member, it then"
+                    + " gets the data from the leader, after balsa member readmit where its log asks for that; if not,"
+                    + " run balsa member add";
+
     private RefusalAdvice() {}
+
+    /** In the log of an empty node that a member of its file does not list. */
+    static String notListed(int nodeId, String address) {
+        return "Editing balsa.cluster.members adds no member. To join, leave this node running and run balsa member add"
+                + " --config FILE " + nodeId + "=" + address + " with the file of a member. To found a new cluster"
+                + " instead, stop all nodes, delete their data directories, and give them equal lists of members";
+    }
 
     /** In the log of the node that does not listen. */
     static String on(Refusal why) {
@@ -24,7 +39,7 @@ final class RefusalAdvice {
                         + LOST;
             case NO_MEMBER ->
                 "it is no member. The log of the cluster says who is, not the configuration file. If it is to join,"
-                        + " add it to the cluster";
+                        + " run balsa member add";
             case OTHER_CLUSTER ->
                 "it belongs to another cluster. Compare balsa.cluster.name, group-id and the addresses in both files";
         };

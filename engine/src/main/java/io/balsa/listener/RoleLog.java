@@ -99,6 +99,29 @@ public final class RoleLog implements RaftListener {
     }
 
     @Override
+    public void onOtherHistory(int memberId) {
+        LOG.log(
+                System.Logger.Level.ERROR,
+                "{0} and {1} do not listen to each other: {2}",
+                name,
+                nameOf(memberId),
+                RefusalAdvice.OTHER_HISTORY);
+        listener.onOtherHistory(memberId);
+    }
+
+    @Override
+    public void onNotListed(int memberId) {
+        Member self = present == null ? null : present.find(nodeId);
+        LOG.log(
+                System.Logger.Level.ERROR,
+                "{0} does not found a cluster: {1} belongs to one that does not list this node. {2}",
+                name,
+                nameOf(memberId),
+                RefusalAdvice.notListed(nodeId, self == null ? "ADDRESS" : self.address()));
+        listener.onNotListed(memberId);
+    }
+
+    @Override
     public void onCatchingUp(long appliedIndex, long committedIndex) {
         LOG.log(
                 System.Logger.Level.INFO,

@@ -56,6 +56,11 @@ public final class Configurations {
         return history.getLast().membership();
     }
 
+    /** The voters that this node's file names, whatever the log says. */
+    public List<Member> fileVoters() {
+        return file.voters();
+    }
+
     public Quorum quorum() {
         return quorum;
     }

@@ -3,6 +3,9 @@ package io.balsa.offline;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.codec.EntryType;
+import io.balsa.incarnation.History;
+import io.balsa.incarnation.HistoryId;
+import io.balsa.incarnation.NameSource;
 import io.balsa.incarnation.OwnIncarnation;
 import io.balsa.incarnation.Renaming;
 import io.balsa.membership.Configurations;
@@ -23,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
@@ -101,8 +105,13 @@ public final class OfflineLog {
      * @throws IllegalArgumentException when the node cannot go on with these; then its log is as it was
      */
     public void goOnWith(Survivors survivors, int id, Membership file) throws IOException {
-        SurvivingLog log =
-                new SurvivingLog(id, file, journal.recovered(), newestWhole(), journal.note(OwnIncarnation.NOTE));
+        SurvivingLog log = new SurvivingLog(
+                id,
+                file,
+                journal.recovered(),
+                newestWhole(),
+                journal.note(OwnIncarnation.NOTE),
+                journal.note(History.NOTE));
         survivors.check(log);
         Map<Integer, Renaming.Name> others = new TreeMap<>();
         Stream.of(
@@ -169,8 +178,8 @@ public final class OfflineLog {
     }
 
     /**
-     * Makes a backup the state of a node which never ran, in a cluster with these members. Each of them begins with the same backup.
-     * Returns once it is durable.
+     * Makes a backup the state of a node which never ran, in a cluster with these members. Each of them begins with the same backup
+     * and the same voters: nodes that differ in either have different histories, and do not listen to each other. Returns once it is durable.
      *
      * <p>Timers stay, and sessions do not: what their clients did after the backup is not in it, and they might be told of other commands.
      *
@@ -187,6 +196,7 @@ public final class OfflineLog {
             throw new IllegalArgumentException("the journal is in use already");
         }
         SnapshotHead head = beyondLifeBefore(backup, members);
+        History.assign(journal, historyOf(backup, members));
         try (SnapshotStore.Writing writing = snapshots.write(head)) {
             content.state().transferTo(writing.state());
             writing.state().flush();
@@ -211,6 +221,15 @@ public final class OfflineLog {
         long term = RestoredTerms.termAfter(backup.term(), 0);
         return new SnapshotHead(
                 index, term, backup.clusterTimeMs(), index, MembershipCodec.encode(members), backup.id());
+    }
+
+    /** Rule 34. Addresses are left out: the files of one cluster may spell them differently. */
+    private static long historyOf(SnapshotHead backup, Membership members) {
+        long source = LongStream.concat(
+                        LongStream.of(backup.id(), backup.index(), backup.term()),
+                        members.voters().stream().mapToLong(Member::id).sorted())
+                .reduce(0, (sofar, next) -> new NameSource(sofar ^ next).getAsLong());
+        return HistoryId.committed(source);
     }
 
     private void awaitDurable(long position) {

@@ -2,6 +2,8 @@ package io.balsa.offline;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import io.balsa.incarnation.History;
+import io.balsa.incarnation.HistoryId;
 import io.balsa.incarnation.OwnIncarnation;
 import io.balsa.membership.Configurations;
 import io.balsa.membership.MembershipCodec;
@@ -22,6 +24,7 @@ public final class SurvivingLog {
     private final Recovered held;
     private final Configurations configurations;
     private final int generation;
+    private final long history;
     private final Entry last;
     private final Entry committed;
 
@@ -29,10 +32,16 @@ public final class SurvivingLog {
      * @param file   the members as the node's file names them
      * @param newest snapshot; null for none
      * @param note   {@link OwnIncarnation#NOTE}; null for none
+     * @param historyNote {@link History#NOTE}; null for none
      * @throws IllegalArgumentException when the file does not name the node
      */
     public SurvivingLog(
-            int id, Membership file, Recovered held, @Nullable SnapshotHead newest, byte @Nullable [] note) {
+            int id,
+            Membership file,
+            Recovered held,
+            @Nullable SnapshotHead newest,
+            byte @Nullable [] note,
+            byte @Nullable [] historyNote) {
         Member named = file.find(id);
         if (named == null) {
             throw new IllegalArgumentException("balsa.cluster.members does not name node " + id);
@@ -40,6 +49,8 @@ public final class SurvivingLog {
         this.self = named;
         this.held = held;
         generation = OwnIncarnation.generationIn(note);
+        long noted = History.idIn(historyNote);
+        history = HistoryId.isCommitted(noted) ? noted : HistoryId.UNKNOWN;
         configurations = new Configurations(file, held);
         if (newest != null && replaces(newest, held)) {
             configurations.beginAfter(newest);
@@ -81,7 +92,8 @@ public final class SurvivingLog {
 
     /** What the other survivors have to know. */
     public Survivor survivor() {
-        return new Survivor(self.id(), self.address(), last, committed, Math.max(held.term(), last.term()), generation);
+        return new Survivor(
+                self.id(), self.address(), last, committed, Math.max(held.term(), last.term()), generation, history);
     }
 
     /** Whether it has an entry that another node knows to be committed. */

@@ -1,6 +1,7 @@
 package io.balsa.offline;
 
 import io.balsa.config.Address;
+import io.balsa.incarnation.HistoryId;
 import io.balsa.spi.Plausible;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
@@ -15,8 +16,10 @@ import java.util.zip.CRC32C;
  * @param committed the last entry that a snapshot stands for: the node never gives that one up
  * @param term      the latest that it entered
  * @param generation how often it was readmitted
+ * @param history   its committed {@link HistoryId}, or {@link HistoryId#UNKNOWN}
  */
-public record Survivor(int id, String address, Entry last, Entry committed, long term, int generation) {
+public record Survivor(int id, String address, Entry last, Entry committed, long term, int generation, long history) {
+    /** Without a history, which is one more. */
     private static final int PARTS = 9;
 
     /** Names an entry of a log; 0 and 0 for none. */
@@ -42,10 +45,11 @@ public record Survivor(int id, String address, Entry last, Entry committed, long
 
     /** The word. Its checksum covers the name of the cluster too. */
     public String word(String cluster) {
-        String values = Stream.of(
-                        id, address, last.term(), last.index(), committed.term(), committed.index(), term, generation)
-                .map(String::valueOf)
-                .collect(Collectors.joining("/"));
+        String values =
+                Stream.of(id, address, last.term(), last.index(), committed.term(), committed.index(), term, generation)
+                                .map(String::valueOf)
+                                .collect(Collectors.joining("/"))
+                        + (history == HistoryId.UNKNOWN ? "" : "/" + HistoryId.text(history));
         return values + "/" + Long.toHexString(checksumOf(cluster + "/" + values));
     }
 
@@ -53,7 +57,7 @@ public record Survivor(int id, String address, Entry last, Entry committed, long
     public static Survivor parse(String word, String cluster) {
         String[] parts = word.split("/", -1);
         String mistake = word + " names no survivor of " + cluster + ": copy the word as balsa recover printed it";
-        if (parts.length != PARTS) {
+        if (parts.length != PARTS && parts.length != PARTS + 1) {
             throw new IllegalArgumentException(mistake);
         }
         Survivor survivor;
@@ -64,7 +68,8 @@ public record Survivor(int id, String address, Entry last, Entry committed, long
                     Entry.parse(parts[2], parts[3]),
                     Entry.parse(parts[4], parts[5]),
                     Long.parseLong(parts[6]),
-                    Integer.parseInt(parts[7]));
+                    Integer.parseInt(parts[7]),
+                    parts.length == PARTS ? HistoryId.UNKNOWN : HistoryId.committed(Long.parseLong(parts[8], 16)));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(mistake, e);
         }

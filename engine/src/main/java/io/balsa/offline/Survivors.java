@@ -2,6 +2,7 @@ package io.balsa.offline;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import io.balsa.incarnation.HistoryId;
 import io.balsa.incarnation.Renaming;
 import io.balsa.spi.RestoredTerms;
 import java.util.Comparator;
@@ -23,13 +24,21 @@ public final class Survivors {
 
     private final List<Survivor> ranked;
 
-    /** @throws IllegalArgumentException when there is none, or an id or an address stands twice */
+    /** @throws IllegalArgumentException when there is none, an id or an address stands twice, or two have different histories */
     public Survivors(List<Survivor> all) {
         ranked = all.stream().sorted(WORST_FIRST).toList();
         long ids = all.stream().map(Survivor::id).distinct().count();
         long addresses = all.stream().map(Survivor::address).distinct().count();
         if (all.isEmpty() || ids < all.size() || addresses < all.size()) {
             throw new IllegalArgumentException("name each survivor once, and each with an address of its own");
+        }
+        all.forEach(one -> all.forEach(other -> requireOneHistory(one, other)));
+    }
+
+    private static void requireOneHistory(Survivor one, Survivor other) {
+        if (HistoryId.differ(one.history(), other.history())) {
+            throw new IllegalArgumentException("the logs of node " + one.id() + " and node " + other.id()
+                    + " began with different bootstraps or backups" + LEAVE_OUT);
         }
     }
 

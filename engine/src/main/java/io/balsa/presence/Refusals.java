@@ -36,11 +36,22 @@ public final class Refusals {
         }
     }
 
+    /** A frame was dropped because its sender has another history. */
+    public void onOtherHistory(int sender) {
+        if (isNews(sender, Refusal.OTHER_CLUSTER)) {
+            listener.onOtherHistory(sender);
+        }
+    }
+
     private void tell(int sender, Refusal why) {
-        int who = told.containsKey(sender) || told.size() < MOST_KNOWN ? sender : STRANGER;
-        if (told.computeIfAbsent(who, any -> EnumSet.noneOf(Refusal.class)).add(why)) {
+        if (isNews(sender, why)) {
             listener.onRefused(sender, why);
         }
+    }
+
+    private boolean isNews(int sender, Refusal why) {
+        int who = told.containsKey(sender) || told.size() < MOST_KNOWN ? sender : STRANGER;
+        return told.computeIfAbsent(who, any -> EnumSet.noneOf(Refusal.class)).add(why);
     }
 
     /** A member objects to this node. */

@@ -3,13 +3,19 @@ package io.balsa.turn;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.Refusal;
+import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.codec.IntroductionDecoder;
+import io.balsa.codec.ReadIndexReplyDecoder;
+import io.balsa.codec.ReadIndexRequestDecoder;
 import io.balsa.codec.ReadmissionDecoder;
 import io.balsa.codec.ReadmissionReplyDecoder;
+import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.frame.Envelope;
 import io.balsa.frame.ReceivedFrame;
 import io.balsa.frame.ReceivedFrame.Speaker;
+import io.balsa.incarnation.History;
+import io.balsa.incarnation.HistoryId;
 import io.balsa.incarnation.KnownIncarnations.Verdict;
 import io.balsa.node.DropReason;
 import io.balsa.node.LoopCounters;
@@ -31,6 +37,12 @@ public final class Admission {
 
         /** A member means an earlier life of this node, so that everything it says is dropped until it hears of this one. */
         void onMistaken(int nodeId);
+
+        /** A node reports a history that is not this node's, and does not conflict with it: one of the two has none yet. */
+        default void onHistory(int nodeId, long history) {}
+
+        /** A frame was dropped because its sender's log began with another bootstrap or backup. */
+        default void onOtherHistory(int nodeId) {}
 
         /** A frame of that member was admitted. */
         default void onHeard(int nodeId) {}
@@ -83,7 +95,7 @@ public final class Admission {
 
     /** The template of a frame from a member, or -1 when it was dropped. */
     public int admitPeer(DirectBuffer frame, int offset, int length) {
-        if (!isForThisGroup(frame, offset, length)) {
+        if (!isForThisGroup(frame, offset, length) || !isOfThisHistory()) {
             return -1;
         }
         int sender = received.sender();
@@ -102,6 +114,42 @@ public final class Admission {
         versions.onHeard(sender, received.version());
         events.onHeard(sender);
         return template;
+    }
+
+    /** Rule 34. Comes before the check of incarnations, so that a directory of another cluster is never noted as a member's. */
+    private boolean isOfThisHistory() {
+        History history = envelope.history();
+        long own = history.id();
+        long theirs = received.history();
+        if (theirs == own || theirs == HistoryId.UNKNOWN) {
+            return true;
+        }
+        if (!HistoryId.isSound(theirs)) {
+            return refuse(DropReason.MALFORMED);
+        }
+        if (!HistoryId.differ(own, theirs)) {
+            if (HistoryId.isCommitted(theirs)) {
+                history.commit();
+            }
+            events.onHistory(received.sender(), theirs);
+            return true;
+        }
+        if (!HistoryId.isCommitted(own)) {
+            return true;
+        }
+        if (HistoryId.isCommitted(theirs)) {
+            events.onOtherHistory(received.sender());
+            return refuse(DropReason.CLUSTER);
+        }
+        // The sender has the entries of a first leader that lost. It may vote and follow, but not lead.
+        return isHarmless(received.template()) || refuse(DropReason.CLUSTER);
+    }
+
+    private static boolean isHarmless(int template) {
+        return template == VoteReplyDecoder.TEMPLATE_ID
+                || template == AppendReplyDecoder.TEMPLATE_ID
+                || template == ReadIndexRequestDecoder.TEMPLATE_ID
+                || template == ReadIndexReplyDecoder.TEMPLATE_ID;
     }
 
     private static boolean isHeardFromAnybody(int template) {

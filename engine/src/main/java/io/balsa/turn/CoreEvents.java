@@ -141,6 +141,27 @@ final class CoreEvents implements RaftObserver, Admission.Events {
     }
 
     @Override
+    public void onHistory(int nodeId, long history) {
+        if (raft != null) {
+            raft.members().onHistory(nodeId, history);
+        }
+    }
+
+    @Override
+    public void onOtherHistory(int nodeId) {
+        if (raft != null) {
+            // So that a node which is no member here hears of this history, and reports it too.
+            raft.members().onStranger(nodeId);
+        }
+        refusals.onOtherHistory(nodeId);
+    }
+
+    @Override
+    public void onNotListed(int memberId) {
+        listener.onNotListed(memberId);
+    }
+
+    @Override
     public void onRefusedBy(int nodeId, Refusal why) {
         refusals.onRefusedBy(nodeId, why);
     }

@@ -121,7 +121,8 @@ final class NodeSnapshots implements SnapshotFetch.Target {
     /** What is fetched may end with an entry of this term, and so the term is durable first (Rule 1). */
     void onOffer(int leader, SnapshotOfferDecoder offer) {
         Raft raft = context.raft();
-        if (offer.term() == raft.term() && raft.isTermDurable() && leader == context.leaderId()) {
+        boolean isOfLeader = offer.term() == raft.term() && raft.isTermDurable() && leader == context.leaderId();
+        if (isOfLeader && raft.admitsSnapshot(offer.index(), offer.indexTerm())) {
             fetch.onOffer(leader, offer, context.clock().nowNs());
         }
     }

@@ -337,6 +337,7 @@ class ReconfigurationTest {
     void aMemberIsToldOfItsRemoval() {
         Scripted member = Scripted.of(3);
         Membership others = Membership.of(Scripted.members(3).voters().subList(1, 3));
+        member.hears(2, Message.Append.of(1).commit(1).with(List.of(configuration(1, 1, Scripted.members(3)))));
         member.hears(2, new Message.Introduction(9, 4, false, others));
         assertThat(member.removedAt).as("not committed").isEmpty();
         member.hears(2, new Message.Introduction(9, 4, true, others));

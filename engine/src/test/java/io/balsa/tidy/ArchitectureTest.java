@@ -45,7 +45,7 @@ class ArchitectureTest {
         "node, api codec config spi frame core jvm loop call request presence metrics service membership message",
         "turn, api codec config spi incarnation frame core jvm loop call request presence snapshot listener metrics"
                 + " service message node",
-        "client, api codec config spi frame jvm loop call request service message"
+        "client, api codec config spi incarnation frame jvm loop call request service message"
     })
     void importsRunOneWay(String name, String allowed) {
         String[] packages =

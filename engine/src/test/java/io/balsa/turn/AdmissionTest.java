@@ -162,8 +162,10 @@ class AdmissionTest {
 
     @Test
     void blocksThatDoNotFitAreDropped() {
-        header.blockLength(VoteReplyEncoder.BLOCK_LENGTH - 1);
+        header.blockLength(VoteReplyEncoder.historyEncodingOffset() - 1);
         assertDropped(DropReason.MALFORMED);
+        header.version(VoteReplyEncoder.historySinceVersion()).blockLength(VoteReplyEncoder.BLOCK_LENGTH - 1);
+        assertThat(admit()).isNegative();
         header.blockLength(VoteReplyEncoder.BLOCK_LENGTH + 1);
         assertThat(admit()).isNegative();
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.config.SnapshotConfig;
+import io.balsa.incarnation.History;
 import io.balsa.incarnation.OwnIncarnation;
 import io.balsa.offline.OfflineLog;
 import io.balsa.offline.SurvivingLog;
@@ -77,7 +78,13 @@ class SurvivorsTest {
     private Survivor survivor(int id) {
         try (MemoryJournal journal = cluster.open(id)) {
             var newest = cluster.store(id).list().stream().findFirst().orElse(null);
-            return new SurvivingLog(id, FILE, journal.recovered(), newest, journal.note(OwnIncarnation.NOTE))
+            return new SurvivingLog(
+                            id,
+                            FILE,
+                            journal.recovered(),
+                            newest,
+                            journal.note(OwnIncarnation.NOTE),
+                            journal.note(History.NOTE))
                     .survivor();
         }
     }
@@ -240,7 +247,8 @@ class SurvivorsTest {
         Survivor best = survivor(BEST);
         Survivor.Entry other =
                 new Survivor.Entry(best.last().term() - 1, best.last().index());
-        Survivor apart = new Survivor(WORST, MemoryNetwork.address(WORST), other, other, best.term(), 0);
+        Survivor apart =
+                new Survivor(WORST, MemoryNetwork.address(WORST), other, other, best.term(), 0, best.history());
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> recover(new Survivors(List.of(best, apart)), BEST))
                 .withMessageContaining("node 1 has a snapshot of entries that node 3 lacks");

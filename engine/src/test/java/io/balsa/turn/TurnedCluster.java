@@ -39,6 +39,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,9 @@ final class TurnedCluster {
     final Map<Integer, Node> nodes = new TreeMap<>();
     /** Wraps the transport of each node that starts from now on. */
     UnaryOperator<Transport> aroundTransports = UnaryOperator.identity();
+
+    /** Makes the listener of each node that starts from now on, by its id. */
+    IntFunction<RaftListener> listeners = id -> new RaftListener() {};
 
     private final Map<Integer, MemoryDisk> disks = new TreeMap<>();
     private final RaftConfig raft;
@@ -92,7 +96,7 @@ final class TurnedCluster {
                     journal,
                     transport,
                     service,
-                    new RaftListener() {},
+                    listeners.apply(id),
                     clock.clocks(31L * id + 1009L * lives++),
                     setup(id, journal, service)));
             this.calls = loop.desk().forms();
@@ -252,6 +256,16 @@ final class TurnedCluster {
                 new OfflineLog(journal, this::wallMs).beginWith(backup, content, MemoryNetwork.membership(size));
             }
             start(id);
+        }
+    }
+
+    /** The directory of a node that does not run is replaced by a new one with notes, which begins with the newest snapshot of that store. */
+    void restore(int id, MemorySnapshotStore backups, Membership members) throws IOException {
+        SnapshotHead backup = backups.list().getFirst();
+        empty(id);
+        try (SnapshotStore.Content content = backups.open(backup);
+                MemoryJournal journal = open(id)) {
+            new OfflineLog(journal, this::wallMs).beginWith(backup, content, members);
         }
     }
 

@@ -2,6 +2,7 @@ package io.balsa.server.cli;
 
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
+import io.balsa.incarnation.History;
 import io.balsa.incarnation.OwnIncarnation;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.journal.JournalConfig;
@@ -58,7 +59,8 @@ record StoppedNode(BalsaConfig config) {
                 cluster.initialMembers(),
                 JournalDump.held(directory()),
                 SnapshotFiles.newest(directory()),
-                JournalDump.note(directory(), OwnIncarnation.NOTE));
+                JournalDump.note(directory(), OwnIncarnation.NOTE),
+                JournalDump.note(directory(), History.NOTE));
     }
 
     /** Where {@link #copy} puts it. */

@@ -234,6 +234,10 @@ final class Diagnosis {
         if (own == leader) {
             return "";
         }
+        if (leader.text("member" + member.id() + "_refused").equals("other_cluster")) {
+            return "takes no part: its data is of another cluster, bootstrap or backup than the leader's; its log says"
+                    + " what to do";
+        }
         if (!isHeard(member.id())) {
             return "runs, but the leader does not hear it: see that UDP gets through in both directions";
         }
@@ -263,7 +267,7 @@ final class Diagnosis {
             case "older_data" -> "takes no part: its data directory is an older copy" + LOST_DATA;
             case "other_data" -> "takes no part: its data directory is not the one it had" + LOST_DATA;
             case "twice" -> "takes no part: another process runs, or ran, from a copy of its data directory";
-            case "no_member" -> "takes no part: the others do not count it among the members";
+            case "no_member" -> "takes no part: the others do not count it among the members; balsa member add adds it";
             default -> "takes no part: the others belong to another cluster";
         };
     }

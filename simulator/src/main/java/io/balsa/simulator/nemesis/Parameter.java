@@ -77,7 +77,14 @@ public enum Parameter {
     /** 1: the state machine sends messages to sessions, if there are any. */
     MESSAGES(0, 0, 1),
     /** After which a session without commands ends; 0: the default, which only a jump of a clock reaches. */
-    SESSION_MS(0, 0, 30_000);
+    SESSION_MS(0, 0, 30_000),
+    /** Times the election timeout: how long empty nodes wait for all members before a majority founds the cluster. */
+    BOOTSTRAP_WAIT_TIMES(1, 0, 20),
+    /**
+     * A mistake of an operator, played on another cluster after the run. 1: grown by editing the files; 2: restored from different
+     * backups; 3: founded again without one node; 4: restored again without one node; 0: none.
+     */
+    PROVISIONING(0, 0, 4);
 
     /** Drawn apart from all others: what else a seed gives does not depend on them. */
     static final Set<Parameter> OF_SNAPSHOTS =
@@ -91,6 +98,8 @@ public enum Parameter {
         APART.add(LEASE_DRIFT_PPM);
         APART.add(MESSAGES);
         APART.add(SESSION_MS);
+        APART.add(BOOTSTRAP_WAIT_TIMES);
+        APART.add(PROVISIONING);
     }
 
     private static final double SIMPLE = 0.4;

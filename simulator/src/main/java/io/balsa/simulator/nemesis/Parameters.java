@@ -179,7 +179,10 @@ public final class Parameters {
                 .tailBytes(tailBytes())
                 .tailEntries(1 << get(Parameter.TAIL_ENTRIES_LOG2))
                 .changes(new RaftConfig.Changes(
-                        LEARNER_TIMEOUTS * electionNs, LEARNER_SILENCES * electionNs, PRIORITY_DELAYS * electionNs))
+                                LEARNER_TIMEOUTS * electionNs,
+                                LEARNER_SILENCES * electionNs,
+                                PRIORITY_DELAYS * electionNs)
+                        .bootstrapWaitNs(get(Parameter.BOOTSTRAP_WAIT_TIMES) * electionNs))
                 .leaseClockDriftNs(us(Parameter.LEASE_DRIFT_PPM))
                 .build();
     }
