@@ -14,6 +14,7 @@ import io.balsa.simulator.machine.DiskFaults;
 import io.balsa.simulator.machine.DiskPace;
 import io.balsa.simulator.machine.Event;
 import io.balsa.simulator.machine.EventQueue;
+import io.balsa.simulator.machine.OfflineRestore;
 import io.balsa.simulator.machine.PageCache;
 import io.balsa.simulator.machine.Process;
 import io.balsa.simulator.machine.Rehearsal;
@@ -26,6 +27,7 @@ import io.balsa.spi.Recovered;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -119,7 +121,6 @@ final class Host implements Caller {
         boolean isPageCache = options.durability() == Durability.PAGE_CACHE;
         restsOnPages |= isPageCache;
         faults.keepsPages(restsOnPages);
-        Process.Machine machine = new Process.Machine(time, simulation.wires(), store, snapshots, pace, clock);
         Process.Settings settings = settings(options);
         Replica made = new Replica(simulation, node, options.stateMachine());
         Observers observers = simulation.observers();
@@ -127,7 +128,7 @@ final class Host implements Caller {
         Process.Listeners listeners =
                 new Process.Listeners(made, new Told(), observers.journalObserver(node), this::wake);
         try {
-            Process begun = Process.start(machine, settings, listeners, chance.branch(LIVES + lives));
+            Process begun = Process.start(machine(), settings, listeners, chance.branch(LIVES + lives));
             process = begun;
             replica = made;
             isUp = true;
@@ -147,6 +148,15 @@ final class Host implements Caller {
             observers.onRefused(node);
         }
         return isUp;
+    }
+
+    private Process.Machine machine() {
+        return new Process.Machine(time, simulation.wires(), store, snapshots, pace, clock);
+    }
+
+    /** Its disk is empty, and gets the backup. */
+    void restore(OfflineRestore backup, LongSupplier wallMs) {
+        backup.into(machine(), identity(), node.options().journal(), node.initialMembers(), wallMs);
     }
 
     private Process.Settings settings(NodeOptions options) {

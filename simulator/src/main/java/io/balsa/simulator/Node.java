@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 public final class Node {
     private final Simulation simulation;
     private final int id;
-    private final Membership initialMembers;
     private final Host host;
     private final Storage storage;
+    private Membership initialMembers;
     private NodeOptions options;
 
     Node(Simulation simulation, int id, Membership initialMembers, EventQueue time, Chance chance) {
@@ -357,6 +357,14 @@ public final class Node {
     @Nullable
     Hearer hearer() {
         return host.hearer();
+    }
+
+    void initialMembers(Membership edited) {
+        initialMembers = edited;
+    }
+
+    Host host() {
+        return host;
     }
 
     Caller caller() {

@@ -77,7 +77,7 @@ public final class Simulation implements AutoCloseable {
         allNodes.forEach(Node::start);
     }
 
-    private Node add(int id, Membership initial) {
+    Node add(int id, Membership initial) {
         Node node = new Node(this, id, initial, time, chance.branch(NODES + id));
         nodes.put(id, node);
         allNodes = List.copyOf(nodes.values());

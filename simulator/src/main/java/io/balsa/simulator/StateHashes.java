@@ -7,8 +7,18 @@ final class StateHashes {
     private long[] hashes = new long[256];
     private boolean[] isKnown = new boolean[256];
 
+    private boolean isIgnored;
+
+    /** From now on an index names no state: there may be several clusters. */
+    void ignore() {
+        isIgnored = true;
+    }
+
     /** Whether no node had another hash after that index. */
     boolean agree(long index, long hash) {
+        if (isIgnored) {
+            return true;
+        }
         int at = Math.toIntExact(index);
         if (at >= hashes.length) {
             int larger = Math.max(2 * hashes.length, at + 1);

@@ -39,6 +39,7 @@ class ImportsTest {
                                 "io.balsa.membership",
                                 "io.balsa.message",
                                 "io.balsa.node",
+                                "io.balsa.offline",
                                 "io.balsa.turn",
                                 "io.balsa.call",
                                 "io.balsa.request",

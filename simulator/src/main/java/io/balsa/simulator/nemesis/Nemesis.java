@@ -22,6 +22,7 @@ public final class Nemesis {
     private static final int READMISSIONS = 1 << 13;
     private static final int LEARNERS = 1 << 14;
     private static final int EXPIRY = 1 << 15;
+    private static final int PROVISIONING = 1 << 16;
     private static final int MISTYPED_ADDRESSES = 1 << 20;
     private static final long MIN_GAP_MS = 100;
     private static final long MAX_GAP_MS = 6_000;
@@ -54,6 +55,7 @@ public final class Nemesis {
     public static Plan draw(long seed, int nodes) {
         Plan plan = drawLastingSessions(seed, nodes);
         plan = plan.and(MemberMistakes.draw(new Chance(seed).branch(MISTYPED_ADDRESSES), plan));
+        plan = withProvisioningMistake(plan, new Chance(seed).branch(PROVISIONING));
         boolean hasSessions = plan.parameters().get(Parameter.SESSIONS) != 0;
         return hasSessions ? withShortSessions(plan, new Chance(seed).branch(EXPIRY)) : plan;
     }
@@ -72,6 +74,12 @@ public final class Nemesis {
         plan = new LeaseTrouble(new Chance(seed).branch(LEASES), plan).draw();
         plan = plan.and(new ReadmissionTrouble(new Chance(seed).branch(READMISSIONS), plan).draw());
         return plan.and(new LearnerTrouble(new Chance(seed).branch(LEARNERS), plan).draw());
+    }
+
+    /** In one plan of four. */
+    private static Plan withProvisioningMistake(Plan plan, Chance chance) {
+        int mistake = chance.below(4) == 0 ? 1 + chance.below(Parameter.PROVISIONING.most()) : 0;
+        return plan.with(plan.parameters().with(Parameter.PROVISIONING, mistake));
     }
 
     /** In one plan of three a session ends after a few election timeouts, so that it does while its client is cut off or waits for a leader. */

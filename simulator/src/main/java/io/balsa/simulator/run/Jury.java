@@ -2,6 +2,7 @@ package io.balsa.simulator.run;
 
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.check.Checkers;
+import io.balsa.simulator.check.OneHistory;
 import io.balsa.simulator.nemesis.Demand;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,7 @@ public final class Jury {
     /** Names of all judges: every checker, those who look at clients or at whole runs, and every {@link Demand}. */
     public static List<String> judges() {
         List<String> judges = new ArrayList<>(Checkers.names());
-        judges.addAll(List.of(ORACLE, LINEARIZABILITY, DETERMINISM));
+        judges.addAll(List.of(OneHistory.NAME, ORACLE, LINEARIZABILITY, DETERMINISM));
         judges.addAll(Demand.words());
         return judges;
     }

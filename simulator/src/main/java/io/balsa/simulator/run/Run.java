@@ -24,10 +24,12 @@ public final class Run {
 
     private final Plan plan;
     private final Jury jury;
+    private final Consumer<Simulation> tell;
     private final Consumer<Simulation> onBegin;
     private final Tally tally = new Tally();
 
-    private Run(Plan plan, Jury jury, Consumer<Simulation> onBegin) {
+    private Run(Plan plan, Jury jury, Consumer<Simulation> tell, Consumer<Simulation> onBegin) {
+        this.tell = tell;
         this.plan = plan;
         this.jury = jury;
         this.onBegin = onBegin;
@@ -62,7 +64,7 @@ public final class Run {
     }
 
     private static Result of(Plan plan, Jury jury) {
-        return new Run(plan, jury, simulation -> {}).play();
+        return new Run(plan, jury, simulation -> {}, simulation -> {}).play();
     }
 
     /**
@@ -73,19 +75,23 @@ public final class Run {
     public static Result told(
             Plan plan, boolean withMessages, Consumer<String> listener, Consumer<Simulation> onBegin) {
         Consumer<Simulation> tell = simulation -> simulation.tell(listener, withMessages);
-        return new Run(plan, Jury.EVERYBODY, tell.andThen(onBegin)).play();
+        return new Run(plan, Jury.EVERYBODY, tell, onBegin).play();
     }
 
     private Result play() {
         try (Simulation simulation =
                 new Simulation(plan.seed(), plan.parameters().options())) {
             Result.Failure failure = null;
+            long mistakeHash = 0;
             try {
                 play(simulation);
+                if (plan.parameters().get(Parameter.PROVISIONING) != 0) {
+                    mistakeHash = ProvisioningMistakes.play(plan.seed(), plan.parameters(), tell);
+                }
             } catch (RuntimeException | AssertionError e) {
                 failure = failureOf(e);
             }
-            return new Result(plan, failure, simulation.traceHash(), simulation.nowNs(), tally);
+            return new Result(plan, failure, simulation.traceHash() ^ mistakeHash, simulation.nowNs(), tally);
         }
     }
 
@@ -97,7 +103,7 @@ public final class Run {
         if (parameters.get(Parameter.MESSAGES) != 0) {
             simulation.hearing.begin();
         }
-        onBegin.accept(simulation);
+        tell.andThen(onBegin).accept(simulation);
         jury.watch(simulation);
         Judge judge = new Judge(simulation, jury);
         simulation.observe(tally);

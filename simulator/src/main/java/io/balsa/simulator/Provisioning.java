@@ -1,0 +1,43 @@
+package io.balsa.simulator;
+
+import io.balsa.api.Membership;
+import io.balsa.simulator.machine.OfflineRestore;
+import java.util.function.LongSupplier;
+
+/**
+ * What an operator does to files and directories outside of the protocol. It can give one simulation several clusters of one name, so the
+ * states of nodes are no longer compared by their indexes.
+ */
+public final class Provisioning {
+    private final Simulation simulation;
+    private final LongSupplier wallMs;
+
+    /** @param wallMs the operator's clock, from which the terms of a restored cluster follow */
+    public Provisioning(Simulation simulation, LongSupplier wallMs) {
+        this.simulation = simulation;
+        this.wallMs = wallMs;
+        simulation.stateHashes().ignore();
+        simulation.resultHashes().ignore();
+    }
+
+    /** Writes the members into a node's configuration file, for its next start. Adds a machine that is down where there is none of that id. */
+    public Node editFile(int id, Membership members) {
+        Node node = simulation.has(id) ? simulation.node(id) : simulation.add(id, members);
+        node.initialMembers(members);
+        simulation.note(
+                "the file of node %d names %d members", id, members.all().size());
+        return node;
+    }
+
+    /** As {@code balsa backup}: the newest snapshot of a node, which must have one. */
+    public OfflineRestore backup(Node node) {
+        return OfflineRestore.ofNewest(node.host().snapshots);
+    }
+
+    /** As {@code balsa restore}, after the node was killed and its directory deleted. */
+    public void restore(Node node, OfflineRestore backup) {
+        node.wipe();
+        simulation.note("node %d is restored from the backup of index %d", node.id(), backup.index());
+        node.host().restore(backup, wallMs);
+    }
+}

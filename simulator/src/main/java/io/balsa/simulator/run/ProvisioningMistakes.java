@@ -1,0 +1,267 @@
+package io.balsa.simulator.run;
+
+import io.balsa.api.Membership;
+import io.balsa.api.MembershipChange;
+import io.balsa.simulator.BrokenNodeException;
+import io.balsa.simulator.ClusterCall;
+import io.balsa.simulator.Node;
+import io.balsa.simulator.Provisioning;
+import io.balsa.simulator.Registers;
+import io.balsa.simulator.Simulation;
+import io.balsa.simulator.SimulationOptions;
+import io.balsa.simulator.check.OneHistory;
+import io.balsa.simulator.machine.Chance;
+import io.balsa.simulator.machine.OfflineRestore;
+import io.balsa.simulator.nemesis.Demand;
+import io.balsa.simulator.nemesis.LivenessException;
+import io.balsa.simulator.nemesis.Parameter;
+import io.balsa.simulator.nemesis.Parameters;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operator's mistake with files or backups ({@link Parameter#PROVISIONING}), and the documented way out. It is played in a simulation of
+ * its own, because it makes several clusters of one name. Sizes, orders, delays and power cuts are drawn from the plan's seed.
+ */
+final class ProvisioningMistakes {
+    private static final int BRANCH = 1 << 17;
+    private static final int EDITED_FILES = 1;
+    private static final int MIXED_RESTORE = 2;
+    private static final int FOUNDED_TWICE = 3;
+
+    // In election timeouts.
+    private static final int BOOTSTRAP_WAIT = 10;
+    private static final int QUIET = 12;
+    private static final int PATIENCE = 100;
+
+    private static final long OPERATOR_STEP_MS = 60_000;
+
+    private final Simulation simulation;
+    private final Chance chance;
+    private final Provisioning provisioning;
+    private final OneHistory checker;
+    private final long electionNs;
+    private long wallMs = Duration.ofDays(20_000).toMillis();
+    private long lastValue;
+
+    private ProvisioningMistakes(Simulation simulation, Chance chance, long electionNs) {
+        this.simulation = simulation;
+        this.chance = chance;
+        this.electionNs = electionNs;
+        provisioning = new Provisioning(simulation, () -> wallMs += OPERATOR_STEP_MS);
+        checker = new OneHistory(simulation);
+    }
+
+    /** @return the trace hash */
+    static long play(long seed, Parameters drawn, Consumer<Simulation> onBegin) {
+        Chance chance = new Chance(seed).branch(BRANCH);
+        int mistake = drawn.get(Parameter.PROVISIONING);
+        Parameters parameters = Parameters.SIMPLEST
+                .with(Parameter.NODES, mistake == EDITED_FILES ? 1 + chance.below(2) : 3)
+                .with(Parameter.BOOTSTRAP_WAIT_TIMES, BOOTSTRAP_WAIT)
+                .with(Parameter.SEGMENT_BYTES, 8_192)
+                .with(Parameter.SNAPSHOT_LOG_BYTES, (int) chance.between(2_048, 32_768))
+                .with(Parameter.DELAY_SPREAD_US, drawn.get(Parameter.DELAY_SPREAD_US))
+                .with(Parameter.MAX_SYNC_US, drawn.get(Parameter.MAX_SYNC_US));
+        try (Simulation simulation = new Simulation(seed, parameters.options())) {
+            onBegin.accept(simulation);
+            simulation.tell(() -> "--- another cluster, and a mistake of its operator");
+            ProvisioningMistakes play =
+                    new ProvisioningMistakes(simulation, chance, parameters.ns(Parameter.ELECTION_MS));
+            switch (mistake) {
+                case EDITED_FILES -> play.growByEditingFiles();
+                case MIXED_RESTORE -> play.restoreFromDifferentBackups();
+                case FOUNDED_TWICE -> play.foundAgainWithoutOneNode();
+                default -> play.restoreAgainWithoutOneNode();
+            }
+            return simulation.traceHash();
+        }
+    }
+
+    /** The new nodes are a majority of their files. The old ones start within the wait, or after it. */
+    private void growByEditingFiles() {
+        List<Node> old = simulation.nodes();
+        write(old, "the first bootstrap");
+        old.forEach(Node::stop);
+        Membership grown = SimulationOptions.of(2 * old.size() + 1).members();
+        List<Node> added = new ArrayList<>();
+        for (int id = old.size() + 1; id <= grown.all().size(); id++) {
+            added.add(provisioning.editFile(id, grown));
+        }
+        old.stream().filter(node -> chance.happens(0.5)).forEach(node -> provisioning.editFile(node.id(), grown));
+        added.forEach(Node::start);
+        if (chance.happens(0.25)) {
+            write(added, "the second bootstrap");
+            old.forEach(Node::start);
+            staysApart(added);
+            return;
+        }
+        checker.forbidFounding();
+        simulation.advance(Duration.ofNanos(chance.between(0, (BOOTSTRAP_WAIT - 4) * electionNs)));
+        old.forEach(Node::start);
+        pass(BOOTSTRAP_WAIT);
+        cutPowerOfOne(added);
+        pass(BOOTSTRAP_WAIT + QUIET);
+        added.forEach(node -> add(node, old));
+        requireOneCluster();
+    }
+
+    private void restoreFromDifferentBackups() {
+        List<Node> all = simulation.nodes();
+        List<OfflineRestore> backups = new ArrayList<>(List.of(backup(), backup()));
+        OfflineRestore odd = backups.remove(chance.below(2));
+        List<Node> majority = new ArrayList<>(all);
+        Node stray = majority.remove(chance.below(all.size()));
+        for (Node node : all) {
+            provisioning.restore(node, node == stray ? odd : backups.getFirst());
+            checker.origin(node, node == stray ? "one backup" : "another backup");
+        }
+        if (chance.happens(0.5)) {
+            stray.start();
+        }
+        majority.forEach(Node::start);
+        write(majority, "another backup");
+        takeIn(stray, majority);
+    }
+
+    /** The third node has not heard the others, or lost its note of them, so it cannot tell that their directories are new. */
+    private void foundAgainWithoutOneNode() {
+        write(simulation.nodes(), "the first bootstrap");
+        List<Node> majority = new ArrayList<>(simulation.nodes());
+        Node stray = leaveOut(majority);
+        majority.forEach(Node::wipe);
+        majority.forEach(Node::start);
+        write(majority, "the second bootstrap");
+        takeIn(stray, majority);
+    }
+
+    /** One history, and two pasts: the third node may be overwritten, or stop, but not go on with its own state. */
+    private void restoreAgainWithoutOneNode() {
+        OfflineRestore backup = backup();
+        List<Node> majority = new ArrayList<>(simulation.nodes());
+        majority.forEach(node -> provisioning.restore(node, backup));
+        majority.forEach(Node::start);
+        write(majority, "the backup");
+        majority.forEach(Node::takeSnapshot);
+        pass(1);
+        Node stray = leaveOut(majority);
+        majority.forEach(node -> provisioning.restore(node, backup));
+        majority.forEach(Node::start);
+        write(majority, "the backup");
+        stray.start();
+        try {
+            pass(QUIET);
+        } catch (BrokenNodeException stopped) {
+            if (stray.isUp() || !String.valueOf(stopped.getMessage()).contains("stops serving")) {
+                throw stopped;
+            }
+        }
+        pass(QUIET);
+        checker.requireStateOf(leader(majority));
+    }
+
+    private Node leaveOut(List<Node> nodes) {
+        Node stray = nodes.remove(chance.below(nodes.size()));
+        stray.stop();
+        stray.storage().deleteNote("members");
+        return stray;
+    }
+
+    /** The node runs with its other history, and is then started empty. */
+    private void takeIn(Node stray, List<Node> majority) {
+        if (!stray.isUp()) {
+            stray.start();
+        }
+        staysApart(majority);
+        stray.wipe();
+        stray.start();
+        requireOneCluster();
+    }
+
+    private void staysApart(List<Node> cluster) {
+        pass(QUIET);
+        cutPowerOfOne(simulation.nodes());
+        pass(QUIET);
+        checker.requireStateOf(leader(cluster));
+    }
+
+    private void cutPowerOfOne(List<Node> nodes) {
+        Node victim = nodes.get(chance.below(nodes.size()));
+        victim.powerCut();
+        simulation.advance(Duration.ofNanos(chance.between(0, 2 * electionNs)));
+        victim.start();
+    }
+
+    private OfflineRestore backup() {
+        write(simulation.nodes(), "the first bootstrap");
+        Node node = simulation.nodes().get(chance.below(simulation.nodes().size()));
+        node.takeSnapshot();
+        pass(1);
+        return provisioning.backup(node);
+    }
+
+    /** Few writes or many, so that logs differ in length and some are purged. Each value is written once. */
+    private void write(List<Node> cluster, String origin) {
+        for (long left = chance.between(1, chance.happens(0.5) ? 10 : 300); left > 0; left--) {
+            Node leader = leader(cluster);
+            lastValue++;
+            simulation.await(simulation.client(leader.id()).propose(Registers.write(lastValue % 3, lastValue)));
+        }
+        pass(2);
+        cluster.forEach(node -> checker.origin(node, origin));
+    }
+
+    private void add(Node node, List<Node> old) {
+        Duration timeout = Duration.ofNanos(PATIENCE * electionNs);
+        Node leader = leader(old);
+        long from = leader.raft() == null ? 0 : leader.raft().members().configurationIndex();
+        ClusterCall call =
+                leader.changeMembers(MembershipChange.from(from).put(SimulationOptions.member(node.id())), timeout);
+        demand(Demand.NO_CHANGE_UNDER_WAY, call::isDone);
+    }
+
+    private Node leader(List<Node> cluster) {
+        demand(Demand.A_LEADER_ELECTED, () -> leaderOrNull(cluster) != null);
+        return Objects.requireNonNull(leaderOrNull(cluster));
+    }
+
+    private static @Nullable Node leaderOrNull(List<Node> cluster) {
+        for (Node node : cluster) {
+            if (node.isLeader() && node.commitIndex() == node.lastIndex()) {
+                return node;
+            }
+        }
+        return null;
+    }
+
+    private void requireOneCluster() {
+        List<Node> all = simulation.nodes();
+        demand(Demand.EQUAL_STATES, () -> {
+            Node leader = leaderOrNull(all);
+            return leader != null
+                    && all.stream()
+                            .allMatch(node -> node.leaderId() == leader.id()
+                                    && node.appliedIndex() == leader.lastIndex()
+                                    && node.stateHash() == leader.stateHash());
+        });
+    }
+
+    private void demand(Demand demand, BooleanSupplier condition) {
+        long deadlineNs = simulation.nowNs() + PATIENCE * electionNs;
+        while (!condition.getAsBoolean()) {
+            if (simulation.nowNs() > deadlineNs || !simulation.step()) {
+                throw new LivenessException(
+                        demand, "after a mistake of the operator there is not " + demand + "; " + simulation.where());
+            }
+        }
+    }
+
+    private void pass(int electionTimeouts) {
+        simulation.advance(Duration.ofNanos(electionTimeouts * electionNs));
+    }
+}
