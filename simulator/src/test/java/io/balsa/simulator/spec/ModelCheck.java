@@ -71,6 +71,26 @@ class ModelCheck {
         requireCaught("BalsaLives", configuration);
     }
 
+    @ParameterizedTest
+    @MethodSource("histories")
+    void historiesStayApart(Path configuration) throws IOException, InterruptedException {
+        requireSafe("BalsaHistories", configuration);
+    }
+
+    @ParameterizedTest
+    @MethodSource("historyMutants")
+    void historyThatBreaksARuleIsCaught(Path configuration) throws IOException, InterruptedException {
+        requireCaught("BalsaHistories", configuration);
+    }
+
+    static List<Path> histories() throws IOException {
+        return configurations("histories");
+    }
+
+    static List<Path> historyMutants() throws IOException {
+        return configurations("history-mutants");
+    }
+
     static List<Path> readmissions() throws IOException {
         return configurations("lives");
     }
