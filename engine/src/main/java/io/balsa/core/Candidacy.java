@@ -1,5 +1,6 @@
 package io.balsa.core;
 
+import io.balsa.api.RoleName;
 import org.jspecify.annotations.Nullable;
 
 /** Why a node campaigns or does not, and why it refused others its vote: for people who look at it. Read by the loop thread. */
@@ -20,6 +21,11 @@ public final class Candidacy {
     /** Whether it campaigns when its patience ends. */
     public boolean isPossible() {
         return state.mayCampaign();
+    }
+
+    /** Whether it is a candidate that only asks for pre-votes, and so has not begun a new term. */
+    public boolean isPreVote() {
+        return roles.present() == RoleName.CANDIDATE && roles.candidate.isPreVote();
     }
 
     /** Whether its vote counts: the others know its data directory. */

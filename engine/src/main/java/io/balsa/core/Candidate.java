@@ -29,6 +29,10 @@ final class Candidate extends Role {
         super(state, roles);
     }
 
+    boolean isPreVote() {
+        return kind == VoteKind.PRE_VOTE;
+    }
+
     Candidate preVote() {
         if (roles.present() != RoleName.CANDIDATE) {
             roles.present(RoleName.CANDIDATE);

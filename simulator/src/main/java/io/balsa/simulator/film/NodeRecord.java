@@ -55,6 +55,7 @@ final class NodeRecord {
                 hasForgotten(),
                 node.isPaused(),
                 node.role(),
+                isPreVote(),
                 node.term(),
                 node.votedFor(),
                 node.leaderId(),
@@ -74,7 +75,10 @@ final class NodeRecord {
         boolean isUp = node.isUp();
         put(changed, "up", String.valueOf(isUp));
         put(changed, "paused", String.valueOf(node.isPaused()));
-        put(changed, "role", '"' + (isUp ? node.role().name() : "DOWN") + '"');
+        put(
+                changed,
+                "role",
+                '"' + (!isUp ? "DOWN" : isPreVote() ? "PRE_VOTE" : node.role().name()) + '"');
         boolean hasForgotten = hasForgotten();
         put(changed, "term", hasForgotten ? 0 : node.term());
         put(changed, "vote", hasForgotten ? 0 : node.votedFor());
@@ -99,6 +103,11 @@ final class NodeRecord {
                         node.failure() == null
                                 ? ""
                                 : String.valueOf(node.failure().getMessage())));
+    }
+
+    private boolean isPreVote() {
+        Raft raft = node.raft();
+        return raft != null && raft.candidacy().isPreVote();
     }
 
     /** Of a node that is down, the disk is all that is left. */

@@ -1,5 +1,6 @@
 package io.balsa.simulator.film;
 
+import io.balsa.core.Raft;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Operation;
@@ -14,12 +15,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Turns what happens in a cluster into events. Each has only what changed; an event in which nothing changed is none. */
 final class Recorder implements StepObserver, NodeObserver {
     /** How the story tells what was done to the cluster. */
     private static final String DONE = "--- ";
+
+    private static final Pattern CANDIDATE = Pattern.compile("node (\\d+) is CANDIDATE in term \\d+");
 
     private final Reel reel;
     /** What was done to the cluster, in words. */
@@ -56,11 +61,23 @@ final class Recorder implements StepObserver, NodeObserver {
         messages.begin(begun.network());
         moment.begins();
         // Lines come with their time, which the event has too.
-        begun.tell(line -> say(line.stripLeading().replaceFirst("^\\S+ ", "")), false);
+        begun.tell(line -> say(namingPreVotes(begun, line.stripLeading().replaceFirst("^\\S+ ", ""))), false);
         begun.observe((StepObserver) this);
         begun.observe((NodeObserver) this);
         lookAround(begun);
         flush();
+    }
+
+    /** The engine is a candidate in both rounds. In the second it has just voted for itself, in a term that is not on its disk yet. */
+    private static String namingPreVotes(Simulation simulation, String line) {
+        Matcher candidate = CANDIDATE.matcher(line);
+        if (!candidate.matches()) {
+            return line;
+        }
+        Node node = simulation.node(Integer.parseInt(candidate.group(1)));
+        Raft raft = node.raft();
+        boolean isElection = raft != null && node.votedFor() == node.id() && !raft.isTermDurable();
+        return isElection ? line : node + " asks for pre-votes, and stays in term " + node.term();
     }
 
     /** Tells something in the present event. */

@@ -36,7 +36,8 @@ final class WhyEntry {
                             + ", is committed at that index. The next leader that reaches " + node
                             + " replaces it (§5.3).";
         }
-        return entry + " is " + where + ". " + waitsFor(simulation, index, term, holders);
+        return entry + " is " + where + ". " + new Partition(simulation, node).explain()
+                + waitsFor(simulation, index, term, holders);
     }
 
     private static boolean has(Node node, long index, long term) {

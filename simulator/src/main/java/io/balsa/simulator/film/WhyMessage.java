@@ -30,7 +30,7 @@ final class WhyMessage {
         String sender = capital(message.from());
         return switch (message.type()) {
             case PRE_VOTE_REQUEST ->
-                sender + " asks whether it would get a vote in term " + message.term()
+                sender + " asks for a pre-vote: whether it would get a vote in term " + message.term()
                         + ". It changes no term, so that a node that was cut off disturbs nobody (dissertation §9.6).";
             case VOTE_REQUEST ->
                 sender + " asks for a vote in term " + message.term() + ". Its log ends at index " + message.lastIndex()
@@ -51,7 +51,10 @@ final class WhyMessage {
                                 + " on its disk, equal to the leader's."
                         : sender + " refuses: its log does not agree with the leader's before index "
                                 + message.lastIndex() + ", so the leader goes back (§5.3).";
-            case READ_INDEX_REQUEST -> sender + " asks the leader how far it must have applied to answer a read.";
+            case READ_INDEX_REQUEST ->
+                sender
+                        + " asks the leader how far it must have applied to answer a read. The same message serves as"
+                        + " a ping, to any member that it has not heard lately.";
             case READ_INDEX_REPLY ->
                 message.lastIndex() < 0
                         ? sender + " answers that it cannot say so: it does not lead, or not for sure."

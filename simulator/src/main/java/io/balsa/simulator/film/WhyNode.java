@@ -26,11 +26,14 @@ final class WhyNode {
         if (node.isPaused()) {
             return node + " stands still: its process gets no processor time, so it neither hears nor says anything.";
         }
-        return switch (node.role()) {
+        Partition partition = new Partition(simulation, node);
+        String role = switch (node.role()) {
             case LEADER -> whyLeader(simulation, node, raft);
             case CANDIDATE -> whyCandidate(simulation, node, raft);
             default -> whyFollower(simulation, node, raft.candidacy());
         };
+        String cuts = partition.explain();
+        return cuts.isEmpty() ? role : cuts + "N" + role.substring(1);
     }
 
     private static String whyDown(Node node) {
@@ -80,12 +83,23 @@ final class WhyNode {
     }
 
     private static String whyCandidate(Simulation simulation, Node node, Raft raft) {
-        StringBuilder text =
-                new StringBuilder(node + " heard no leader for an election timeout, so it asks for votes.");
+        StringBuilder text = new StringBuilder(
+                raft.candidacy().isPreVote()
+                        ? node
+                                + " heard no leader for an election timeout, so it asks for pre-votes: whether it"
+                                + " would be"
+                                + " elected. It"
+                                + " stays"
+                                + " in term"
+                                + " " + node.term() + " until a majority says yes (dissertation §9.6)."
+                        : node + " asks for votes in term " + node.term() + " (§5.2).");
+        Partition partition = new Partition(simulation, node);
         int refusals = 0;
         for (Member member : votersOf(node.membership())) {
-            String refusal = member.id() == node.id() ? "" : whyNoVote(simulation.node(member.id()), node);
-            refusals += refusal.isEmpty() ? 0 : 1;
+            // What a voter beyond the partition last answered is from before it.
+            boolean isCutOff = partition.separates(member.id());
+            String refusal = member.id() == node.id() || isCutOff ? "" : whyNoVote(simulation.node(member.id()), node);
+            refusals += refusal.isEmpty() && !isCutOff ? 0 : 1;
             text.append(refusal);
         }
         if (refusals == 0 && raft.isTermDurable()) {
@@ -142,7 +156,8 @@ final class WhyNode {
         if (node.leaderId() == 0) {
             return node + " knows no leader in term " + node.term() + ". It campaigns in " + patience + ".";
         }
-        String lag = simulation.node(node.leaderId()).lastIndex() > node.lastIndex()
+        boolean isCutOff = new Partition(simulation, node).separates(node.leaderId());
+        String lag = !isCutOff && simulation.node(node.leaderId()).lastIndex() > node.lastIndex()
                 ? " Its log is shorter than the leader's: entries are under way, or lost and sent again."
                 : "";
         return node + " follows " + who(node.leaderId()) + " in term " + node.term()

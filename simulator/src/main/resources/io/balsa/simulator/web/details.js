@@ -49,7 +49,7 @@ const list = (values) => (values.length ? values.join(', ') : 'none');
 
 function factsOf(node) {
   const facts = [
-    ['Part', node.role.toLowerCase()],
+    ['Part', node.role === 'PRE_VOTE' ? 'candidate in a pre-vote' : node.role.toLowerCase()],
     ['Term, vote', `${node.term}, ${node.vote ? `node ${node.vote}` : 'nobody'}`],
     ['Leader', node.leader ? `node ${node.leader}` : 'none known'],
     ['Log', `${node.first} to ${node.last}`],

@@ -1,8 +1,8 @@
 /** The logs side by side, aligned by index. A table that is changed cell by cell, so that the focus stays where it is. */
 
 /** Pixels of a column and of the names of the nodes. What does not fit comes into sight by moving the slider. */
-const COLUMN = 69;
-const NAMES = 110;
+const COLUMN = 58;
+const NAMES = 108;
 const LEAST_COLUMNS = 5;
 
 /** Most moments change no text, and to write one that is there already makes the browser build it anew. */

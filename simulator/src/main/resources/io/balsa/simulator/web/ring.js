@@ -3,7 +3,7 @@
 import { leaderOf, write } from './logs.js';
 
 const NAMESPACE = 'http://www.w3.org/2000/svg';
-const CENTER = { x: 320, y: 258 };
+const CENTER = { x: 260, y: 260 };
 const RADIUS = 192;
 const SIZE = 54;
 /** How far around the ring a client stands that is in no node's process. */
@@ -32,7 +32,7 @@ function asButton(element, label, onChoose) {
   return element;
 }
 
-const ROLES = { LEADER: 'leader', CANDIDATE: 'candidate', FOLLOWER: 'follower', DOWN: 'down' };
+const ROLES = { LEADER: 'leader', CANDIDATE: 'candidate', PRE_VOTE: 'pre-vote', FOLLOWER: 'follower', DOWN: 'down' };
 
 export class Ring {
   #svg;
@@ -83,10 +83,10 @@ export class Ring {
     const parts = {
       body: draw('circle', { class: 'body', r: SIZE }),
       patience: draw('circle', { class: 'patience', r: SIZE + 8, pathLength: 100, transform: 'rotate(-90)' }),
-      name: draw('text', { y: -20 }),
-      role: draw('text', { y: -2, class: 'small' }),
+      name: draw('text', { y: -22 }),
+      role: draw('text', { y: -3, class: 'small' }),
       term: draw('text', { y: 15, class: 'small' }),
-      vote: draw('text', { y: 32, class: 'small' }),
+      vote: draw('text', { y: 33, class: 'small' }),
     };
     parts.name.textContent = `Node ${id}`;
     const group = draw('g', { class: 'node', transform: `translate(${x} ${y})` }, ...Object.values(parts).flatMap((part) => [part, ' ']));
@@ -169,7 +169,8 @@ export class Ring {
     // From rim to rim, and beside the line, so that the two directions do not cross.
     const rim = SIZE / length;
     const at = rim + (1 - 2 * rim) * wayOf(message, time);
-    const aside = 7 / length;
+    // Pings and reads often leave together with other messages, and would cover them.
+    const aside = (/^(READ_INDEX|OTHER)/.test(message.type) ? 23 : 7) / length;
     return {
       x: from.x + (to.x - from.x) * at - (to.y - from.y) * aside,
       y: from.y + (to.y - from.y) * at + (to.x - from.x) * aside,
@@ -194,7 +195,7 @@ function wayOf({ sent, ends, heldSince }, time) {
 
 function classOf({ type, positive, first, last }) {
   if (/_REPLY$/.test(type) && !positive && type !== 'READ_INDEX_REPLY') return 'no';
-  if (/VOTE/.test(type)) return 'vote';
+  if (/VOTE/.test(type)) return type.startsWith('PRE') ? 'vote pre' : 'vote';
   // Many, and seldom what one looks for.
   if (type === 'OTHER' || /^READ_INDEX/.test(type)) return 'beat';
   return type === 'APPEND' && last < first ? 'beat' : 'other';
@@ -206,14 +207,14 @@ function set(element, name, value) {
 }
 
 const WORDS = {
-  PRE_VOTE_REQUEST: 'asks whether it would get a vote',
+  PRE_VOTE_REQUEST: 'asks for a pre-vote',
   VOTE_REQUEST: 'asks for a vote',
   APPEND: 'AppendEntries',
   APPEND_REPLY: 'answer to AppendEntries',
   REQUESTS: 'commands of clients',
   REPLIES: 'outcomes of commands',
-  READ_INDEX_REQUEST: 'question for a read',
-  READ_INDEX_REPLY: 'answer for a read',
+  READ_INDEX_REQUEST: 'ping, or question for a read',
+  READ_INDEX_REPLY: 'answer to a ping or a read',
   OTHER: 'introduction',
 };
 

@@ -159,4 +159,33 @@ class FilmTest {
                 .isThrownBy(() -> Film.why(RUN + "1s", 0, "node"))
                 .withMessageContaining("write 'node 3'");
     }
+
+    @Test
+    void theStoryTellsAPreVoteFromAnElection() {
+        String film = Film.of("cluster nodes=3\ncampaign 1\nrun 300ms\nisolate 1\nrun 5s\n", 0);
+        assertThat(film.substring(film.indexOf("\"events\":")))
+                .containsSubsequence(
+                        "node 1 asks for pre-votes, and stays in term 0",
+                        "node 1 is CANDIDATE in term 1",
+                        "node 1 asks for pre-votes, and stays in term 1")
+                .containsOnlyOnce("node 1 is CANDIDATE");
+    }
+
+    @Test
+    void namesThePartitionThatCutsANodeOff() {
+        String led = "cluster nodes=5 delay-ms=30\ncampaign 1\nrun 300ms\n";
+        String split = led + "partition 1,2\nwrite 1 r1=5\nrun 100ms\n";
+        assertThat(whyAtTheEnd(split, "node 1"))
+                .startsWith("A partition cuts node 1 off from nodes 3, 4 and 5. Its side has no majority");
+        assertThat(whyAtTheEnd(split, "node 3"))
+                .startsWith("A partition cuts node 3 off from nodes 1 and 2. Its side still has a majority")
+                .doesNotContain("entries are under way");
+        assertThat(whyAtTheEnd(split, "entry 1 2")).contains("A partition cuts node 1 off");
+        assertThat(whyAtTheEnd(led + "isolate 3\nrun 2500ms\n", "node 3"))
+                .contains("cuts node 3 off from nodes 1, 2, 4 and 5", "asks for pre-votes", "stays in term 1")
+                .doesNotContain("answers are under way");
+        assertThat(whyAtTheEnd(led + "cut 1>2\ncut 2>3\nrun 10ms\n", "node 2"))
+                .contains("drops what node 2 sends to node 3, and drops what node 2 should receive from node 1");
+        assertThat(whyAtTheEnd(split + "heal\n", "node 1")).doesNotContain("partition");
+    }
 }

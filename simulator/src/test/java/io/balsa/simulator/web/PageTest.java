@@ -300,7 +300,8 @@ class PageTest {
     void clicksCountWhileTimePasses() {
         browser.goTo(home());
         awaitText(browser, "#story", "is LEADER in term 1");
-        Object leader = browser.run("return document.querySelector('.LEADER').getAttribute('aria-label').slice(0, 6)");
+        Object leader =
+                browser.run("return document.querySelector('.node.LEADER').getAttribute('aria-label').slice(0, 6)");
         browser.click(".reach[aria-label*='" + leader + "' i]");
         browser.run("(window.button = document.querySelector('#actions button')).focus()");
         for (String seen : List.of("AppendEntries", "entry", "AppendEntries")) {
@@ -377,5 +378,72 @@ class PageTest {
         String before = browser.text("#now");
         await("time to pass").atMost(PATIENCE).until(() -> !browser.text("#now").equals(before));
         assertThat(browser.run("return document.querySelector('#text').value")).isEqualTo("cluster 3");
+    }
+
+    /** Windows of 1366 by 768 and 1280 by 720, less the bars of the browser and the desktop; the last event has the longest logs. */
+    @Test
+    void theLogsAndThePlayButtonOfEveryLessonFitALaptop() {
+        String outOfSight = """
+            const caption = document.querySelector('#caption-text');
+            return arguments[0].steps.flatMap(({words}) => {
+              caption.textContent = words;
+              return ['#caption', '#play', '#ring', '#message-legend', '#log-panel', '#logs table'].filter(part => {
+                const {top, right, bottom} = document.querySelector(part).getBoundingClientRect();
+                return top < 0 || right > innerWidth || bottom > innerHeight;
+              });
+            }).join()\
+            """;
+        browser.goTo(home());
+        awaitText(browser, "#play", "Pause");
+        List<?> lessons = (List<?>) browser.runAsync("Promise.all([import('./server.js'),"
+                + " import('./lesson.js')]).then(async ([server, {Lesson}]) => window.lessons = (await"
+                + " server.lessons()).map(text => new Lesson(text))).then(all => arguments[0](all.map(lesson =>"
+                + " lesson.name)))");
+        assertThat(lessons).hasSizeGreaterThan(8);
+        try {
+            for (Object name : lessons) {
+                browser.run("location.hash = 'lesson=" + name + "&event=999999'");
+                await("the end of " + name)
+                        .atMost(PATIENCE)
+                        .until(() -> !browser.address().endsWith("999999"));
+                for (int[] window : new int[][] {{1366, 628}, {1280, 580}}) {
+                    browser.resize(
+                            Map.of("width", window[0], "height", window[1], "deviceScaleFactor", 1, "mobile", false));
+                    String lesson = "lessons.find(({name}) => name === '" + name + "')";
+                    assertThat(browser.run(outOfSight.replace("arguments[0]", lesson)))
+                            .as("%s at %d", name, window[0])
+                            .isEqualTo("");
+                }
+            }
+        } finally {
+            browser.resize(Browser.SCREEN);
+        }
+    }
+
+    /** Goes through an election message by message. */
+    @Test
+    void aPreVoteIsLabelledAndEveryMessageLooksAsInTheLegend() {
+        browser.goTo(home() + "#run=cluster%20nodes%3D3%0Acampaign%201%0Arun%20400ms&event=0");
+        awaitText(browser, "#now", "0.000");
+        awaitText(browser, ".node", "follower");
+        Object seen = browser.run("""
+            const seen = new Set();
+            const keys = [...document.querySelectorAll('#message-legend li')];
+            for (let step = 0; step < 90; step++) {
+              document.querySelector('#forward').click();
+              seen.add('node: ' + document.querySelector('.node .small').textContent);
+              for (const message of document.querySelectorAll('.message')) {
+                const fill = getComputedStyle(message.firstChild).fill;
+                const key = keys.find(key => getComputedStyle(key.firstChild).backgroundColor === fill);
+                seen.add(message.getAttribute('aria-label').split(',')[0] + ': ' + key?.textContent);
+              }
+            }
+            return [...seen].join('\\n')\
+            """);
+        assertThat(String.valueOf(seen).lines())
+                .containsSubsequence("node: pre-vote", "node: candidate", "node: leader")
+                .contains("asks for a pre-vote: pre-vote", "pre-vote granted: pre-vote", "asks for a vote: vote")
+                .contains("entry 1: entries", "heartbeat: heartbeat, ping, read")
+                .noneMatch(line -> line.endsWith("undefined"));
     }
 }
