@@ -3,6 +3,7 @@ package io.balsa.simulator.film;
 import io.balsa.core.Raft;
 import io.balsa.core.VoteRefusal;
 import io.balsa.simulator.InFlight;
+import io.balsa.simulator.MessageType;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Simulation;
 import java.util.List;
@@ -51,14 +52,7 @@ final class WhyMessage {
                                 + " on its disk, equal to the leader's."
                         : sender + " refuses: its log does not agree with the leader's before index "
                                 + message.lastIndex() + ", so the leader goes back (§5.3).";
-            case READ_INDEX_REQUEST ->
-                sender
-                        + " asks the leader how far it must have applied to answer a read. The same message serves as"
-                        + " a ping, to any member that it has not heard lately.";
-            case READ_INDEX_REPLY ->
-                message.lastIndex() < 0
-                        ? sender + " answers that it cannot say so: it does not lead, or not for sure."
-                        : sender + " answers: apply up to index " + message.lastIndex() + ", then read.";
+            case READ_INDEX_REQUEST, READ_INDEX_REPLY -> readIndex(sender, message);
             case REQUESTS -> sender + " passes commands of its clients on to the leader.";
             case REPLIES -> sender + " tells what became of commands.";
             case SNAPSHOT_OFFER ->
@@ -68,6 +62,17 @@ final class WhyMessage {
             case SNAPSHOT_CHUNK -> sender + " sends a part of its snapshot.";
             default -> sender + " introduces itself, or speaks of something beside the protocol of Raft.";
         };
+    }
+
+    private static String readIndex(String sender, InFlight message) {
+        if (message.type() == MessageType.READ_INDEX_REQUEST) {
+            return sender
+                    + " asks the leader how far it must have applied to answer a read. The same message serves as a"
+                    + " ping to any member that it has not heard lately.";
+        }
+        return message.lastIndex() < 0
+                ? sender + " answers without an index: it was only pinged, or it does not lead for sure."
+                : sender + " answers: apply up to index " + message.lastIndex() + ", then read.";
     }
 
     private static String append(String sender, InFlight message) {
