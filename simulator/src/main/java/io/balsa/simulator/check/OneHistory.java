@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Invariant 32: logs of different origins are never taken for one, and empty nodes found no cluster beside one that runs. It watches
+ * Invariant 33: logs of different origins are never taken for one, and empty nodes found no cluster beside one that runs. It watches
  * simulations with several clusters of one name, where the other checkers, which assume one log, do not apply. The origins are what the
  * operator did, not what the nodes believe.
  */
