@@ -191,7 +191,6 @@ final class Trial implements Commands {
             requireAnswer(budget.await(() ->
                     call.ask(() -> call.node.replicated().copy(() -> whileRoom(rest), draft))));
             budget.holdCopies(draft.copiesBytes());
-            budget.check();
         }
     }
 

@@ -62,6 +62,7 @@ final class Trials {
         if (!ScriptCommands.RUNNING.contains(command.spec().name())) {
             byte[] answer = trial.callWhole(command);
             budget.hold(answer.length);
+            budget.check();
             reply.raw(answer, 0, answer.length);
             return;
         }
@@ -138,8 +139,10 @@ final class Trials {
         reply.clear();
         reply.version(call.session.version);
         try (Budget budget = call.node.scripts().budget(isKilled)) {
-            budget.check();
             Trial trial = new Trial(call, needs, budget);
+            // Waiting for a leader, or for the connection's earlier writes, is not the script's time.
+            budget.restartClock();
+            budget.check();
             try {
                 body.run(trial, budget);
             } catch (ScriptException e) {

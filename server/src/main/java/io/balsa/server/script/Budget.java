@@ -31,7 +31,7 @@ public final class Budget implements AutoCloseable {
     private final ScriptLimits limits;
     private final ScriptCapacity capacity;
     private final BooleanSupplier isKilled;
-    private final long startNs = System.nanoTime();
+    private long startNs = System.nanoTime();
     private long sliceStartNs = startNs;
     private long stepsLeft = STEPS;
     private boolean hasProcessor;
@@ -66,6 +66,12 @@ public final class Budget implements AutoCloseable {
             throw new Stopped("it makes a string of 2 GiB or more, whatever balsa.server.script-memory allows");
         }
         return (int) length;
+    }
+
+    /** The time so far does not count. */
+    public void restartClock() {
+        startNs = System.nanoTime();
+        sliceStartNs = startNs;
     }
 
     double elapsedSeconds() {
