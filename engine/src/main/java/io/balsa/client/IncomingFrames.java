@@ -71,6 +71,11 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
         }
     }
 
+    @Override
+    public void onProgress() {
+        connection.onTraffic(nowNs);
+    }
+
     private boolean isForUs() {
         return received.isOfSchema()
                 && received.isOfGroup(envelope)
@@ -93,6 +98,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
                 return onWelcome(frame, members, length - Envelope.LENGTH - received.blockLength());
             }
             case MessagesDecoder.TEMPLATE_ID -> {
+                connection.onTraffic(nowNs);
                 return messages.take(frame, body, received.blockLength(), received.version());
             }
             case GoodbyeDecoder.TEMPLATE_ID -> connection.onGoodbye(nowNs);

@@ -196,6 +196,11 @@ final class NodeConnection implements RequestOutcomes.Sender {
         }
     }
 
+    /** Something arrives from the node that its answers to hellos may wait behind. */
+    void onTraffic(long nowNs) {
+        heardNs = nowNs;
+    }
+
     /** The node answered requests. */
     void onReplies(int leaderId, long nowNs) {
         heardNs = nowNs;

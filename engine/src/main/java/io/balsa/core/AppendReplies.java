@@ -15,6 +15,7 @@ final class AppendReplies {
     private long readRound;
     private long acknowledgedIndex;
     private long refusedRequestId;
+    private long lastRefusedRequestId;
     private long refusedIndex;
     private long refusedRound;
 
@@ -26,6 +27,7 @@ final class AppendReplies {
     void reset() {
         forget();
         requestId = 0;
+        lastRefusedRequestId = 0;
         readRound = 0;
         acknowledgedIndex = 0;
     }
@@ -50,8 +52,19 @@ final class AppendReplies {
     /** The log does not agree with the leader's where the append begins. */
     void onRefused(AppendEntriesDecoder append) {
         refusedRequestId = append.requestId();
+        lastRefusedRequestId = refusedRequestId;
         refusedIndex = append.prevLogIndex();
         refusedRound = append.readRound();
+    }
+
+    /** Owes an earlier reply once more. To the leader it is a duplicate, which only shows that this node is alive. */
+    void repeat() {
+        if (requestId != 0) {
+            acceptanceOwed = true;
+            urgent = true;
+        } else {
+            refusedRequestId = lastRefusedRequestId;
+        }
     }
 
     /** Sends what is owed and may be told by now. The acceptance goes first, because a refusal voids what was sent before it. */

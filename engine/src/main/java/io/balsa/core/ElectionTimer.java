@@ -81,7 +81,11 @@ final class ElectionTimer {
 
     /** Whether a leader spoke within the shortest election timeout: then no vote is granted (dissertation §4.2.3). */
     boolean hasContact(long nowNs) {
-        return contactNs != Long.MIN_VALUE && nowNs - contactNs < timeoutNs;
+        return hasContactWithin(nowNs, timeoutNs);
+    }
+
+    boolean hasContactWithin(long nowNs, long ns) {
+        return contactNs != Long.MIN_VALUE && nowNs - contactNs < ns;
     }
 
     /** Whether a leader did speak once, but not within the longest time that a member of the highest priority would wait. */

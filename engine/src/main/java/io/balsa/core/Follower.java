@@ -125,6 +125,19 @@ final class Follower extends Role {
         }
     }
 
+    /**
+     * Stands in for a heartbeat that is overdue (Rule 31). The leader hears the last reply again, so it keeps its quorum. No pledge is given: a lease
+     * counts from an append that arrived whole.
+     */
+    void onTraffic(int from) {
+        if (from == state.leaderId()
+                && !state.timer.hasContactWithin(state.nowNs(), state.config.heartbeatIntervalNs())) {
+            state.timer.onContact(state.nowNs());
+            state.resetElectionTimer();
+            replies.repeat();
+        }
+    }
+
     /** Step 2 of AppendEntries in Figure 2. What was purged was committed, and so agrees (Rule 8). */
     private boolean agreesAt(long prevIndex, long prevTerm) {
         RaftLog log = state.log;

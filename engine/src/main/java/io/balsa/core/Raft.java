@@ -115,6 +115,22 @@ public final class Raft {
         }
     }
 
+    /** A long frame that only a leader sends is arriving from that member, and heartbeats may wait behind it (Rule 31). */
+    public void onLeaderTraffic(int from) {
+        if (role == roles.follower) {
+            roles.follower.onTraffic(from);
+        }
+    }
+
+    /** A long frame that only a follower sends is arriving from that member, and its replies may wait behind it (Rule 31). */
+    public void onFollowerTraffic(int from) {
+        Progress peer = role == roles.leader ? roles.leader.progress().find(from) : null;
+        if (peer != null) {
+            // It confirms no round of reads, and renews no lease.
+            peer.onHeard(state.nowNs(), 0);
+        }
+    }
+
     private boolean isFromAnother() {
         return received.sender() >= 1 && received.sender() != state.nodeId;
     }

@@ -98,6 +98,12 @@ public final class KnownIncarnations {
         members.forEach(this::review);
     }
 
+    /** Whether frames of that life were admitted, and still are. Unlike {@link #judge} it changes nothing. */
+    public boolean isCurrent(int sender, long life, int origin) {
+        Known known = members.get(sender);
+        return known != null && known.isCurrent && known.life.compare(life, origin) == Verdict.KNOWN;
+    }
+
     private boolean isRetired(int member, long life) {
         return Generations.of(life) < generations.getOrDefault(member, 0);
     }

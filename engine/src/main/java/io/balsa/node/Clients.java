@@ -65,8 +65,20 @@ public final class Clients {
             context.counters().set(Counter.CLIENTS, clients.size());
         }
         client.nonce = hello.nonce();
+        client.answeredAtNs = context.clock().nowNs();
         owe(client);
         triedNs = context.clock().nowNs() - RETRY_NS;
+    }
+
+    /** A long frame is arriving from a client. Its hellos wait behind that, so the last one is answered again: else it would give this node up. */
+    public void onProgress(long link) {
+        Client client = clients.get(link);
+        long nowNs = context.clock().nowNs();
+        if (client != null
+                && nowNs - client.answeredAtNs >= context.raftConfig().heartbeatIntervalNs()) {
+            client.answeredAtNs = nowNs;
+            owe(client);
+        }
     }
 
     private void owe(Client client) {
@@ -185,6 +197,7 @@ public final class Clients {
         private final long link;
         private final ReplyBatch replies;
         private long nonce;
+        private long answeredAtNs;
         private boolean isOwed;
 
         Client(long link, ReplyBatch replies) {

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotFetch {
     private static final System.Logger LOG = System.getLogger(SnapshotFetch.class.getName());
 
+    /** The wait for a chunk grows to so many times its first length. */
+    private static final int MAX_WAIT_FACTOR = 16;
+
     private enum State {
         /** Nothing is fetched. */
         IDLE,
@@ -44,7 +47,14 @@ public final class SnapshotFetch {
     private State state = State.IDLE;
     private @Nullable Fetched fetched;
     private int filled;
+    private boolean hasAsked;
+    private boolean hasAskedAgain;
+    /** Of the last request, or of the last chunk since. */
     private long askedAtNs;
+    /** Follows how long chunks take: a request that is repeated too early has the rest of the piece sent twice, over a link that is slow already. */
+    private long waitNs;
+
+    private long longestWaitNs;
     private long heardAtNs;
     private long turnedAtNs;
     private long failedAtNs;
@@ -64,7 +74,7 @@ public final class SnapshotFetch {
     }
 
     /**
-     * @param retryNs    after which a piece that did not come is asked for again
+     * @param retryNs    after which a piece that did not come is asked for again, at the earliest
      * @param patienceNs after which a member that does not answer is given up for another offer
      */
     public SnapshotFetch(Parts parts, Target target, long retryNs, long patienceNs) {
@@ -74,6 +84,7 @@ public final class SnapshotFetch {
         this.links = parts.links();
         this.target = target;
         this.retryNs = retryNs;
+        this.waitNs = retryNs;
         this.patienceNs = patienceNs;
     }
 
@@ -132,14 +143,19 @@ public final class SnapshotFetch {
             return;
         }
         heardAtNs = nowNs;
+        // A duplicate counts too: what was asked for waits behind it.
+        longestWaitNs = Math.max(longestWaitNs, nowNs - askedAtNs);
+        askedAtNs = nowNs;
         long expected = present.file().position() + filled;
         if (chunk.position() != expected || length > piece.length - filled || expected + length > present.length()) {
             return;
         }
         chunk.getBytes(piece, filled, length);
         filled += length;
-        askedAtNs = nowNs;
         if (filled == wanted(present)) {
+            if (!hasAskedAgain) {
+                waitNs = Math.clamp(2 * longestWaitNs, retryNs, MAX_WAIT_FACTOR * retryNs);
+            }
             keep(present);
         }
     }
@@ -165,7 +181,7 @@ public final class SnapshotFetch {
         filled = 0;
         if (present.file().position() < present.length()) {
             state = State.ASKING;
-            askedAtNs = heardAtNs - retryNs;
+            hasAsked = false;
             return;
         }
         errands.send(
@@ -187,7 +203,7 @@ public final class SnapshotFetch {
     public void poll(long nowNs) {
         turnedAtNs = nowNs;
         Fetched present = fetched;
-        if (present == null || state != State.ASKING || nowNs - askedAtNs < retryNs) {
+        if (present == null || state != State.ASKING || (hasAsked && nowNs - askedAtNs < waitNs)) {
             return;
         }
         NodeLink link = links.to(present.source());
@@ -198,6 +214,10 @@ public final class SnapshotFetch {
                 .position(present.file().position() + filled)
                 .count(wanted(present) - filled);
         if (link.send(frame, 0, request.limit())) {
+            waitNs = hasAsked ? Math.min(2 * waitNs, MAX_WAIT_FACTOR * retryNs) : waitNs;
+            hasAskedAgain = hasAsked;
+            hasAsked = true;
+            longestWaitNs = 0;
             askedAtNs = nowNs;
         }
     }

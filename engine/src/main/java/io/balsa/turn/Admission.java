@@ -152,6 +152,25 @@ public final class Admission {
                 || template == ReadIndexReplyDecoder.TEMPLATE_ID;
     }
 
+    /**
+     * Whether the beginning of a frame is from a member whose frames are admitted, and has all fixed fields. Nothing is counted or learned from it,
+     * because the frame passes {@link #admitPeer} when it is whole.
+     */
+    boolean admitPart(DirectBuffer frame, int offset, int length) {
+        boolean fits = received.wrap(frame, offset, length)
+                && received.isOfSchema()
+                && received.isOfGroup(envelope)
+                && received.receiver() == envelope.nodeId()
+                && received.hasWholeBlock(Speaker.MEMBER)
+                && !HistoryId.differ(envelope.history().id(), received.history())
+                && isMember(received.sender())
+                && envelope.lives().isCurrent(received.sender(), received.senderIncarnation(), received.senderOrigin());
+        if (fits) {
+            events.onHeard(received.sender());
+        }
+        return fits;
+    }
+
     private static boolean isHeardFromAnybody(int template) {
         return template == IntroductionDecoder.TEMPLATE_ID
                 || template == ReadmissionDecoder.TEMPLATE_ID

@@ -42,6 +42,7 @@ final class FrameRouter implements TransportHandler {
     private final ReceivedFrame received;
     private final LoopCounters counters;
     private final Edges edges;
+    private final LongFrames longFrames;
 
     /** Whom frames concern, besides the core. */
     record Edges(
@@ -60,12 +61,17 @@ final class FrameRouter implements TransportHandler {
         this.received = admission.admitted();
         this.counters = counters;
         this.edges = edges;
+        this.longFrames = new LongFrames(raft);
     }
 
     @Override
     public void onPeerFrame(DirectBuffer frame, int offset, int length) {
         counters.add(Counter.FRAMES, 1);
-        switch (admission.admitPeer(frame, offset, length)) {
+        int template = admission.admitPeer(frame, offset, length);
+        if (template >= 0) {
+            longFrames.onWhole(received, frame, length);
+        }
+        switch (template) {
             case -1 -> {}
             case RequestsDecoder.TEMPLATE_ID -> edges.requests.onMember(received.sender(), requests(frame));
             case RepliesDecoder.TEMPLATE_ID ->
@@ -87,6 +93,18 @@ final class FrameRouter implements TransportHandler {
                 raft.members().onReadmission(received, frame);
             default -> raft.onMessage(frame, offset, length);
         }
+    }
+
+    @Override
+    public void onPeerProgress(DirectBuffer frame, int offset, int length) {
+        if (admission.admitPart(frame, offset, length)) {
+            longFrames.onPart(received, frame);
+        }
+    }
+
+    @Override
+    public void onClientProgress(long clientLink) {
+        edges.clients.onProgress(clientLink);
     }
 
     private void onSnapshot(DirectBuffer frame) {

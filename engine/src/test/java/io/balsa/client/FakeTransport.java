@@ -25,6 +25,9 @@ final class FakeTransport implements ClientTransport {
     String address = "";
     private final ArrayDeque<byte[]> toDeliver = new ArrayDeque<>();
 
+    /** Whether every poll brings more of a long frame. */
+    boolean isFrameArriving;
+
     FakeTransport(String... reachable) {
         this.reachable.addAll(List.of(reachable));
     }
@@ -55,6 +58,9 @@ final class FakeTransport implements ClientTransport {
             buffer.putBytes(8, frame);
             handler.onFrame(buffer, 8, frame.length);
             polled++;
+        }
+        if (isFrameArriving) {
+            handler.onProgress();
         }
         return polled;
     }

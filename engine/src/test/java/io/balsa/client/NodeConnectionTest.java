@@ -51,6 +51,17 @@ class NodeConnectionTest {
     }
 
     @Test
+    void nodeIsNotGivenUpWhileALongFrameArrivesFromIt() {
+        client.link(1, 1, 1);
+        transport.isFrameArriving = true;
+        client.pass(1000);
+        assertThat(transport.connects).containsExactly("n1:1");
+        transport.isFrameArriving = false;
+        client.pass(210);
+        assertThat(transport.connects).hasSize(2);
+    }
+
+    @Test
     void clientThatIsSeldomPolledSendsItsRequests() {
         for (int pauseMs : new int[] {200, 3000}) {
             TurnedClient seldom = TurnedClient.linked();
