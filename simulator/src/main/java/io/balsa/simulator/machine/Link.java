@@ -17,6 +17,7 @@ public final class Link {
     private double refusal;
     private long bytesPerSecond = Long.MAX_VALUE;
     private long queueNs = SECOND_NS;
+    private boolean isNarrow;
     private long freeAtNs;
     private long lastArrivalNs;
 
@@ -83,6 +84,20 @@ public final class Link {
         queueNs = mostQueuedNs;
     }
 
+    /** As {@link #bandwidth}, and the receiver sees a long frame arrive datagram by datagram. */
+    public void narrow(long bytesPerSecondOrMore) {
+        bandwidth(bytesPerSecondOrMore, SECOND_NS);
+        isNarrow = true;
+    }
+
+    boolean isNarrow() {
+        return isNarrow;
+    }
+
+    long transmissionNs(int length) {
+        return Math.max(1, length * SECOND_NS / bytesPerSecond);
+    }
+
     /** Whether frames neither vanish nor wait, as after {@link #heal}, however long they take. */
     public boolean isWell() {
         boolean isReliable = loss == 0 && refusal == 0 && slow == 0 && bytesPerSecond == Long.MAX_VALUE;
@@ -105,7 +120,7 @@ public final class Link {
     long arrivalNs(Chance chance, long nowNs, int length) {
         long leavesNs = nowNs;
         if (bytesPerSecond != Long.MAX_VALUE) {
-            freeAtNs = Math.max(freeAtNs, nowNs) + Math.max(1, length * SECOND_NS / bytesPerSecond);
+            freeAtNs = Math.max(freeAtNs, nowNs) + transmissionNs(length);
             leavesNs = freeAtNs;
         }
         long arrivesNs = leavesNs + chance.between(minDelayNs, maxDelayNs);
@@ -128,6 +143,7 @@ public final class Link {
         reordering = 0;
         refusal = 0;
         bytesPerSecond = Long.MAX_VALUE;
+        isNarrow = false;
         freeAtNs = 0;
         lastArrivalNs = 0;
     }

@@ -19,6 +19,7 @@ public final class SimClientTransport implements ClientTransport {
     private final ArrayDeque<Message> inbox = new ArrayDeque<>();
     private int node = NOBODY;
     private long clientLink = NO_LINK;
+    private boolean hasPart;
     private boolean isClosed;
 
     /**
@@ -71,6 +72,10 @@ public final class SimClientTransport implements ClientTransport {
             handler.onFrame(message.frame(), 0, message.length());
             count++;
         }
+        if (hasPart) {
+            hasPart = false;
+            handler.onProgress();
+        }
         return count;
     }
 
@@ -92,8 +97,14 @@ public final class SimClientTransport implements ClientTransport {
         wake.run();
     }
 
+    void receivePart() {
+        hasPart = true;
+        wake.run();
+    }
+
     /** The link is no more. */
     void lose() {
+        hasPart = false;
         clientLink = NO_LINK;
         node = NOBODY;
         for (@Nullable Message message = inbox.poll(); message != null; message = inbox.poll()) {

@@ -98,6 +98,7 @@ public final class SimNetwork {
             keep(message);
         } else {
             time.schedule(message, link.arrivalNs(chance, time.nowNs(), message.length()));
+            PartialArrival.schedule(this, time, message, link);
         }
     }
 
@@ -120,6 +121,21 @@ public final class SimNetwork {
             arriveAtNode(message);
         }
         wire.onArrived(message);
+    }
+
+    /** So many bytes of a message have come. A sender that died sends no more of it. */
+    void arrivePartly(Message message, int length) {
+        Link link = link(message.from(), message.to());
+        if (link.isCut() || !link.isNarrow() || (message.from() > 0 && !nodes.containsKey(message.from()))) {
+            return;
+        }
+        SimClientTransport client = clients.get(message.clientLink());
+        SimTransport node = nodes.get(message.to());
+        if (message.to() < 0 && client != null) {
+            client.receivePart();
+        } else if (node != null) {
+            node.receivePart(message, length);
+        }
     }
 
     private void arriveAtNode(Message message) {

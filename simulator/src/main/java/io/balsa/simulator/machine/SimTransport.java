@@ -5,8 +5,11 @@ import io.balsa.api.Membership;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportHandler;
 import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** A node's end of a {@link SimNetwork}, in one life of its process. */
@@ -23,7 +26,13 @@ public final class SimTransport implements Transport {
     private final ArrayDeque<Message> inbox = new ArrayDeque<>();
     private final Int2ObjectHashMap<Link> peers = new Int2ObjectHashMap<>();
     private final ArrayDeque<Long> goneClients = new ArrayDeque<>();
+    /** By sender. */
+    private final Map<Integer, Part> parts = new TreeMap<>();
+
     private boolean isClosed;
+
+    /** The beginning of a frame that is still arriving. */
+    private record Part(long clientLink, UnsafeBuffer bytes) {}
 
     /** {@code wake}: called when something arrived. */
     public SimTransport(SimNetwork network, int nodeId, Runnable wake) {
@@ -41,6 +50,13 @@ public final class SimTransport implements Transport {
             inbox.add(message);
             wake.run();
         }
+    }
+
+    void receivePart(Message message, int length) {
+        byte[] bytes = new byte[length];
+        message.frame().getBytes(0, bytes);
+        parts.put(message.from(), new Part(message.clientLink(), new UnsafeBuffer(bytes)));
+        wake.run();
     }
 
     @Override
@@ -66,10 +82,24 @@ public final class SimTransport implements Transport {
             }
             count++;
         }
+        if (!parts.isEmpty()) {
+            reportParts(handler);
+        }
         while (!goneClients.isEmpty()) {
             handler.onClientGone(goneClients.remove());
         }
         return count;
+    }
+
+    private void reportParts(TransportHandler handler) {
+        for (Part part : parts.values()) {
+            if (part.clientLink() == 0) {
+                handler.onPeerProgress(part.bytes(), 0, part.bytes().capacity());
+            } else if (network.client(part.clientLink(), nodeId) != null) {
+                handler.onClientProgress(part.clientLink());
+            }
+        }
+        parts.clear();
     }
 
     void clientGone(long clientLink) {

@@ -124,6 +124,14 @@ public sealed interface LinkAction extends Action {
         }
     }
 
+    /** As {@link Throttle}, and receivers see long messages arrive bit by bit. */
+    record Narrow(int from, int to, long bytesPerSecond) implements LinkAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.worsen(from, to, link -> link.narrow(bytesPerSecond));
+        }
+    }
+
     /** Whatever makes links bad ends, except cuts. */
     record Calm() implements LinkAction {
         @Override

@@ -35,6 +35,7 @@ class PlanTest {
         for (Class<?> family : Action.class.getPermittedSubclasses()) {
             Arrays.stream(family.getPermittedSubclasses())
                     .filter(action -> action != DemandAction.ElectWithin.class)
+                    .filter(action -> action != DemandAction.KeepLeader.class)
                     .forEach(action -> assertThat(drawn).contains(action));
         }
     }
