@@ -30,14 +30,23 @@ public final class Provisioning {
     }
 
     /** As {@code balsa backup}: the newest snapshot of a node, which must have one. */
-    public OfflineRestore backup(Node node) {
-        return OfflineRestore.ofNewest(node.host().snapshots);
+    public Backup backup(Node node) {
+        return new Backup(OfflineRestore.ofNewest(node.host().snapshots));
     }
 
     /** As {@code balsa restore}, after the node was killed and its directory deleted. */
-    public void restore(Node node, OfflineRestore backup) {
+    public void restore(Node node, Backup backup) {
         node.wipe();
-        simulation.note("node %d is restored from the backup of index %d", node.id(), backup.index());
-        node.host().restore(backup, wallMs);
+        simulation.note("node %d is restored from the backup of index %d", node.id(), backup.content.index());
+        node.host().restore(backup.content, wallMs);
+    }
+
+    /** A snapshot outside of any data directory. */
+    public static final class Backup {
+        private final OfflineRestore content;
+
+        private Backup(OfflineRestore content) {
+            this.content = content;
+        }
     }
 }

@@ -2,7 +2,6 @@ package io.balsa.simulator.run;
 
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.check.Checkers;
-import io.balsa.simulator.check.OneHistory;
 import io.balsa.simulator.nemesis.Demand;
 import java.util.ArrayList;
 import java.util.List;

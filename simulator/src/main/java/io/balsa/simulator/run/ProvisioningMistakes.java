@@ -6,12 +6,11 @@ import io.balsa.simulator.BrokenNodeException;
 import io.balsa.simulator.ClusterCall;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Provisioning;
+import io.balsa.simulator.Provisioning.Backup;
 import io.balsa.simulator.Registers;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.SimulationOptions;
-import io.balsa.simulator.check.OneHistory;
 import io.balsa.simulator.machine.Chance;
-import io.balsa.simulator.machine.OfflineRestore;
 import io.balsa.simulator.nemesis.Demand;
 import io.balsa.simulator.nemesis.LivenessException;
 import io.balsa.simulator.nemesis.Parameter;
@@ -113,8 +112,8 @@ final class ProvisioningMistakes {
 
     private void restoreFromDifferentBackups() {
         List<Node> all = simulation.nodes();
-        List<OfflineRestore> backups = new ArrayList<>(List.of(backup(), backup()));
-        OfflineRestore odd = backups.remove(chance.below(2));
+        List<Backup> backups = new ArrayList<>(List.of(backup(), backup()));
+        Backup odd = backups.remove(chance.below(2));
         List<Node> majority = new ArrayList<>(all);
         Node stray = majority.remove(chance.below(all.size()));
         for (Node node : all) {
@@ -142,7 +141,7 @@ final class ProvisioningMistakes {
 
     /** One history, and two pasts: the third node may be overwritten, or stop, but not go on with its own state. */
     private void restoreAgainWithoutOneNode() {
-        OfflineRestore backup = backup();
+        Backup backup = backup();
         List<Node> majority = new ArrayList<>(simulation.nodes());
         majority.forEach(node -> provisioning.restore(node, backup));
         majority.forEach(Node::start);
@@ -197,7 +196,7 @@ final class ProvisioningMistakes {
         victim.start();
     }
 
-    private OfflineRestore backup() {
+    private Backup backup() {
         write(simulation.nodes(), "the first bootstrap");
         Node node = simulation.nodes().get(chance.below(simulation.nodes().size()));
         node.takeSnapshot();

@@ -1,10 +1,11 @@
-package io.balsa.simulator.check;
+package io.balsa.simulator.run;
 
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.Step;
 import io.balsa.simulator.StepObserver;
+import io.balsa.simulator.check.Violation;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -13,28 +14,28 @@ import java.util.TreeMap;
  * simulations with several clusters of one name, where the other checkers, which assume one log, do not apply. The origins are what the
  * operator did, not what the nodes believe.
  */
-public final class OneHistory implements StepObserver, NodeObserver {
+final class OneHistory implements StepObserver, NodeObserver {
     /** For reports and mutants. */
-    public static final String NAME = "OneHistory";
+    static final String NAME = "OneHistory";
 
     private final Simulation simulation;
     private final Map<Integer, String> origins = new TreeMap<>();
     private boolean isFoundingForbidden;
 
     /** Begins to watch. */
-    public OneHistory(Simulation simulation) {
+    OneHistory(Simulation simulation) {
         this.simulation = simulation;
         simulation.observe((StepObserver) this);
         simulation.observe((NodeObserver) this);
     }
 
     /** The node's directory holds a committed log of that origin, until it is wiped. */
-    public void origin(Node node, String origin) {
+    void origin(Node node, String origin) {
         origins.put(node.id(), origin);
     }
 
     /** A member that every file names has a cluster, and answers in time. */
-    public void forbidFounding() {
+    void forbidFounding() {
         isFoundingForbidden = true;
     }
 
@@ -60,7 +61,7 @@ public final class OneHistory implements StepObserver, NodeObserver {
     }
 
     /** Every node that runs and follows this leader has its state. Call it after a quiet time. */
-    public void requireStateOf(Node leader) {
+    void requireStateOf(Node leader) {
         for (Node node : simulation.nodes()) {
             boolean follows = node.isUp() && node.leaderId() == leader.id() && node.term() == leader.term();
             require(
