@@ -41,7 +41,8 @@ public final class BalsaConfig {
      * @throws ConfigException with every error of the file and of the system properties
      */
     public static BalsaConfig load(Path file) {
-        return new BalsaConfig(Written.file(file).withSystemProperties(), Reference.CLASS_PATH, null);
+        return new BalsaConfig(
+                Written.file(file).withSystemProperties(Reference.CLASS_PATH), Reference.CLASS_PATH, null);
     }
 
     /**
@@ -52,7 +53,8 @@ public final class BalsaConfig {
      * @throws ConfigException with every error of the file and of the system properties
      */
     public static BalsaConfig loadSkippingUnknownSections(Path file, Consumer<String> skipped) {
-        return new BalsaConfig(Written.file(file).withSystemProperties(), Reference.CLASS_PATH, skipped);
+        return new BalsaConfig(
+                Written.file(file).withSystemProperties(Reference.CLASS_PATH), Reference.CLASS_PATH, skipped);
     }
 
     /**

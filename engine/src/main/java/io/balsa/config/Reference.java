@@ -61,6 +61,12 @@ record Reference(List<ConfigSection<?>> sections, List<String> paths, Config unr
         return paths.stream().anyMatch(path -> rootOf(path).equals(name));
     }
 
+    /** Whether this key has a default in a section outside {@code balsa}. Other programs' system properties may begin alike. */
+    boolean isOutsideBalsa(String key) {
+        return paths.stream().anyMatch(path -> !path.equals(ROOT) && key.startsWith(path + "."))
+                && KnownKeys.of(resolved.root(), "").contains(key);
+    }
+
     private static String rootOf(String path) {
         int dot = path.indexOf('.');
         return dot < 0 ? path : path.substring(0, dot);

@@ -75,10 +75,10 @@ record Written(Config values, String origin, Path directory) {
     }
 
     /** System properties go over the file, and each one that does is logged. */
-    Written withSystemProperties() {
+    Written withSystemProperties(Reference reference) {
         Properties overrides = new Properties();
         for (String name : System.getProperties().stringPropertyNames()) {
-            if (OVERRIDE.matcher(name).matches()) {
+            if (OVERRIDE.matcher(name).matches() || reference.isOutsideBalsa(name)) {
                 overrides.setProperty(name, System.getProperty(name));
                 LOG.log(INFO, "{0} = {1} by system property, over {2}", name, System.getProperty(name), origin);
             }

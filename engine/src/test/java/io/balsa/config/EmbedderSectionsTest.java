@@ -77,6 +77,12 @@ public class EmbedderSectionsTest {
             assertThat(set.section(Book.class)).isEqualTo(new Book(7));
             assertThat(set.settings()).contains(new Setting(path + ".depth", "7", "override:1", false));
 
+            Reference reference = Reference.of(jar);
+            assertThat(reference.isOutsideBalsa(path + ".depth"))
+                    .as("may be a system property")
+                    .isEqualTo(type != UnderBalsa.class);
+            assertThat(reference.isOutsideBalsa(path + ".other")).isFalse();
+
             assertThatExceptionOfType(ConfigException.class)
                     .isThrownBy(() -> defaults.with(path + ".dept = 7"))
                     .withMessage("override:1: %s.dept: is not a known key; did you mean \"%s.depth\"?", path, path);

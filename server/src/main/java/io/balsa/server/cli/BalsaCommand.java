@@ -3,7 +3,11 @@ package io.balsa.server.cli;
 import io.balsa.config.HomePaths;
 import io.balsa.config.Spelling;
 import java.io.PrintWriter;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,7 +115,7 @@ public final class BalsaCommand {
         return CommandLine.ExitCode.USAGE;
     }
 
-    private static int report(Exception failure, PrintWriter err) {
+    static int report(Exception failure, PrintWriter err) {
         if (failure instanceof UserError) {
             for (String line : String.valueOf(failure.getMessage()).split("\n")) {
                 err.println("balsa: " + line);
@@ -120,10 +124,22 @@ public final class BalsaCommand {
         }
         if (failure.getMessage() == null || failure instanceof RuntimeException) {
             failure.printStackTrace(err);
+        } else if (failure instanceof FileSystemException file && file.getReason() == null) {
+            // Its message is only the path.
+            err.println("balsa: " + file.getMessage() + ": " + reasonOf(file));
         } else {
             err.println("balsa: " + failure.getMessage());
         }
         return CommandLine.ExitCode.SOFTWARE;
+    }
+
+    private static String reasonOf(FileSystemException failure) {
+        return switch (failure) {
+            case NoSuchFileException _ -> "no such file or directory";
+            case AccessDeniedException _ -> "permission denied";
+            case FileAlreadyExistsException _ -> "exists already";
+            default -> failure.getClass().getSimpleName();
+        };
     }
 
     /** What the jar's manifest says. */

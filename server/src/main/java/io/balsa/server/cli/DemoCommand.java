@@ -51,9 +51,13 @@ final class DemoCommand implements Callable<Integer> {
         String settings = Given.durability(durability);
         PrintStream out = System.out;
         try (LocalCluster cluster = LocalCluster.create("balsa-demo", NODES, settings, NODE_FLAGS)) {
+            if (keep) {
+                // Before the run: the journals matter most when it breaks off.
+                cluster.keepFolder();
+            }
             boolean held = new Demo(out, cluster, commands).run();
             out.println(held ? "result     everything held" : "result     FAILED");
-            if (keep && cluster.keepFolder()) {
+            if (keep) {
                 out.println("watch      once the nodes have ended: " + cluster.watch());
             }
             if (!exit) {

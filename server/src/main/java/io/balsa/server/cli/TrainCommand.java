@@ -25,6 +25,9 @@ final class TrainCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Training.run(List.of("-XX:AOTCacheOutput=" + file.toAbsolutePath()));
-        return Files.exists(file) ? ExitCode.OK : ExitCode.SOFTWARE;
+        if (!Files.exists(file)) {
+            throw new IOException("the JVM wrote no cache to " + file + "; see that its directory exists and has room");
+        }
+        return ExitCode.OK;
     }
 }

@@ -4,6 +4,7 @@ import io.balsa.server.client.RedisClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -121,7 +122,10 @@ public final class NodeProcess {
     /** The end of what the process wrote. */
     public String logTail() {
         try {
-            List<String> lines = Files.readAllLines(log);
+            // A process that was killed may have written half a character.
+            List<String> lines = new String(Files.readAllBytes(log), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
             return String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()));
         } catch (IOException e) {
             return "(no log: " + e.getMessage() + ")";

@@ -131,15 +131,35 @@ public final class Demo {
             long done = load.settled.sum();
             bar.show(done, note(load));
             kill.proceed(done > plan.total() / 3);
+            requireNoDeath();
             LockSupport.parkNanos(SHOW_NS);
             if (System.nanoTime() - deadlineNs > 0) {
-                throw new IOException("the load did not end within " + LOAD_PATIENCE.toMinutes() + " minutes");
+                throw new IOException(
+                        "the load did not end within " + LOAD_PATIENCE.toMinutes() + " minutes" + errorOf(load));
             }
         }
         long elapsedNs = System.nanoTime() - load.startedNs();
         bar.show(load.settled.sum(), note(load));
         bar.end();
+        load.requireWholeWriters();
+        long unknown = load.settled.sum() - load.acknowledged.sum();
+        if (unknown > 0) {
+            say("load", "%,d writes were not acknowledged%s", unknown, errorOf(load));
+        }
         return elapsedNs;
+    }
+
+    private static String errorOf(Load load) {
+        return load.lastError.isEmpty() ? "" : "; the last error was " + load.lastError;
+    }
+
+    /** Without a majority the writers would try until the load's time is over. */
+    private void requireNoDeath() throws IOException {
+        for (NodeProcess node : cluster.nodes()) {
+            if (node.hasDied()) {
+                throw new IOException("node " + node.id() + " ended by itself under the load:\n" + node.logTail());
+            }
+        }
     }
 
     private static String note(Load load) {

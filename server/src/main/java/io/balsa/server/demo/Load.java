@@ -1,12 +1,14 @@
 package io.balsa.server.demo;
 
 import io.balsa.server.cluster.NodeProcess;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writers that together set so many keys, each its own, each key once, and remember what was acknowledged. Each writer has a
@@ -24,6 +26,10 @@ final class Load {
 
     private final AtomicLong firstAfterNs = new AtomicLong();
     private final long startedNs;
+    /** The last error that a node answered with; empty for none. */
+    volatile String lastError = "";
+
+    private volatile @Nullable RuntimeException failure;
 
     Load(List<NodeProcess> nodes, Plan plan) {
         finished = new CountDownLatch(plan.writers());
@@ -56,6 +62,8 @@ final class Load {
             Thread.ofVirtual().name("writer-" + writer.number()).start(() -> {
                 try {
                     writer.run();
+                } catch (RuntimeException e) {
+                    failure = e;
                 } finally {
                     finished.countDown();
                 }
@@ -65,6 +73,14 @@ final class Load {
 
     boolean isFinished() {
         return finished.getCount() == 0;
+    }
+
+    /** A writer that broke off leaves keys that are never checked. */
+    void requireWholeWriters() throws IOException {
+        RuntimeException cause = failure;
+        if (cause != null) {
+            throw new IOException("a writer broke off: " + cause, cause);
+        }
     }
 
     List<Writer> writers() {

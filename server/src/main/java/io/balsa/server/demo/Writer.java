@@ -142,6 +142,7 @@ final class Writer {
     /** @return whether the node could do something with it */
     private boolean onAnswer(int i, @Nullable Object answer, long sentNs, boolean calm) {
         if (answer instanceof ErrorReply error) {
+            load.lastError = error.text();
             if (error.isRetryable()) {
                 again.add(i);
             } else {

@@ -40,6 +40,13 @@ final class Disk {
     }
 
     Finding space() {
+        if (Files.exists(journal.directory()) && !Files.isDirectory(journal.directory())) {
+            return Finding.fail(SPACE, journal.directory() + " is not a directory", "correct balsa.journal.directory");
+        }
+        if (!Files.isWritable(directory)) {
+            return Finding.fail(
+                    SPACE, "this user cannot write in " + directory, "give permission, or mount the disk for writing");
+        }
         try {
             FileStore store = Sizes.storeOf(directory);
             if (COPY_ON_WRITE.contains(store.type())) {

@@ -26,6 +26,8 @@ record OwnNode(State state, @Nullable MemberReport report, Map<Integer, Long> cl
     /** Of the process. */
     enum State {
         ENDED,
+        /** Its Redis port is not known, or cannot be reached. */
+        UNKNOWN,
         RUNS,
         /** It has all the clients that it takes, so nobody else can ask it. */
         FULL,
@@ -51,14 +53,15 @@ record OwnNode(State state, @Nullable MemberReport report, Map<Integer, Long> cl
     private static State ask(BalsaConfig config) {
         ServerConfig server = config.section(ServerConfig.class);
         if (server.port() == 0) {
-            return State.ENDED;
+            return State.UNKNOWN;
         }
         Inquiry inquiry = Inquiry.at(Survey.clientsOf(server), PATIENCE);
         return switch (inquiry.outcome()) {
             case ANSWERED -> isOwn(config, inquiry.info()) ? State.RUNS : State.ENDED;
             case FULL -> State.FULL;
             case STANDS_STILL -> State.STANDS_STILL;
-            case NOBODY, UNREACHABLE, FOREIGN -> State.ENDED;
+            case NOBODY, FOREIGN -> State.ENDED;
+            case UNREACHABLE -> State.UNKNOWN;
         };
     }
 
@@ -69,13 +72,15 @@ record OwnNode(State state, @Nullable MemberReport report, Map<Integer, Long> cl
     }
 
     boolean hasProcess() {
-        return state != State.ENDED;
+        return state != State.ENDED && state != State.UNKNOWN;
     }
 
     Finding look() {
         if (report == null) {
             return switch (state) {
-                case ENDED -> Finding.ok(WHAT, "does not run");
+                case ENDED -> Finding.ok(WHAT, "does not run, unless it is embedded in another program");
+                case UNKNOWN ->
+                    Finding.ok(WHAT, "cannot be asked at a Redis port; the lines below assume that it does not run");
                 case RUNS -> Finding.ok(WHAT, "runs, and is no member yet");
                 case FULL ->
                     Finding.warn(

@@ -3,13 +3,14 @@ package io.balsa.server.doctor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
  * What a node has of the machine's processors.
  *
  * @param count  that the JVM sees
- * @param limits files that may hold the quota of a container, as {@code QUOTA PERIOD} in microseconds (cgroup v2)
+ * @param limits files that may hold the quota of a container, in microseconds: {@code cpu.max} of cgroup v2, or {@code cpu.cfs_quota_us} of v1
  */
 record Processors(int count, List<Path> limits) {
     private static final String WHAT = "processors";
@@ -17,24 +18,39 @@ record Processors(int count, List<Path> limits) {
     private static final Path OWN = Path.of("/proc/self/cgroup");
 
     static Processors ofThisMachine() {
-        return new Processors(
-                Runtime.getRuntime().availableProcessors(),
-                List.of(ROOT.resolve(ownGroup()).resolve("cpu.max"), ROOT.resolve("cpu.max")));
+        return new Processors(Runtime.getRuntime().availableProcessors(), limitsOf(ROOT, lines(OWN)));
     }
 
-    private static String ownGroup() {
-        return lines(OWN).stream()
-                .filter(line -> line.startsWith("0::/"))
-                .map(line -> line.substring("0::/".length()))
-                .findFirst()
-                .orElse("");
+    /**
+     * A quota on any group above this process limits it too, such as that of a pod or of a systemd slice.
+     *
+     * @param groups lines of {@code /proc/self/cgroup}
+     */
+    static List<Path> limitsOf(Path root, List<String> groups) {
+        List<Path> limits = new ArrayList<>();
+        for (String line : groups) {
+            String[] parts = line.split(":", 3);
+            if (parts.length < 3
+                    || !parts[1].isEmpty() && !List.of(parts[1].split(",")).contains("cpu")) {
+                continue;
+            }
+            Path top = root.resolve(parts[1]);
+            String name = parts[1].isEmpty() ? "cpu.max" : "cpu.cfs_quota_us";
+            for (Path group = Path.of(top + parts[2]);
+                    group != null && group.startsWith(top);
+                    group = group.getParent()) {
+                limits.add(group.resolve(name));
+            }
+        }
+        return limits;
     }
 
     Finding look() {
         for (Path file : limits) {
             for (String line : lines(file)) {
-                String[] words = line.split(" ");
-                if (words.length == 2 && !words[0].equals("max")) {
+                String period = String.join("", lines(file.resolveSibling("cpu.cfs_period_us")));
+                String[] words = (line + " " + period).strip().split(" ");
+                if (words.length == 2 && !words[0].equals("max") && !words[0].equals("-1")) {
                     return Finding.warn(
                             WHAT,
                             "a quota of " + words[0] + " us in every " + words[1]

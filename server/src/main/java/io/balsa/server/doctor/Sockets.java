@@ -7,8 +7,11 @@ import io.balsa.server.redis.ServerConfig;
 import io.balsa.transport.aeron.AeronConfig;
 import java.io.IOException;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.ServerSocket;
+import java.net.SocketException;
 import java.net.StandardSocketOptions;
 import java.nio.channels.DatagramChannel;
 
@@ -100,10 +103,21 @@ final class Sockets {
             attempt.bind(address);
             return Finding.ok(what, address.getPort() == 0 ? "any free one is taken" : place + " is free");
         } catch (IOException e) {
-            return Finding.fail(
-                    what,
-                    place + " cannot be had: " + e.getMessage(),
-                    "stop the process that has it, or change " + key);
+            String remedy = isOfThisMachine(address.getAddress())
+                    ? "stop the process that has it, or change "
+                    : "that is no address of this machine: run doctor on the node's machine, or change ";
+            return Finding.fail(what, place + " cannot be had: " + e.getMessage(), remedy + key);
+        }
+    }
+
+    private static boolean isOfThisMachine(InetAddress address) {
+        try {
+            return address.isAnyLocalAddress()
+                    || address.isLoopbackAddress()
+                    || NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException e) {
+            // The interfaces cannot be listed, so the usual reason is the best guess.
+            return true;
         }
     }
 }

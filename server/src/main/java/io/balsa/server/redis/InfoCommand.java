@@ -85,6 +85,9 @@ final class InfoCommand {
         String members = status.membership().all().stream()
                 .map(member -> member.id() + "@" + member.address())
                 .collect(Collectors.joining(","));
+        String learners = status.membership().learners().stream()
+                .map(member -> Integer.toString(member.id()))
+                .collect(Collectors.joining(","));
         return line("node_id", status.nodeId())
                 + line("role", status.role().name().toLowerCase(Locale.ROOT))
                 + line("term", status.term())
@@ -98,6 +101,7 @@ final class InfoCommand {
                 + line("snapshot_index", node.replicated().snapshotIndex())
                 + line("durability", status.durability())
                 + line("members", members)
+                + line("learners", learners)
                 + status.members().stream().map(InfoCommand::member).collect(Collectors.joining())
                 + status.members().stream()
                         .map(member -> relation(node, member.nodeId()))

@@ -115,7 +115,7 @@ final class Diagnosis {
     private int followed() {
         return members.stream()
                 .filter(member -> !answers.containsKey(member.id()))
-                .filter(member -> followers(member.id()) >= members.size() / 2)
+                .filter(member -> followers(member.id()) >= voters().size() / 2)
                 .filter(member -> takesNoMore(member.id()) || isHeardByFollower(member.id()))
                 .mapToInt(Place::id)
                 .findFirst()
@@ -143,28 +143,43 @@ final class Diagnosis {
     }
 
     private long followers(int id) {
-        return answers.values().stream().filter(own -> own.leaderId() == id).count();
+        return answersOfVoters().filter(own -> own.leaderId() == id).count();
+    }
+
+    /** Learners are in no majority. A node of an earlier release does not name them. */
+    private List<Place> voters() {
+        List<String> learners = answers.values().stream()
+                .max(Comparator.comparingLong(NodeInfo::lastIndex))
+                .map(newest -> List.of(newest.text("learners").split(",")))
+                .orElse(List.of());
+        return members.stream()
+                .filter(member -> !learners.contains(Integer.toString(member.id())))
+                .toList();
+    }
+
+    private Stream<NodeInfo> answersOfVoters() {
+        return voters().stream().flatMap(voter -> Stream.ofNullable(answers.get(voter.id())));
     }
 
     private String withoutLeader() {
-        int needed = members.size() / 2 + 1;
+        int voters = voters().size();
+        int needed = voters / 2 + 1;
         long unknown =
                 members.stream().filter(member -> member.clients() == null).count();
         if (unknown > 0) {
             return "no leader is known here, nor where " + unknown + " of " + members.size()
                     + " members answer clients: name their files too";
         }
-        long takingPart =
-                answers.values().stream().filter(own -> !isRefused(own)).count();
-        if (answers.size() >= needed && takingPart < needed) {
-            return "there is no leader: " + takingPart + " of " + members.size() + " members take part, " + needed
-                    + " are needed";
+        long answering = answersOfVoters().count();
+        long takingPart = answersOfVoters().filter(own -> !isRefused(own)).count();
+        String ofAll = " of " + voters + (voters == members.size() ? " members" : " voters");
+        if (answering >= needed && takingPart < needed) {
+            return "there is no leader: " + takingPart + ofAll + " take part, " + needed + " are needed";
         }
-        return answers.size() < needed
-                ? "there is no leader: " + answers.size() + " of " + members.size() + " members answer, " + needed
-                        + " are needed"
-                : "there is no leader, although " + answers.size() + " of " + members.size()
-                        + " members answer: an election is under way, or they do not reach each other";
+        return answering < needed
+                ? "there is no leader: " + answering + ofAll + " answer, " + needed + " are needed"
+                : "there is no leader, although " + answering + ofAll
+                        + " answer: an election is under way, or they do not reach each other";
     }
 
     private MemberReport report(Place member) {

@@ -1,14 +1,20 @@
 package io.balsa.server.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.balsa.server.client.RedisClient;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.TestNodes;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DemoTest {
@@ -36,5 +42,34 @@ class DemoTest {
                         "throughput ",
                         "p99.9");
         assertThat(Files.exists(folder)).isFalse();
+    }
+
+    @Tag("thorough")
+    @Test
+    void aNodeThatEndsUnderTheLoadEndsTheDemoWithItsLog() throws Exception {
+        try (LocalCluster cluster = LocalCluster.create("balsa-demo-test", 1, "", TestNodes.FLAGS)) {
+            PrintStream out = new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8) {
+                @Override
+                public void print(String text) {
+                    if (text.contains("acknowledged")) {
+                        ProcessHandle.current()
+                                .children()
+                                .filter(child -> isOf(child, cluster))
+                                .forEach(ProcessHandle::destroyForcibly);
+                    }
+                }
+            };
+            assertThatIOException()
+                    .isThrownBy(new Demo(out, cluster, 10_000_000)::run)
+                    .withMessageContainingAll("node 1 ended by itself under the load", "starts in term");
+        }
+    }
+
+    private static boolean isOf(ProcessHandle child, LocalCluster cluster) {
+        try (RedisClient client = cluster.node(1).connect(Duration.ofSeconds(30))) {
+            return String.valueOf(client.call("INFO", "server")).contains("process_id:" + child.pid() + "\r");
+        } catch (IOException ended) {
+            return false;
+        }
     }
 }

@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DiagnosisTest {
@@ -199,5 +200,18 @@ class DiagnosisTest {
                         .summary())
                 .as("killed, and not replaced yet")
                 .startsWith("there is no leader");
+    }
+
+    @Test
+    void learnersAreInNoMajority() {
+        NodeInfo waiting = new NodeInfo(Map.of("role", "follower", "term", "7", "learners", "4,5"));
+        List<Place> members = Stream.of(1, 2, 3, 4, 5)
+                .map(id -> new Place(id, "a:" + id, CLIENTS))
+                .toList();
+        Map<Integer, NodeInfo> answers = Map.of(3, waiting, 4, waiting, 5, waiting);
+        assertThat(new Diagnosis(members, answers, answers, member -> "")
+                        .report()
+                        .summary())
+                .isEqualTo("there is no leader: 1 of 3 voters answer, 2 are needed");
     }
 }
