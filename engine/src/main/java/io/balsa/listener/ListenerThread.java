@@ -21,20 +21,22 @@ public final class ListenerThread implements RaftListener {
     private static final System.Logger LOG = System.getLogger("io.balsa.node.ListenerThread");
 
     private final RaftListener listener;
+    private final int maxWaiting;
     private volatile Consumer<OutOfMemoryError> onOutOfMemory = error -> {};
     private final ThreadPoolExecutor thread;
 
     public ListenerThread(RaftListener listener, ThreadFactory threads, int maxWaiting) {
         this.listener = listener;
+        this.maxWaiting = maxWaiting;
         this.thread = new ThreadPoolExecutor(
                 1,
                 1,
                 1,
                 TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(maxWaiting),
+                // One place more, for the last event.
+                new ArrayBlockingQueue<>(maxWaiting + 1),
                 threads,
-                (event, pool) ->
-                        LOG.log(System.Logger.Level.WARNING, "the listener is too slow: an event was dropped"));
+                (event, pool) -> reportDropped());
         thread.allowCoreThreadTimeOut(true);
     }
 
@@ -53,7 +55,6 @@ public final class ListenerThread implements RaftListener {
         tell(() -> listener.onMembership(membership));
     }
 
-    /** Where no memory was found for a thread, on the present one: the loop has ended, and this must be heard. */
     @Override
     public void onMember(int nodeId, boolean answers) {
         tell(() -> listener.onMember(nodeId, answers));
@@ -89,10 +90,11 @@ public final class ListenerThread implements RaftListener {
         tell(() -> listener.onCaughtUp(appliedIndex));
     }
 
+    /** Never dropped. Where no memory was found for a thread, on the present one: the loop has ended, and this must be heard. */
     @Override
     public void onStopped(@Nullable Throwable cause) {
         try {
-            tell(() -> listener.onStopped(cause));
+            enqueue(() -> listener.onStopped(cause));
         } catch (OutOfMemoryError e) {
             listener.onStopped(cause);
         }
@@ -117,6 +119,18 @@ public final class ListenerThread implements RaftListener {
     }
 
     private void tell(Runnable event) {
+        if (thread.getQueue().size() < maxWaiting) {
+            enqueue(event);
+        } else {
+            reportDropped();
+        }
+    }
+
+    private static void reportDropped() {
+        LOG.log(System.Logger.Level.WARNING, "the listener is too slow: an event was dropped");
+    }
+
+    private void enqueue(Runnable event) {
         thread.execute(() -> {
             try {
                 event.run();
