@@ -70,6 +70,7 @@
             <validValue name="CLUSTER" description="Payload is the template `ClusterRequest`, that of the answer `ClusterReply`">3</validValue>
             <validValue name="ONCE" description="SUBMIT of a session: its id, and `io.balsa.spi.CommandNumber` as sequence">4</validValue>
             <validValue name="SESSION" description="Payload is the template `SessionEntry`">5</validValue>
+            <validValue name="PROBE" sinceVersion="5" description="No payload. The leader answers it after the commands and queries that came before">6</validValue>
         </enum>
         <enum name="ReplyStatus" encodingType="uint8">
             <validValue name="APPLIED">1</validValue>

@@ -5,7 +5,6 @@ import io.balsa.codec.EntryType;
 import io.balsa.codec.RequestKind;
 import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.RequestsDecoder.RequestDecoder;
-import io.balsa.request.LossProbe;
 import io.balsa.service.Service;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -87,7 +86,7 @@ public final class RemoteRequests {
             if (seen.isNew(submission.session, submission.sequence)) {
                 takeNew(kind, from);
             }
-        } else if (kind == LossProbe.REQUEST_KIND) {
+        } else if (kind == RequestKind.PROBE.value()) {
             probes.take(from);
         } else {
             // Of a newer version; no reason on the wire says that, so the sender has to find it lost.

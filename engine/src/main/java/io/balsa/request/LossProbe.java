@@ -9,9 +9,6 @@ public final class LossProbe {
     /** Schema version of the first nodes that answer probes. */
     public static final int KNOWN_FROM = 5;
 
-    /** Of a probe on the wire, after those of {@code RequestKind}. */
-    public static final byte REQUEST_KIND = 6;
-
     /** The lower half of a token is never negative, so no call has the correlation id of a probe. */
     private static final long MARK = 0xFFFF_FFFFL;
 

@@ -85,9 +85,8 @@ public final class RequestSender {
                 .session(process)
                 .sequence(0)
                 .timeoutMs(0)
-                .kind(RequestKind.NULL_VAL)
+                .kind(RequestKind.PROBE)
                 .putPayload(frame, 0, 0);
-        frame.putByte(FRAME_HEADER_LENGTH + RequestEncoder.kindEncodingOffset(), LossProbe.REQUEST_KIND);
         sink.send(frame, 0, encoder.limit());
     }
 
