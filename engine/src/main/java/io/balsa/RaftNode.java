@@ -363,11 +363,22 @@ public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
                         nodeId,
                         inForce,
                         file);
+            } else if (threads.isRelocated()) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "the cluster has moved: node {0} takes the addresses in balsa.cluster.members in place of"
+                            + " those in its journal, and calls {1}. The next leader writes them to the log. If none"
+                            + " is elected, see that the file of each node lists every member at its new address",
+                        nodeId,
+                        inForce.all().stream()
+                                .map(member -> member.id() + "=" + member.address())
+                                .toList());
             } else if (known != null && self != null && !known.address().equals(self.address())) {
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "node {0} listens at {1}, but the other members look for it at {2}: correct its file, or move"
-                                + " the member with changeMembers",
+                            + " the member with changeMembers (balsa member add). If a majority has moved, list every"
+                            + " member at its new address in balsa.cluster.members of each node, and restart them",
                         nodeId,
                         self.address(),
                         known.address());

@@ -166,6 +166,11 @@ public final class Members {
         return taken != null && state.membership().find(id) == null && taken.find(id) != null;
     }
 
+    /** Whether this node calls the members at new addresses from its file, which the log does not have yet. */
+    public boolean isRelocated() {
+        return state.configurations.isRelocated();
+    }
+
     /** Whether members were ever changed through the cluster. */
     public boolean haveChanged() {
         return state.configurations.haveChanged();

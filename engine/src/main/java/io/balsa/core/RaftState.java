@@ -89,6 +89,7 @@ final class RaftState {
         if (restored != null) {
             goOnAfter(restored);
         }
+        configurations.detectRelocation(nodeId);
         onMembershipChanged();
     }
 

@@ -134,7 +134,11 @@ final class Reconfiguration {
             prepare(wanted);
         }
         Configurations present = state.configurations;
-        if (!isCommitted() || present.index() == settledIndex) {
+        if (!isCommitted()) {
+            return;
+        }
+        if (present.index() == settledIndex) {
+            recordRelocation();
             return;
         }
         Membership inForce = present.membership();
@@ -143,6 +147,20 @@ final class Reconfiguration {
             state.contacts.dismiss(present.leavers());
         } else if (hasRoomFor(inForce)) {
             append(new Membership(inForce.voters(), List.of(), inForce.learners()));
+        }
+    }
+
+    /**
+     * Writes the addresses of a cluster that has moved to the log. The voters stay, so no joint configuration is needed. A commit in this term
+     * shows that a majority answers at these addresses (Rule 32).
+     */
+    private void recordRelocation() {
+        Membership inForce = state.configurations.membership();
+        if (state.configurations.isRelocated()
+                && wanted == null
+                && state.log.termAt(state.commitIndex()) == state.term()
+                && hasRoomFor(inForce)) {
+            append(inForce);
         }
     }
 

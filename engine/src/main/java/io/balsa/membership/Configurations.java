@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Who is a member the log says. Where a member is and how soon it campaigns, the files say for every member that they name, as long as
  * nobody has changed the members through the cluster: the files are what an operator changes then when a machine moves. From the first such
- * change on the log says that too.
+ * change on the log says that too, unless the cluster has moved as a whole ({@link Relocation}).
  */
 public final class Configurations {
     /** Of the entry that the first leader of a cluster writes from its file. */
@@ -42,6 +42,7 @@ public final class Configurations {
     private final Membership file;
     private final List<At> history = new ArrayList<>();
     private Quorum quorum;
+    private @Nullable Relocation relocation;
 
     public Configurations(Membership initial, Recovered recovered) {
         file = initial;
@@ -116,8 +117,29 @@ public final class Configurations {
         Set<Integer> taken = new TreeSet<>(taken());
         taken.addAll(MembershipCodec.removed(payload, offset));
         logged.all().forEach(member -> taken.add(member.id()));
-        history.add(
-                new At(index, logged, index == FIRST_INDEX ? logged.withDetailsOf(file) : logged, taken, generations));
+        history.add(new At(index, logged, withDetails(index, logged), taken, generations));
+    }
+
+    private Membership withDetails(long index, Membership logged) {
+        if (index == FIRST_INDEX) {
+            return logged.withDetailsOf(file);
+        }
+        return relocation == null ? logged : relocation.apply(logged);
+    }
+
+    /** Takes the addresses of the file if the cluster has moved ({@link Relocation}). Once, when the node starts. */
+    public void detectRelocation(int nodeId) {
+        relocation = haveChanged() ? Relocation.detect(history.getLast().logged(), file, nodeId) : null;
+        history.replaceAll(at -> isChange(at.index())
+                ? new At(at.index(), at.logged(), withDetails(at.index(), at.logged()), at.taken(), at.generations())
+                : at);
+    }
+
+    /** Whether the configuration in force has new addresses from the file, which the log does not have yet. */
+    public boolean isRelocated() {
+        return relocation != null
+                && haveChanged()
+                && !membership().equals(history.getLast().logged());
     }
 
     /** Of the members that were readmitted, by id. Their earlier generations are no members. */

@@ -111,6 +111,11 @@ public final class NodeThreads {
         return loop.raft().members().haveChanged();
     }
 
+    /** Whether the node has found that its cluster moved to the addresses of its file. Before the start. */
+    public boolean isRelocated() {
+        return loop.raft().members().isRelocated();
+    }
+
     /** Last index that the newest snapshot reflects; 0 for none. */
     public long snapshotIndex() {
         return loop.snapshotIndex();
