@@ -78,7 +78,8 @@ public interface StateMachine {
 
     /**
      * Reads a state that {@link StateSnapshot#writeTo} wrote. Called on a thread that may wait, while this state machine goes on
-     * applying commands and answering queries: build the state that is read beside the present one.
+     * applying commands and answering queries: build the state that is read beside the present one. Where both do not fit,
+     * see {@link #canRestoreBeside}.
      *
      * @return puts the state that was read in the place of the present one; called by the loop, so it must return within a moment
      * @throws IOException what the stream threw, or when these bytes are no state of this machine
@@ -86,4 +87,25 @@ public interface StateMachine {
     default Runnable restore(InputStream state) throws IOException {
         throw new UnsupportedOperationException(getClass().getName() + " writes snapshots but cannot restore one");
     }
+
+    /**
+     * Whether there is room to {@link #restore} another member's snapshot beside the present state. Asked when the whole snapshot has
+     * arrived. The answer may differ between replicas.
+     *
+     * <p>After {@code false} the node makes the snapshot durable, verifies its checksums, waits until its own snapshot is written, if one
+     * is under way, and calls {@link #discardState}. From then until it has run what {@code restore} returns, it applies no command, fires no
+     * timer and takes no snapshot, and queries wait. If {@code restore} throws then, the node stops; its next start reads the same snapshot.
+     *
+     * @param snapshotBytes length of the snapshot's file
+     * @return true unless overridden
+     */
+    default boolean canRestoreBeside(long snapshotBytes) {
+        return true;
+    }
+
+    /**
+     * Lets go of the present state, because {@link #canRestoreBeside} said that there is no room for two. {@link #restore} follows. The loop
+     * waits for this method.
+     */
+    default void discardState() {}
 }

@@ -57,6 +57,16 @@ public final class GuardedStateMachine {
         return service.isFiring();
     }
 
+    /** As {@link Service#isDiscarded}. */
+    public boolean isDiscarded() {
+        return service.isDiscarded();
+    }
+
+    /** As {@link Service#isReadable}. */
+    boolean isReadable() {
+        return service.isReadable();
+    }
+
     /**
      * Applies an entry.
      *

@@ -108,7 +108,7 @@ public final class Queries {
             turnNs = context.clock().nowNs();
             shareAtOnce.begin(Long.MAX_VALUE);
         }
-        return !service.isFiring() && shareAtOnce.allowsAnother();
+        return service.isReadable() && shareAtOnce.allowsAnother();
     }
 
     /** Answers a read from the state as it is. */
@@ -179,7 +179,7 @@ public final class Queries {
     /** Answers what may be answered now, as far as the turn has time for it. @return how many */
     public int serve(long reflected) {
         appliedIndex = reflected;
-        if (questions.isEmpty() || service.isFiring()) {
+        if (questions.isEmpty() || !service.isReadable()) {
             return 0;
         }
         if (context.leaderId() != knownLeader || context.raft().term() != knownTerm) {

@@ -41,6 +41,7 @@ public final class Service implements Effects {
 
     private long nowMs;
     private boolean isApplying;
+    private boolean isDiscarded;
     private long begunWith;
     private Outbox outbox = Outbox.NOWHERE;
 
@@ -94,6 +95,16 @@ public final class Service implements Effects {
      */
     public boolean isFiring() {
         return timers.nextAtMs() <= nowMs;
+    }
+
+    /** Whether the state machine has no state, from {@link #discardState} until a snapshot is in place. No entry may be applied meanwhile. */
+    public boolean isDiscarded() {
+        return isDiscarded;
+    }
+
+    /** Whether the state is that after a whole entry, so that a read or a snapshot may see it. */
+    public boolean isReadable() {
+        return !isDiscarded && !isFiring();
     }
 
     private void fire(long timer, long index) {
@@ -327,6 +338,17 @@ public final class Service implements Effects {
         return state == null ? null : new Snapshot(state, sessions.toBytes(), timers.toBytes());
     }
 
+    /** As {@link StateMachine#canRestoreBeside}. */
+    public boolean canRestoreBeside(long snapshotBytes) {
+        return stateMachine.canRestoreBeside(snapshotBytes);
+    }
+
+    /** Makes room for {@link #restore}, which must follow. */
+    public void discardState() {
+        isDiscarded = true;
+        stateMachine.discardState();
+    }
+
     /**
      * Reads a snapshot beside the present state. A thread that may wait.
      *
@@ -341,6 +363,7 @@ public final class Service implements Effects {
         }
         return () -> {
             state.run();
+            isDiscarded = false;
             sessions = restoredSessions;
             timers = restoredTimers;
             outbox.onSessionsChanged();

@@ -6,6 +6,7 @@ import io.balsa.spi.SnapshotStore;
 
 /** Knows whether the disk gets short of room. It is asked elsewhere, and only while the log grows, so that an idle node sleeps. Loop thread. */
 final class Room {
+    private static final System.Logger LOG = System.getLogger(Room.class.getName());
     private static final long EACH_NS = 1_000_000_000L;
 
     private final SnapshotStore store;
@@ -13,6 +14,7 @@ final class Room {
     private final SnapshotConfig config;
     private long freeBytes = Long.MAX_VALUE;
     private boolean isAsking;
+    private boolean isFailing;
     private long askedAtBytes;
     private long askedAtNs;
 
@@ -28,7 +30,7 @@ final class Room {
             isAsking = true;
             askedAtBytes = logBytes;
             askedAtNs = nowNs;
-            errands.send(store::freeBytes, this::know, e -> know(Long.MAX_VALUE));
+            errands.send(store::freeBytes, this::know, this::failed);
         }
         return !isAsking && config.isShort(freeBytes, snapshotBytes);
     }
@@ -36,6 +38,18 @@ final class Room {
     private void know(long free) {
         freeBytes = free;
         isAsking = false;
+        isFailing = false;
+    }
+
+    private void failed(Throwable cause) {
+        if (!isFailing) {
+            Warnings.warn(
+                    LOG,
+                    "the disk's free space is unknown, so balsa.snapshots.min-free-space has no effect: " + cause,
+                    cause);
+        }
+        know(Long.MAX_VALUE);
+        isFailing = true;
     }
 
     /** A snapshot is taken, which changes what was known. */

@@ -4,20 +4,21 @@ import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestEncoder;
 import io.balsa.frame.Envelope;
+import io.balsa.jvm.ProcessErrors;
 import io.balsa.loop.Errands;
 import io.balsa.presence.Links;
 import io.balsa.presence.NodeLink;
 import io.balsa.service.Service;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
-import java.io.Closeable;
 import java.io.IOException;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches a snapshot that a leader offered, from the member that has it: piece after piece, each on the disk before the next is asked for, so
- * that any interruption costs one piece. The state machine serves its old state until the new one is whole. Loop thread.
+ * that any interruption costs one piece. The state machine serves its old state until the new one is whole, unless both do not fit: then
+ * it discards the old one once the snapshot is durable and verified, and serves nothing until it has read it. Loop thread.
  */
 public final class SnapshotFetch {
     private static final System.Logger LOG = System.getLogger(SnapshotFetch.class.getName());
@@ -31,7 +32,9 @@ public final class SnapshotFetch {
         /** A piece is on its way. */
         ASKING,
         /** The disk, or the state machine, has to do something first. */
-        BUSY
+        BUSY,
+        /** The snapshot is durable and verified, and the state machine is to discard its state before it reads it. */
+        VERIFIED
     }
 
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(128);
@@ -68,6 +71,9 @@ public final class SnapshotFetch {
     public interface Target {
         /** Last index that the state machine reflects: an older snapshot never moves a node back. */
         long appliedIndex();
+
+        /** Whether a snapshot of this node's own state is being written. */
+        boolean isWritingSnapshot();
 
         /** The state machine takes the state over with {@code state}, and the log goes on behind the snapshot. */
         void install(SnapshotHead head, Runnable state);
@@ -184,25 +190,66 @@ public final class SnapshotFetch {
             hasAsked = false;
             return;
         }
+        if (service.canRestoreBeside(present.length())) {
+            restoreBeside(present);
+        } else {
+            verify(present);
+        }
+    }
+
+    private void restoreBeside(Fetched present) {
         errands.send(
                 () -> {
                     present.file().finish();
                     return SnapshotRestore.restore(store, present.head(), service);
                 },
-                restored -> {
-                    pauseNs = 0;
-                    giveUp();
-                    if (present.head().index() > target.appliedIndex()) {
-                        target.install(present.head(), restored);
-                    }
-                },
+                restored -> install(present, restored),
                 this::failed);
+    }
+
+    private void install(Fetched present, Runnable restored) {
+        pauseNs = 0;
+        giveUp();
+        if (present.head().index() > target.appliedIndex()) {
+            target.install(present.head(), restored);
+        }
+    }
+
+    private void verify(Fetched present) {
+        errands.send(
+                () -> {
+                    present.file().finish();
+                    return present;
+                },
+                verified -> state = State.VERIFIED,
+                this::failed);
+    }
+
+    /** Nothing is applied until the install, so a snapshot that is ahead now is still ahead then. */
+    private void discardAndRestore(Fetched present) {
+        SnapshotHead head = present.head();
+        if (head.index() <= target.appliedIndex()) {
+            giveUp();
+            return;
+        }
+        state = State.BUSY;
+        service.discardState();
+        errands.send(() -> SnapshotRestore.restore(store, head, service), restored -> install(present, restored), e -> {
+            ProcessErrors.rethrow(e);
+            throw new IllegalStateException(
+                    "the state machine discarded its state and could not read the snapshot at index " + head.index()
+                            + " (" + e + "). Nothing is lost: remove the cause, and start the node again",
+                    e);
+        });
     }
 
     /** Asks, and asks again. Once a turn. */
     public void poll(long nowNs) {
         turnedAtNs = nowNs;
         Fetched present = fetched;
+        if (present != null && state == State.VERIFIED && !target.isWritingSnapshot()) {
+            discardAndRestore(present);
+        }
         if (present == null || state != State.ASKING || (hasAsked && nowNs - askedAtNs < waitNs)) {
             return;
         }
@@ -226,8 +273,10 @@ public final class SnapshotFetch {
     private void failed(Throwable cause) {
         failedAtNs = turnedAtNs;
         pauseNs = Math.clamp(2 * pauseNs, retryNs, patienceNs);
-        Thread.startVirtualThread(() -> LOG.log(
-                System.Logger.Level.WARNING, "a snapshot was not fetched, and is tried again: " + cause, cause));
+        String advice = cause instanceof OutOfMemoryError
+                ? ". If the heap cannot hold the old state and the new one, override StateMachine.canRestoreBeside"
+                : "";
+        Warnings.warn(LOG, "a snapshot was not fetched, and is tried again: " + cause + advice, cause);
         giveUp();
     }
 
@@ -237,17 +286,7 @@ public final class SnapshotFetch {
         filled = 0;
         state = State.IDLE;
         if (present != null) {
-            close(present.file());
+            Warnings.closeOrWarn(LOG, errands, present.file());
         }
-    }
-
-    private void close(Closeable file) {
-        errands.send(
-                () -> {
-                    file.close();
-                    return file;
-                },
-                closed -> {},
-                e -> {});
     }
 }

@@ -7,8 +7,10 @@ import io.balsa.frame.Envelope;
 import io.balsa.loop.Errands;
 import io.balsa.presence.Links;
 import io.balsa.presence.NodeLink;
+import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
+import java.io.IOException;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2LongHashMap;
@@ -18,6 +20,7 @@ import org.agrona.collections.Long2LongHashMap;
  * a member has in part. Loop thread.
  */
 public final class SnapshotOffers {
+    private static final System.Logger LOG = System.getLogger(SnapshotOffers.class.getName());
     private static final long UNKNOWN = -1;
 
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(512);
@@ -26,6 +29,7 @@ public final class SnapshotOffers {
     private final Errands errands;
     private final Links links;
     private final SnapshotSource source;
+    private final UsableSnapshots usable;
     private final long intervalNs;
     /** Of snapshots that were offered, by their ids. */
     private final Long2LongHashMap lengths = new Long2LongHashMap(UNKNOWN);
@@ -34,11 +38,18 @@ public final class SnapshotOffers {
     private long nextAtNs;
     private boolean isStarted;
 
-    public SnapshotOffers(SnapshotStore store, Errands errands, Links links, SnapshotSource source, long intervalNs) {
+    public SnapshotOffers(
+            SnapshotStore store,
+            Errands errands,
+            Links links,
+            SnapshotSource source,
+            UsableSnapshots usable,
+            long intervalNs) {
         this.store = store;
         this.errands = errands;
         this.links = links;
         this.source = source;
+        this.usable = usable;
         this.intervalNs = intervalNs;
     }
 
@@ -49,7 +60,8 @@ public final class SnapshotOffers {
         }
         isStarted = true;
         nextAtNs = nowNs + intervalNs;
-        if (store.list().isEmpty()) {
+        SnapshotHead newest = usable.newest();
+        if (newest == null) {
             return;
         }
         List<Member> members = raft.membership().all();
@@ -57,7 +69,7 @@ public final class SnapshotOffers {
             int member = members.get(i).id();
             if (raft.needsSnapshot(member)) {
                 SnapshotHead begun = source.fetchedBy(member);
-                offer(begun == null ? store.list().getFirst() : begun, links.to(member), raft.term());
+                offer(begun == null ? newest : begun, links.to(member), raft.term());
             }
         }
     }
@@ -87,15 +99,29 @@ public final class SnapshotOffers {
         }
         isMeasuring = true;
         errands.send(
-                () -> {
-                    try (SnapshotStore.Sending file = store.send(head)) {
-                        return file.length();
-                    }
-                },
+                () -> lengthOf(head),
                 length -> {
                     isMeasuring = false;
                     lengths.put(head.id(), (long) length);
                 },
-                e -> isMeasuring = false);
+                e -> {
+                    isMeasuring = false;
+                    if (!(e instanceof IOException)) {
+                        Warnings.warn(LOG, "the snapshot at index " + head.index() + " cannot be offered: " + e, e);
+                    }
+                });
+    }
+
+    private long lengthOf(SnapshotHead head) throws IOException {
+        try (SnapshotStore.Sending file = store.send(head)) {
+            if (file.length() == 0) {
+                // No member would ask for a byte of it, so nothing else would show the damage.
+                throw new DamagedSnapshotException("its file is empty");
+            }
+            return file.length();
+        } catch (IOException failure) {
+            usable.onFailure(head, failure);
+            throw failure;
+        }
     }
 }

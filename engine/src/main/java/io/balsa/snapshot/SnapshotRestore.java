@@ -56,8 +56,8 @@ public final class SnapshotRestore {
 
     /** Reads a snapshot that may be damaged, and moves it out of the way when it is. @return whether it is well */
     static boolean check(SnapshotStore store, SnapshotHead head) throws IOException {
-        try (InputStream state = store.read(head)) {
-            state.transferTo(OutputStream.nullOutputStream());
+        try {
+            verify(store, head);
             return true;
         } catch (DamagedSnapshotException damage) {
             reject(store, head, damage);
@@ -65,14 +65,16 @@ public final class SnapshotRestore {
         }
     }
 
+    /** Reads a whole snapshot. @throws IOException when it is gone, damaged or unreadable */
+    static void verify(SnapshotStore store, SnapshotHead head) throws IOException {
+        try (InputStream state = store.read(head)) {
+            state.transferTo(OutputStream.nullOutputStream());
+        }
+    }
+
     /** Whatever else went wrong, the snapshot stays: another release, or the same one later, may read it. */
     private static boolean isDamage(IOException failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof DamagedSnapshotException) {
-                return true;
-            }
-        }
-        return false;
+        return UsableSnapshots.causeOf(failure, DamagedSnapshotException.class) != null;
     }
 
     private static void reject(SnapshotStore store, SnapshotHead head, IOException damaged) {

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * node's clients do not notice. Loop thread.
  */
 public final class SnapshotSource {
+    private static final System.Logger LOG = System.getLogger(SnapshotSource.class.getName());
+
     /** Most that one request is given, and that is held for a member. */
     static final int PIECE_BYTES = 256 * 1024;
 
@@ -32,6 +34,7 @@ public final class SnapshotSource {
     private final SnapshotStore store;
     private final Errands errands;
     private final Links links;
+    private final UsableSnapshots usable;
     private final long bytesPerSecond;
     private final Runnable onDamaged;
     private long allowance;
@@ -73,10 +76,17 @@ public final class SnapshotSource {
     }
 
     /** @param onDamaged a snapshot turned out to be damaged and is gone */
-    public SnapshotSource(SnapshotStore store, Errands errands, Links links, long bytesPerSecond, Runnable onDamaged) {
+    public SnapshotSource(
+            SnapshotStore store,
+            Errands errands,
+            Links links,
+            UsableSnapshots usable,
+            long bytesPerSecond,
+            Runnable onDamaged) {
         this.store = store;
         this.errands = errands;
         this.links = links;
+        this.usable = usable;
         this.bytesPerSecond = bytesPerSecond;
         this.onDamaged = onDamaged;
     }
@@ -118,15 +128,31 @@ public final class SnapshotSource {
         if (hadAll(piece) && head != null && request.snapshotId() == piece.id && request.position() == 0) {
             piece.isLast = false;
             errands.send(
-                    () -> SnapshotRestore.check(store, head),
+                    () -> check(head),
                     isWell -> {
                         if (!isWell) {
                             piece.giveUp(head);
                             onDamaged.run();
                         }
                     },
-                    // Newer ones may have replaced it; then it cannot be checked.
-                    e -> piece.giveUp(head));
+                    e -> failed(piece, head, e));
+        }
+    }
+
+    private boolean check(SnapshotHead head) throws IOException {
+        try {
+            return SnapshotRestore.check(store, head);
+        } catch (IOException failure) {
+            usable.onFailure(head, failure);
+            throw failure;
+        }
+    }
+
+    /** {@link UsableSnapshots} has reported an {@link IOException} already. */
+    private static void failed(Piece piece, SnapshotHead head, Throwable cause) {
+        piece.giveUp(head);
+        if (!(cause instanceof IOException)) {
+            Warnings.warn(LOG, "the snapshot at index " + head.index() + " cannot be sent: " + cause, cause);
         }
     }
 
@@ -144,17 +170,31 @@ public final class SnapshotSource {
         }
         piece.isReading = true;
         errands.send(() -> readHere(piece, head, position, count), length -> answer(piece, id, position, length), e -> {
-            piece.head = null;
+            failed(piece, head, e);
             answer(piece, id, position, 0);
         });
     }
 
     private int readHere(Piece piece, SnapshotHead head, long position, int count) throws IOException {
+        try {
+            int length = readFile(piece, head, position, count);
+            if (length < count) {
+                // A member asks for no more than was offered, so the file may have been cut since.
+                SnapshotRestore.verify(store, head);
+            }
+            return length;
+        } catch (IOException failure) {
+            usable.onFailure(head, failure);
+            throw failure;
+        }
+    }
+
+    private int readFile(Piece piece, SnapshotHead head, long position, int count) throws IOException {
         SnapshotStore.Sending file = piece.file;
         if (file == null || piece.id != head.id()) {
             if (file != null) {
-                file.close();
                 piece.file = null;
+                file.close();
             }
             file = store.send(head);
             piece.file = file;
@@ -222,13 +262,7 @@ public final class SnapshotSource {
         boolean isOver = !piece.isReading && nowNs - piece.gotOnAtNs >= IDLE_NS;
         SnapshotStore.Sending file = piece.file;
         if (isOver && file != null) {
-            errands.send(
-                    () -> {
-                        file.close();
-                        return file;
-                    },
-                    closed -> {},
-                    e -> {});
+            Warnings.closeOrWarn(LOG, errands, file);
         }
         return isOver;
     }

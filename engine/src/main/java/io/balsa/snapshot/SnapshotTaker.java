@@ -27,6 +27,7 @@ public final class SnapshotTaker {
     private final Errands errands;
     private final SnapshotConfig config;
     private final Room room;
+    private final UsableSnapshots usable;
     private long logBytes;
     private long newestBytes;
     private long newestAtNs;
@@ -42,11 +43,13 @@ public final class SnapshotTaker {
     /** What one snapshot became. */
     private record Written(SnapshotHead head, long bytes) {}
 
-    public SnapshotTaker(SnapshotStore store, Service service, Errands errands, SnapshotConfig config) {
+    public SnapshotTaker(
+            SnapshotStore store, Service service, Errands errands, SnapshotConfig config, UsableSnapshots usable) {
         this.store = store;
         this.service = service;
         this.errands = errands;
         this.config = config;
+        this.usable = usable;
         this.room = new Room(store, errands, config);
     }
 
@@ -71,7 +74,10 @@ public final class SnapshotTaker {
             isStarted = true;
             newestAtNs = nowNs;
         }
-        if (isWriting || isWithout || service.isFiring() || isPaused && nowNs - pausedUntilNs < 0) {
+        if (usable.poll(nowNs)) {
+            isWanted = true;
+        }
+        if (isWriting || isWithout || !service.isReadable() || isPaused && nowNs - pausedUntilNs < 0) {
             return;
         }
         isPaused = false;
@@ -117,8 +123,8 @@ public final class SnapshotTaker {
 
     /** 0 for none. Another of the same index would only drive out the one before. */
     private long newestIndex() {
-        List<SnapshotHead> kept = store.list();
-        return kept.isEmpty() ? 0 : kept.getFirst().index();
+        SnapshotHead newest = usable.newest();
+        return newest == null ? 0 : newest.index();
     }
 
     private void writeHere(SnapshotHead head, Service.Snapshot state, long nowNs) {
@@ -136,6 +142,8 @@ public final class SnapshotTaker {
                 SnapshotStore.Writing file = store.write(head)) {
             CountingStream out = new CountingStream(file.state());
             state.writeTo(out, file);
+            // Once this one is listed, the log is purged up to the one before, which must still be there.
+            usable.probe();
             file.finish();
             event.written(out.count());
             return new Written(head, out.count());
@@ -155,6 +163,11 @@ public final class SnapshotTaker {
         pausedUntilNs = nowNs + PAUSE_NS;
         isWanted = true;
         tell(System.Logger.Level.WARNING, "a snapshot was not written, and is tried again: " + cause, cause);
+    }
+
+    /** Whether a snapshot is being written, and so holds on to the state. */
+    public boolean isWriting() {
+        return isWriting;
     }
 
     /** How many snapshots were written. */
@@ -178,7 +191,7 @@ public final class SnapshotTaker {
      */
     public long neededFrom() {
         List<SnapshotHead> kept = store.list();
-        return kept.size() < 2 ? 1 : kept.getLast().index() + 1;
+        return kept.size() < 2 || !usable.areReadable(kept) ? 1 : kept.getLast().index() + 1;
     }
 
     /** Counts what passes. */

@@ -103,6 +103,9 @@ final class Applier {
 
     /** Applies what is committed, at most {@code balsa.limits.applies-per-turn}, as far as the turn has time for it. @return how much there was to do */
     int apply() {
+        if (service.isDiscarded()) {
+            return 0;
+        }
         Raft raft = context.raft();
         long from = appliedIndex;
         long to = Math.min(raft.commitIndex(), from + context.limits().appliesPerTurn());
@@ -137,6 +140,7 @@ final class Applier {
     void onRead(long lastIndex, DirectBuffer frames, int offset, int length) {
         isReading = false;
         if (length == 0
+                || service.isDiscarded()
                 || lastIndex <= appliedIndex
                 || entry.wrap(frames, offset).index() > appliedIndex + 1) {
             return;

@@ -14,6 +14,7 @@ import io.balsa.snapshot.SnapshotOffers;
 import io.balsa.snapshot.SnapshotSetup;
 import io.balsa.snapshot.SnapshotSource;
 import io.balsa.snapshot.SnapshotTaker;
+import io.balsa.snapshot.UsableSnapshots;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.util.List;
@@ -49,10 +50,11 @@ final class NodeSnapshots implements SnapshotFetch.Target {
         store = setup.store();
         long heartbeatNs = context.raftConfig().heartbeatIntervalNs();
         errands = new Errands(setup.elsewhere());
-        taker = new SnapshotTaker(store, service, errands, setup.config());
+        UsableSnapshots usable = new UsableSnapshots(store, errands);
+        taker = new SnapshotTaker(store, service, errands, setup.config(), usable);
         source = new SnapshotSource(
-                store, errands, context.links(), setup.config().transferRate(), taker::want);
-        offers = new SnapshotOffers(store, errands, context.links(), source, heartbeatNs);
+                store, errands, context.links(), usable, setup.config().transferRate(), taker::want);
+        offers = new SnapshotOffers(store, errands, context.links(), source, usable, heartbeatNs);
         fetch = new SnapshotFetch(
                 new SnapshotFetch.Parts(store, service, errands, context.links()),
                 this,
@@ -138,6 +140,11 @@ final class NodeSnapshots implements SnapshotFetch.Target {
     @Override
     public long appliedIndex() {
         return applier.appliedIndex();
+    }
+
+    @Override
+    public boolean isWritingSnapshot() {
+        return taker.isWriting();
     }
 
     @Override

@@ -12,6 +12,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,8 @@ public final class MemorySnapshotStore implements SnapshotStore {
     private @Nullable Written written;
     private @Nullable Received received;
     private volatile long freeBytes = Long.MAX_VALUE;
+    /** What opening a snapshot throws, by its id. */
+    private final Map<Long, IOException> failures = new ConcurrentHashMap<>();
 
     private record Stored(SnapshotHead head, byte[] bytes) {
         boolean isIntact() {
@@ -40,6 +44,25 @@ public final class MemorySnapshotStore implements SnapshotStore {
     /** Changes a snapshot, so that reading it fails. */
     public synchronized void damage(SnapshotHead head) throws IOException {
         find(head).bytes[0]++;
+    }
+
+    /** A snapshot stays on the list, and opening it throws that; null to make it readable again. */
+    public void failToOpen(SnapshotHead head, @Nullable IOException failure) {
+        failures.compute(head.id(), (id, before) -> failure);
+    }
+
+    /** Cuts a snapshot to so many bytes. */
+    public synchronized void cut(SnapshotHead head, int length) throws IOException {
+        Stored whole = find(head);
+        newestFirst.set(newestFirst.indexOf(whole), new Stored(head, Arrays.copyOf(whole.bytes, length)));
+    }
+
+    private Stored opened(SnapshotHead head) throws IOException {
+        IOException failure = failures.get(head.id());
+        if (failure != null) {
+            throw failure;
+        }
+        return find(head);
     }
 
     /** Something else takes the room, or gives it back. */
@@ -92,7 +115,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
 
     @Override
     public Content open(SnapshotHead head) throws IOException {
-        Stored stored = find(head);
+        Stored stored = opened(head);
         if (!stored.isIntact()) {
             throw new DamagedSnapshotException("the snapshot at " + head.index() + " is damaged");
         }
@@ -140,7 +163,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
 
     @Override
     public Sending send(SnapshotHead head) throws IOException {
-        return new Sent(find(head).bytes);
+        return new Sent(opened(head).bytes);
     }
 
     @Override
@@ -211,8 +234,8 @@ public final class MemorySnapshotStore implements SnapshotStore {
 
         @Override
         public int read(long position, byte[] buffer, int offset, int count) {
-            int read = (int) Math.min(count, bytes.length - position);
-            System.arraycopy(bytes, (int) position, buffer, offset, read);
+            int read = Math.clamp(bytes.length - position, 0, count);
+            System.arraycopy(bytes, (int) Math.min(position, bytes.length), buffer, offset, read);
             return read;
         }
 

@@ -32,6 +32,10 @@ final class Adder implements StateMachine {
     boolean failsToRestore;
 
     int failedRestores;
+    /** Whether it has room for one state only. */
+    boolean discards;
+
+    int discarded;
     /** Runs within every command, query and timer: what takes the machine its time, for instance. */
     Runnable labour = () -> {};
 
@@ -157,6 +161,18 @@ final class Adder implements StateMachine {
             lastIndex = indexThen;
             added.clear();
         };
+    }
+
+    @Override
+    public boolean canRestoreBeside(long snapshotBytes) {
+        return !discards;
+    }
+
+    /** A sum that no test expects shows who reads it. */
+    @Override
+    public void discardState() {
+        discarded++;
+        sum = Long.MIN_VALUE;
     }
 
     @Override
