@@ -1,6 +1,7 @@
 package io.balsa.server.kv;
 
 import io.balsa.server.tree.Named;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -80,9 +81,18 @@ final class Combination {
         });
     }
 
+    /** Searches the others for each member of the first, or the first for each member of the others, whichever takes fewer searches. */
     private void subtract(List<Members<?>> sources, Predicate<Name> taker) {
+        Members<?> first = sources.getFirst();
         List<Members<?>> others = sources.subList(1, sources.size());
-        sources.getFirst().forEach((found, order) -> {
+        long ofOthers = others.stream().mapToLong(Members::size).sum();
+        if (ofOthers < (long) first.size() * others.size()) {
+            BitSet removed = placesIn(first, others);
+            int[] at = {0};
+            first.forEach((found, order) -> removed.get(at[0]++) || taker.test(member.wrap(Named.of(found))));
+            return;
+        }
+        first.forEach((found, order) -> {
             member.wrap(Named.of(found));
             for (Members<?> source : others) {
                 if (source.find(member) >= 0) {
@@ -91,5 +101,19 @@ final class Combination {
             }
             return taker.test(member);
         });
+    }
+
+    private BitSet placesIn(Members<?> first, List<Members<?>> others) {
+        BitSet places = new BitSet();
+        for (Members<?> source : others) {
+            source.forEach((found, order) -> {
+                int at = first.find(member.wrap(Named.of(found)));
+                if (at >= 0) {
+                    places.set(at);
+                }
+                return true;
+            });
+        }
+        return places;
     }
 }

@@ -1,7 +1,7 @@
 package io.balsa.server.kv;
 
 import java.util.Arrays;
-import java.util.BitSet;
+import org.agrona.collections.IntHashSet;
 
 /** Random numbers that follow from a seed, on every replica alike. */
 final class Draw {
@@ -27,12 +27,12 @@ final class Draw {
             return places;
         }
         // Floyd's: each choice of so many places is as likely as any other, and none is drawn twice.
-        BitSet taken = new BitSet();
+        IntHashSet taken = new IntHashSet();
         for (int i = 0; i < count; i++) {
             int last = size - count + i;
             int at = below(last + 1);
-            places[i] = taken.get(at) ? last : at;
-            taken.set(places[i]);
+            places[i] = taken.contains(at) ? last : at;
+            taken.add(places[i]);
         }
         return places;
     }

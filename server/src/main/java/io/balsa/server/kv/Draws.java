@@ -6,6 +6,9 @@ import io.balsa.server.tree.Named;
 
 /** The operations that return what they draw. */
 final class Draws {
+    /** About one slot in eight, or more, holds a key. */
+    private static final int TRIES = 100;
+
     private final KeyTable table;
     private final RequestReader request;
     private final Answer answer;
@@ -16,16 +19,17 @@ final class Draws {
         this.answer = answer;
     }
 
-    /** From the first key behind a random place, so that holes cost little. */
+    /** Tries random slots, because holes may lie in one long run. Where nearly all keys have expired, it goes on slot by slot. */
     void key() {
         Draw draw = new Draw(request.readLong());
         if (answer.refusedUnless(request.isComplete())) {
             return;
         }
         int slots = table.lastSlot() + 1;
-        int start = slots == 0 ? 0 : draw.below(slots);
-        for (int i = 0; i < slots; i++) {
-            Entry entry = table.entryAt((start + i) % slots);
+        int slot = 0;
+        for (int i = 0; slots > 0 && i < TRIES + slots; i++) {
+            slot = i < TRIES ? draw.below(slots) : (slot + 1) % slots;
+            Entry entry = table.entryAt(slot);
             if (entry != null) {
                 answer.putBytesOrNil(entry.key);
                 return;

@@ -36,6 +36,14 @@ final class Entry {
     /** What this entry adds to the bytes in use. */
     long cost;
 
+    /** {@link Hash64#ofWords} of the whole value, while {@link #isSummed}. */
+    private long wordSum;
+
+    private boolean isSummed;
+
+    /** A longer string is not hashed again as a whole when a part of it changes. Part of the state hash's definition. */
+    private static final int LONGEST_REHASHED = 256;
+
     private static final byte[] NONE = {};
 
     Entry(byte[] key, long hash, int slot, int generation) {
@@ -55,6 +63,7 @@ final class Entry {
         copy.value = value;
         copy.valueLength = valueLength;
         copy.isShared = true;
+        copy.takeSum(this);
         copy.members = members == null ? null : members.copy();
         copy.expiresAtMs = expiresAtMs;
         copy.expiryPlace = expiryPlace;
@@ -72,6 +81,7 @@ final class Entry {
         if (members == null) {
             lent.value = Arrays.copyOf(value, valueLength);
             lent.valueLength = valueLength;
+            lent.takeSum(this);
         } else {
             // What both begin with changes no more.
             Collected common = members;
@@ -79,6 +89,11 @@ final class Entry {
             lent.members = common.copy();
         }
         return lent;
+    }
+
+    private void takeSum(Entry other) {
+        wordSum = other.wordSum;
+        isSummed = other.isSummed;
     }
 
     /** Whether the key is gone at that time of the log. */
@@ -118,6 +133,7 @@ final class Entry {
         }
         buffer.getBytes(offset, value, 0, length);
         valueLength = length;
+        isSummed = false;
         members = null;
     }
 
@@ -128,6 +144,8 @@ final class Entry {
         value = other.value;
         valueLength = other.valueLength;
         isShared = other.isShared;
+        takeSum(other);
+        other.isSummed = false;
         other.members = null;
         other.value = NONE;
         other.valueLength = 0;
@@ -140,13 +158,21 @@ final class Entry {
 
     /** Puts a copy at that place of the value, with zeros before it where the value was shorter. */
     void putValue(int at, DirectBuffer buffer, int offset, int length) {
+        wordSum -= sumOf(at, at + length);
         reach(Math.max(valueLength, at + length), at);
         buffer.getBytes(offset, value, at, length);
+        wordSum += sumOf(at, at + length);
     }
 
     void putBit(int at, int mask, boolean isSet) {
+        wordSum -= sumOf(at, at + 1);
         reach(Math.max(valueLength, at + 1), at + 1);
         value[at] = (byte) (isSet ? value[at] | mask : value[at] & ~mask);
+        wordSum += sumOf(at, at + 1);
+    }
+
+    private long sumOf(int from, int to) {
+        return isSummed ? Hash64.ofWords(value, valueLength, from, to) : 0;
     }
 
     /** The bit at that offset; 0 behind the value. */
@@ -183,6 +209,7 @@ final class Entry {
         value = NONE;
         valueLength = 0;
         isShared = false;
+        isSummed = false;
     }
 
     /** What the entry takes on the heap with its present value. */
@@ -195,11 +222,32 @@ final class Entry {
         return members == null ? valueLength : members.longest;
     }
 
-    /** What the entry adds to the state hash. What the first releases know of it gives the hash that they compute. */
-    long computeShare() {
-        long content = members == null ? Hash64.of(value, valueLength) : members.contentHash;
+    /**
+     * What the entry adds to the state hash. What the first releases know of it gives the hash that they compute.
+     *
+     * @param byWords whether every member hashes long strings by their words
+     */
+    long computeShare(boolean byWords) {
+        long content = members == null ? stringHash(byWords) : members.contentHash;
         long ofValue = Hash64.pair(hash, content);
         boolean isReleased = members == null && expiresAtMs == 0 && changedAt == 0;
         return isReleased ? ofValue : Hash64.pair(Hash64.pair(ofValue + type().code(), expiresAtMs), changedAt);
+    }
+
+    /** The sum is kept also before it is used, so that the change to it reads no value. */
+    private long stringHash(boolean byWords) {
+        if (valueLength <= LONGEST_REHASHED) {
+            return Hash64.of(value, valueLength);
+        }
+        if (!isSummed) {
+            wordSum = Hash64.ofWords(value, valueLength, 0, valueLength);
+            isSummed = true;
+        }
+        return byWords ? Hash64.pair(wordSum, valueLength) : Hash64.of(value, valueLength);
+    }
+
+    /** Whether its share depends on how long strings are hashed. */
+    boolean isLongString() {
+        return valueLength > LONGEST_REHASHED;
     }
 }

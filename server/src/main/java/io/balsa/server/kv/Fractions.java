@@ -46,6 +46,11 @@ final class Fractions {
     }
 
     void addToField() {
+        changeField();
+        target.release();
+    }
+
+    private void changeField() {
         byte[] delta = request.readBytes();
         target.readKey();
         field.read(request);

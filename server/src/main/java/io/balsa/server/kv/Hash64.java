@@ -38,13 +38,25 @@ final class Hash64 {
             hash = step(hash, (long) WORDS.get(bytes, position));
         }
         if (position < length) {
-            long word = 0;
-            for (int i = length - 1; i >= position; i--) {
-                word = word << 8 | bytes[i] & 0xff;
-            }
-            hash = step(hash, word);
+            hash = step(hash, tail(bytes, position, length));
         }
         return mix(hash);
+    }
+
+    /**
+     * What the words of eight bytes that overlap a range add to the hash of a value. The hash of the whole is the sum of its words' terms, so a
+     * change costs its own length. A word of zeros adds nothing, so neither does padding.
+     *
+     * @param length of the value; what lies behind it counts as zeros
+     */
+    static long ofWords(byte[] value, int length, int from, int to) {
+        long sum = 0;
+        int end = Math.min(to, length);
+        for (int at = from & -Long.BYTES; at < end; at += Long.BYTES) {
+            long word = at <= length - Long.BYTES ? (long) WORDS.get(value, at) : tail(value, at, length);
+            sum += word == 0 ? 0 : mix(word + (at + 1L) * ODD_1);
+        }
+        return sum;
     }
 
     /** Spreads every bit of the value over all bits; a bijection. */
@@ -62,6 +74,14 @@ final class Hash64 {
 
     private static long step(long hash, long word) {
         return Long.rotateLeft(hash ^ mix(word + ODD_1), 27) * ODD_2;
+    }
+
+    private static long tail(byte[] bytes, int from, int to) {
+        long word = 0;
+        for (int i = to - 1; i >= from; i--) {
+            word = word << 8 | bytes[i] & 0xff;
+        }
+        return word;
     }
 
     private static long tail(DirectBuffer buffer, int from, int to) {

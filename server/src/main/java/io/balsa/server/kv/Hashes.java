@@ -20,6 +20,7 @@ final class Hashes {
             case Operation.HASH_ADD -> add();
             default -> answer.put(Result.MALFORMED);
         }
+        target.release();
     }
 
     void read(byte operation) {
@@ -30,6 +31,7 @@ final class Hashes {
             case Operation.HASH_LENGTH -> length();
             default -> answer.put(Result.MALFORMED);
         }
+        target.release();
     }
 
     private void set() {

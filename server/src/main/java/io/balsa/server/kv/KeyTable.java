@@ -30,6 +30,7 @@ final class KeyTable {
     private volatile boolean isRead;
 
     private Totals totals = new Totals();
+    private boolean hashesByWords;
     private long lastNumber;
     private Expiries expiries = new Expiries();
     /** The cluster's time, as the log has told it: what expired by then is not found. */
@@ -195,6 +196,23 @@ final class KeyTable {
         changeIndex = index;
     }
 
+    /**
+     * Every member knows that version of {@link Operation}. All replicas change how they hash long strings at the same entry, so that members of
+     * two releases show the same state hash. That takes one pass over the entries, like growing.
+     */
+    void reachVersion(int version) {
+        if (hashesByWords || version < Operation.WORD_HASH_VERSION) {
+            return;
+        }
+        hashesByWords = true;
+        for (int i = 0; i < used; i++) {
+            Entry entry = slots[i];
+            if (entry != null && entry.isLongString()) {
+                totals.valueChanged(entry, true);
+            }
+        }
+    }
+
     /** The log has come to that time. */
     void reach(long clusterTimeMs) {
         nowMs = Math.max(nowMs, clusterTimeMs);
@@ -240,6 +258,7 @@ final class KeyTable {
         numbers = other.numbers;
         used = other.used;
         totals = other.totals;
+        hashesByWords = other.hashesByWords;
         totals.longestValue = itsLongestValue;
         lastNumber = itsLastNumber;
         expiries = other.expiries;
@@ -252,7 +271,7 @@ final class KeyTable {
     void valueChanged(Entry entry) {
         expiries.changed(entry);
         entry.changedAt = changeIndex;
-        totals.valueChanged(entry);
+        totals.valueChanged(entry, hashesByWords);
     }
 
     void remove(Entry entry) {

@@ -77,7 +77,7 @@ public final class KeyValueStore implements StateMachine {
         byte operation = request.readByte();
         if (operation == Operation.EXECUTE && introductions.allKnow(Operation.EXPIRY_VERSION)) {
             transactions.execute(result);
-        } else if (operation == Operation.EXECUTE_WHOLE && introductions.allKnow(Operation.VERSION)) {
+        } else if (operation == Operation.EXECUTE_WHOLE && introductions.allKnow(Operation.WHOLE_VERSION)) {
             transactions.executeWhole(result);
         } else {
             execute(operation);
@@ -136,7 +136,7 @@ public final class KeyValueStore implements StateMachine {
         }
     }
 
-    /** Maintained with every write, in time that depends on that write's value alone. */
+    /** Maintained with every write, in time that depends on the bytes that it changes. */
     @Override
     public long stateHash() {
         return table.stateHash();
@@ -158,6 +158,18 @@ public final class KeyValueStore implements StateMachine {
     public Runnable restore(InputStream state) throws IOException {
         StoreSnapshot.Read read = StoreSnapshot.read(state);
         return () -> takeOver(read);
+    }
+
+    /** Never: keys may take more than half of the heap, and the length of a snapshot says little of what its keys will take. */
+    @Override
+    public boolean canRestoreBeside(long snapshotBytes) {
+        return false;
+    }
+
+    /** What other threads see stays that of the last command until the snapshot is in place. */
+    @Override
+    public void discardState() {
+        table.clear();
     }
 
     private void takeOver(StoreSnapshot.Read read) {
@@ -188,6 +200,7 @@ public final class KeyValueStore implements StateMachine {
     /** Knows the same operations and the same time as another store. */
     void like(KeyValueStore other) {
         introductions.restore(other.introductions.roster());
+        table.reachVersion(other.roster().version());
         table.reach(other.table.nowMs());
     }
 

@@ -6,7 +6,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The elements of a list. Its hash is the sum of the elements' hashes, each times {@link #BASE} to the power of its position, so that both
@@ -16,9 +16,6 @@ final class ListValue extends Collected {
     private static final long BASE = 0x9e3779b97f4a7c15L;
     /** {@code BASE * INVERSE == 1}, for every odd number has one. */
     private static final long INVERSE = inverse();
-
-    /** Elements that are removed one by one; for more the list is made anew. */
-    private static final int FEW = 8;
 
     private CountedTree<byte[]> elements;
     /** Of {@link #BASE} for the position behind the last. */
@@ -103,12 +100,13 @@ final class ListValue extends Collected {
 
     /** Removes equal elements: the first ones, the last ones when the count is negative, or all when it is 0. @return how many */
     int remove(byte[] element, long count) {
-        BitSet removed = new BitSet();
         int[] at = {count < 0 ? size() - 1 : 0};
         int[] found = {0};
+        int[] lowestAndHighest = {size(), -1};
         Visitor<byte[]> search = (candidate, order) -> {
             if (Arrays.equals(candidate, element)) {
-                removed.set(at[0]);
+                lowestAndHighest[0] = Math.min(lowestAndHighest[0], at[0]);
+                lowestAndHighest[1] = Math.max(lowestAndHighest[1], at[0]);
                 found[0]++;
             }
             at[0] += count < 0 ? -1 : 1;
@@ -119,15 +117,62 @@ final class ListValue extends Collected {
         } else {
             elements.forEach(0, size(), search);
         }
-        int matches = found[0];
-        if (matches <= FEW) {
-            for (int last = removed.length() - 1; last >= 0; last = removed.previousSetBit(last - 1)) {
-                remove(last);
-            }
-        } else {
-            retain(0, size(), removed);
+        remove(lowestAndHighest[0], lowestAndHighest[1] + 1, element);
+        return found[0];
+    }
+
+    /**
+     * Removes the elements from {@code from} up to but not {@code to}, in one pass over them and those between them and the nearer end.
+     *
+     * @param equal only those that equal it; null for all
+     */
+    private void remove(int from, int to, byte @Nullable [] equal) {
+        if (from >= to) {
+            return;
         }
-        return matches;
+        boolean isFront = to <= size() - from;
+        Removal removal = new Removal(isFront ? 0 : from, new Span(from, to), equal);
+        elements.removeIf(removal.at, isFront ? to : size(), removal);
+        long untouched = contentHash - removal.hashBefore;
+        contentHash = removal.hashAfter + (isFront ? untouched * removal.shift : untouched);
+        power *= removal.shift;
+    }
+
+    /** Chooses the elements that go, and sums up what the elements that it passes add to the hash, before and afterwards. */
+    private final class Removal implements Visitor<byte[]> {
+        private final Span span;
+        private final byte @Nullable [] equal;
+        private int at;
+        /** Of {@link #BASE} for the position that the next element had. */
+        private long weight;
+        /** {@link #INVERSE} once for each element that went: it turns the weight of an old position into that of the new one. */
+        private long shift = 1;
+
+        private long hashBefore;
+        private long hashAfter;
+
+        Removal(int at, Span span, byte @Nullable [] equal) {
+            this.at = at;
+            this.span = span;
+            this.equal = equal;
+            this.weight = power(at);
+        }
+
+        @Override
+        public boolean visit(byte[] element, long order) {
+            boolean goes = at >= span.from() && at < span.to() && (equal == null || Arrays.equals(element, equal));
+            long term = hash(element) * weight;
+            hashBefore += term;
+            if (goes) {
+                shift *= INVERSE;
+                heapBytes -= HeapCost.ofMember(element);
+            } else {
+                hashAfter += term * shift;
+            }
+            weight *= BASE;
+            at++;
+            return goes;
+        }
     }
 
     /** Bytes of these elements in an answer. */
@@ -140,31 +185,20 @@ final class ListValue extends Collected {
         return Answer.lengthOf(sum[0], to - from);
     }
 
-    /** Removes all but the elements from {@code from} up to but not {@code to}, at the cost of the smaller part. */
+    /** Removes all but the elements from {@code from} up to but not {@code to}, in time that grows with the smaller part. */
     void retain(int from, int to) {
-        if (to - from > size() / 2) {
-            for (int left = size() - to; left > 0; left--) {
-                remove(size() - 1);
-            }
-            for (int left = from; left > 0; left--) {
-                remove(0);
-            }
+        if (to - from > size() / 8) {
+            remove(to, size(), null);
+            remove(0, from, null);
             return;
         }
-        retain(from, to, new BitSet());
-    }
-
-    private void retain(int from, int to, BitSet removed) {
         CountedTree<byte[]> all = elements;
         elements = new CountedTree<>(false);
         contentHash = 0;
         power = 1;
         heapBytes = HeapCost.COLLECTION;
-        int[] at = {from};
         all.forEach(from, to, (element, order) -> {
-            if (!removed.get(at[0]++)) {
-                add(size(), element);
-            }
+            add(size(), element);
             return true;
         });
     }

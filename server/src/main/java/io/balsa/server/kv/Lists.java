@@ -28,6 +28,8 @@ final class Lists {
             case Operation.LIST_MOVE -> move();
             default -> answer.put(Result.MALFORMED);
         }
+        target.release();
+        destination.release();
     }
 
     void read(byte operation) {
@@ -37,6 +39,7 @@ final class Lists {
             case NewerOperation.LIST_FIND -> find();
             default -> answer.put(Result.MALFORMED);
         }
+        target.release();
     }
 
     private void push() {

@@ -71,6 +71,11 @@ final class Members<E> {
         return tree.remove(at);
     }
 
+    /** Removes the elements for which the visitor returns true, in one pass over all. */
+    void removeIf(Visitor<? super E> isRemoved) {
+        tree.removeIf(0, tree.size(), isRemoved);
+    }
+
     void forEach(Visitor<? super E> visitor) {
         tree.forEach(0, tree.size(), visitor);
     }

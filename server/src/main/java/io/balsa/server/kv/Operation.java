@@ -213,7 +213,13 @@ public final class Operation {
     public static final byte SORTED_RANGE = 0x5b;
 
     /** Of the operations that this program knows. */
-    public static final int VERSION = 7;
+    public static final int VERSION = 8;
+
+    /** From this version on a transaction is refused as a whole when its answers do not fit. */
+    static final int WHOLE_VERSION = 7;
+
+    /** From this version on long strings enter the state hash by {@link Hash64#ofWords}. It brought no operation. */
+    static final int WORD_HASH_VERSION = 8;
 
     /** From this version on values have types, may expire, and tell when they changed last. */
     static final int TYPES_VERSION = 3;

@@ -15,7 +15,7 @@ public final class OperationVersion {
         set(2, Operation.SET_MANY_IF_ABSENT, Operation.RENAME);
         set(Operation.COLLECTIONS_VERSION, Operation.HASH_SET, Operation.SORTED_REMOVE_RANGE);
         set(Operation.EXPIRY_VERSION, Operation.SET_IF, Operation.NOTIFY);
-        set(Operation.VERSION, Operation.EXECUTE_WHOLE, Operation.EXECUTE_WHOLE);
+        set(Operation.WHOLE_VERSION, Operation.EXECUTE_WHOLE, Operation.EXECUTE_WHOLE);
         set(NewerOperation.VERSION, NewerOperation.FIRST_WRITE, NewerOperation.LAST_WRITE);
         set(1, Operation.ROOM, Operation.GET_RANGE);
         set(Operation.TYPES_VERSION, Operation.TYPE, Operation.TYPE);

@@ -28,6 +28,8 @@ final class Sets {
             case Operation.SET_MOVE -> move();
             default -> answer.put(Result.MALFORMED);
         }
+        target.release();
+        destination.release();
     }
 
     void read(byte operation) {
@@ -36,6 +38,7 @@ final class Sets {
             case Operation.SET_DRAW -> draw();
             default -> answer.put(Result.MALFORMED);
         }
+        target.release();
     }
 
     private void add() {

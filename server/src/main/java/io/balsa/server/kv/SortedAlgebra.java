@@ -1,6 +1,7 @@
 package io.balsa.server.kv;
 
 import io.balsa.server.kv.SortedSetValue.Scored;
+import io.balsa.server.tree.Named;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,11 @@ final class SortedAlgebra {
     }
 
     void storeRange() {
+        copyRange();
+        target.release();
+    }
+
+    private void copyRange() {
         int longest = request.readVarint();
         destination.readKey();
         range.read(request, target);
@@ -92,23 +98,46 @@ final class SortedAlgebra {
         }
         SortedSetValue combined = new SortedSetValue();
         long[] length = {0};
-        combination.forEach(operation, sources, name -> {
-            combined.put(name, score(sources, weights, name, flags));
-            length[0] += name.length + Double.BYTES;
-            return Answer.lengthOf(length[0], 2 * combined.size()) <= longest;
-        });
+        if (operation == Operation.SET_UNION) {
+            for (int i = 0; i < count && Answer.lengthOf(length[0], 2 * combined.size()) <= longest; i++) {
+                double weight = weights[i];
+                sources.get(i).forEach((found, order) -> {
+                    length[0] += unite(combined, found, weight, flags);
+                    return Answer.lengthOf(length[0], 2 * combined.size()) <= longest;
+                });
+            }
+        } else {
+            // Of a difference only the first source has the members.
+            List<Members<?>> scoring = operation == Operation.SET_DIFFERENCE ? sources.subList(0, 1) : sources;
+            combination.forEach(operation, sources, name -> {
+                combined.put(name, score(scoring, weights, name, flags));
+                length[0] += name.length + Double.BYTES;
+                return Answer.lengthOf(length[0], 2 * combined.size()) <= longest;
+            });
+        }
         return answer.refusedBeyond(longest, Answer.lengthOf(length[0], 2 * combined.size())) ? null : combined;
+    }
+
+    /** Adds one member of a source, without a look at the other sources. @return the bytes by which the union grew */
+    private int unite(SortedSetValue union, Object element, double weight, int flags) {
+        Scored before = union.get(member.wrap(Named.of(element)));
+        double weighted = weighted(element, weight);
+        union.put(member, before == null ? weighted : joined(before.score(), weighted, flags));
+        return before == null ? member.length + Double.BYTES : 0;
+    }
+
+    private static double weighted(Object element, double weight) {
+        return orZero((element instanceof Scored scored ? scored.score() : 1) * weight);
     }
 
     /** In the order of the sources, so that a sum is rounded alike on every replica. */
     private static double score(List<Members<?>> sources, double[] weights, Name name, int flags) {
         double score = Double.NaN;
         boolean isFirst = true;
-        for (int i = 0; i < weights.length; i++) {
+        for (int i = 0; i < sources.size(); i++) {
             int at = sources.get(i).find(name);
             if (at >= 0) {
-                double plain = sources.get(i).get(at) instanceof Scored scored ? scored.score() : 1;
-                double weighted = orZero(plain * weights[i]);
+                double weighted = weighted(sources.get(i).get(at), weights[i]);
                 score = isFirst ? weighted : joined(score, weighted, flags);
                 isFirst = false;
             }

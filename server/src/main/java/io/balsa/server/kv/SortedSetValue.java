@@ -6,11 +6,14 @@ import io.balsa.server.tree.Visitor;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** The members of a sorted set, by name and by score. */
 final class SortedSetValue extends Collected {
     private static final byte[] NO_NAME = {};
+    /** A search for one member costs about as much as passing over so many. */
+    private static final int PASSED_FOR_A_SEARCH = 16;
 
     private final Members<Scored> byName;
     private final CountedTree<Scored> byScore;
@@ -84,6 +87,29 @@ final class SortedSetValue extends Collected {
         byName.remove(byName.find(scratch.wrap(removed.name)));
         count(scratch, removed, -1);
         return removed;
+    }
+
+    /** Removes the members of these ranks, of which there is at least one. */
+    void remove(Span ranks, Name scratch) {
+        boolean areMany = ranks.length() > size() / PASSED_FOR_A_SEARCH;
+        if (areMany) {
+            Scored first = byScore.get(ranks.from());
+            Scored last = byScore.get(ranks.to() - 1);
+            byName.removeIf((member, order) -> compare(member, first) >= 0 && compare(member, last) <= 0);
+        }
+        byScore.removeIf(ranks.from(), ranks.to(), (member, order) -> {
+            count(scratch.wrap(member.name), member, -1);
+            if (!areMany) {
+                byName.remove(byName.find(scratch));
+            }
+            return true;
+        });
+    }
+
+    /** As {@link #byScore} sorts them. */
+    private static int compare(Scored one, Scored other) {
+        int byOrder = Long.compare(ScoreBound.before(one.score), ScoreBound.before(other.score));
+        return byOrder != 0 ? byOrder : Arrays.compareUnsigned(one.name, other.name);
     }
 
     /** How many members come before this one. */

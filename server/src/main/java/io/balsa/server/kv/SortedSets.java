@@ -25,6 +25,7 @@ final class SortedSets {
             case Operation.SORTED_REMOVE_RANGE -> removeRange();
             default -> answer.put(Result.MALFORMED);
         }
+        target.release();
     }
 
     void read(byte operation) {
@@ -36,6 +37,7 @@ final class SortedSets {
             case NewerOperation.SORTED_PLACE -> place();
             default -> answer.put(Result.MALFORMED);
         }
+        target.release();
     }
 
     private void add() {
@@ -126,10 +128,10 @@ final class SortedSets {
             return;
         }
         Span ranks = range.ranks(target.value());
-        for (int i = 0; i < ranks.length(); i++) {
-            target.toChange().remove(ranks.from(), member);
-        }
-        if (ranks.length() > 0) {
+        if (ranks.length() == target.value().size()) {
+            target.removeAll(range.removal());
+        } else if (ranks.length() > 0) {
+            target.toChange().remove(ranks, member);
             target.changed(range.removal());
         }
         answer.putInteger(ranks.length());

@@ -99,6 +99,7 @@ record StoreSnapshot(long index, KeyTableView keys, Roster roster, Map<Integer, 
         long lastNumber = in.readLong();
         int longestValue = in.readInt();
         KeyTable table = new KeyTable();
+        table.reachVersion(version);
         for (int left = in.readInt(); left > 0; left--) {
             readEntry(in, table, format > 1);
         }

@@ -38,6 +38,11 @@ final class Target<V extends Collected> {
         return answer.refusedUnless(entry, empty.type());
     }
 
+    /** The operation is over. A collection that is deleted later must not stay on the heap, uncounted, for this reference. */
+    void release() {
+        entry = null;
+    }
+
     boolean exists() {
         return entry != null;
     }
@@ -91,16 +96,21 @@ final class Target<V extends Collected> {
 
     /** Records the change, and removes the key when it has no members left. @param event as Redis calls it */
     void changed(String event) {
+        if (value().size() == 0) {
+            removeAll(event);
+        } else if (entry != null) {
+            table.valueChanged(entry);
+            table.events().raise(entry.type(), event, entry.key);
+        }
+    }
+
+    /** Removes all members, and so the key, without a look at them. @param event as Redis calls it */
+    void removeAll(String event) {
         if (entry != null) {
-            if (value().size() == 0) {
-                table.remove(entry);
-                table.events().raise(entry.type(), event, entry.key);
-                table.events().raise(EventClasses.GENERIC, "del", entry.key);
-                entry = null;
-            } else {
-                table.valueChanged(entry);
-                table.events().raise(entry.type(), event, entry.key);
-            }
+            table.remove(entry);
+            table.events().raise(entry.type(), event, entry.key);
+            table.events().raise(EventClasses.GENERIC, "del", entry.key);
+            entry = null;
         }
     }
 }

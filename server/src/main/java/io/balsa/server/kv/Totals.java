@@ -23,13 +23,13 @@ final class Totals {
         return copy;
     }
 
-    void valueChanged(Entry entry) {
+    void valueChanged(Entry entry, boolean hashesByWords) {
         long cost = entry.computeCost();
         usedBytes += cost - entry.cost;
         entry.cost = cost;
         longestValue = Math.max(longestValue, entry.longestValue());
         largestCollection = Math.max(largestCollection, entry.members == null ? 0 : entry.members.heapBytes);
-        long share = entry.computeShare();
+        long share = entry.computeShare(hashesByWords);
         shares += share - entry.share;
         entry.share = share;
     }

@@ -30,10 +30,15 @@ final class Writes {
             case Operation.ADD -> add();
             case Operation.APPEND -> append();
             case Operation.CLEAR -> clear();
-            case Operation.INTRODUCE -> introductions.introduce();
+            case Operation.INTRODUCE -> introduce();
             case Operation.SET_MANY_IF_ABSENT, Operation.RENAME -> executeSecond(operation);
             default -> changeCollection(operation);
         }
+    }
+
+    private void introduce() {
+        introductions.introduce();
+        table.reachVersion(introductions.roster().version());
     }
 
     /** The operations of version 2. */

@@ -116,7 +116,7 @@ final class TransactionCommands {
 
     /** What all members know. A node that has yet to hear of it asks first. */
     private static int knownVersion(Call call) {
-        if (call.node.roster().get().version() < Operation.VERSION) {
+        if (call.node.roster().get().version() < OperationVersion.of(Operation.EXECUTE_WHOLE)) {
             call.request(Operation.SIZE);
             call.ask();
         }

@@ -116,6 +116,75 @@ public final class CountedTree<E> {
         return (E) removed;
     }
 
+    /**
+     * Shows the elements from {@code from} up to but not {@code to}, in their sequence, and removes those for which the visitor returns true.
+     * One pass: many elements go much faster than by {@link #remove} for each.
+     */
+    public void removeIf(int from, int to, Visitor<? super E> isRemoved) {
+        if (from >= to) {
+            return;
+        }
+        root = root.isLeaf() ? filterLeaf(root, from, to, isRemoved) : filterBranch(root, from, to, isRemoved);
+        while (!root.isLeaf() && root.count <= 1) {
+            root = root.count == 0 ? Node.leaf(generation, root.isOrdered()) : root.children[0];
+        }
+        size = root.size();
+    }
+
+    /** @return the node, or its copy where it is shared and had to change */
+    @SuppressWarnings("unchecked")
+    private Node filterLeaf(Node leaf, int from, int to, Visitor<? super E> isRemoved) {
+        Node node = leaf;
+        int end = Math.min(to, node.count);
+        int kept = Math.max(0, from);
+        for (int i = kept; i < end; i++) {
+            if (isRemoved.visit((E) node.elements[i], node.orderAt(i))) {
+                node = own(node);
+            } else if (kept++ < i) {
+                node.copyElement(i, kept - 1);
+            }
+        }
+        if (kept < end) {
+            node.remove(kept, end);
+        }
+        return node;
+    }
+
+    private Node filterBranch(Node branch, int from, int to, Visitor<? super E> isRemoved) {
+        Node node = branch;
+        boolean isChanged = false;
+        int before = 0;
+        int at = 0;
+        while (at < node.count && before < to) {
+            int sizeBefore = node.sizes[at];
+            Node child = node.children[at];
+            if (before + sizeBefore > from) {
+                child = child.isLeaf()
+                        ? filterLeaf(child, from - before, to - before, isRemoved)
+                        : filterBranch(child, from - before, to - before, isRemoved);
+                if (child.size() < sizeBefore) {
+                    isChanged = true;
+                    node = own(node);
+                    replaceChild(node, at, child);
+                }
+            }
+            before += sizeBefore;
+            at += child.count == 0 ? 0 : 1;
+        }
+        for (int first = node.count - 2; isChanged && first >= 0; first--) {
+            joinWithNext(node, first);
+        }
+        return node;
+    }
+
+    private static void replaceChild(Node node, int at, Node child) {
+        if (child.count == 0) {
+            node.remove(at);
+        } else {
+            node.setChild(at, child);
+        }
+    }
+
     /** Shows the elements from {@code from} up to but not {@code to}. @return false when the visitor ended it */
     public boolean forEach(int from, int to, Visitor<? super E> visitor) {
         return from >= to || ascend(root, from, to, visitor);
@@ -205,7 +274,10 @@ public final class CountedTree<E> {
 
     /** Joins a child that has become small with a neighbour, when they leave room for more in one node. */
     private void join(Node node, int child) {
-        int first = child > 0 && canJoin(node, child - 1) ? child - 1 : child;
+        joinWithNext(node, child > 0 && canJoin(node, child - 1) ? child - 1 : child);
+    }
+
+    private void joinWithNext(Node node, int first) {
         if (canJoin(node, first)) {
             Node joined = ownChild(node, first);
             joined.absorb(node.children[first + 1]);

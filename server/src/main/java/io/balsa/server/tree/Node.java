@@ -51,7 +51,7 @@ final class Node {
         return children.length == 0;
     }
 
-    private boolean isOrdered() {
+    boolean isOrdered() {
         return orders.length > 0;
     }
 
@@ -101,9 +101,22 @@ final class Node {
     }
 
     void remove(int at) {
-        count--;
-        move(at + 1, at, count - at);
+        remove(at, at + 1);
+    }
+
+    /** Removes the places from {@code from} up to but not {@code to}. */
+    void remove(int from, int to) {
+        move(to, from, count - to);
+        count -= to - from;
         clearFrom(count);
+    }
+
+    /** Of a leaf: overwrites one element with another. */
+    void copyElement(int from, int to) {
+        elements[to] = elements[from];
+        if (isOrdered()) {
+            orders[to] = orders[from];
+        }
     }
 
     /** Cuts off what is at {@code from} and behind. */

@@ -193,7 +193,7 @@ class WholeTransactionTest {
     void itIsRefusedUntilAllMembersKnowIt() {
         StoreDriver mixed = new StoreDriver(LONGEST);
         mixed.introduce(1, Operation.VERSION, 1, 2);
-        mixed.introduce(2, Operation.VERSION - 1, 1, 2);
+        mixed.introduce(2, Operation.WHOLE_VERSION - 1, 1, 2);
         assertThat(execute(mixed, Long.MAX_VALUE, LONGEST, List.of(set("a", ""))))
                 .isEqualTo("malformed");
         assertThat(mixed.store.keyspace().keys()).isZero();
