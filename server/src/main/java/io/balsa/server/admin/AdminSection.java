@@ -3,6 +3,7 @@ package io.balsa.server.admin;
 import io.balsa.config.ConfigSection;
 import io.balsa.config.SectionReader;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /** Reads {@link AdminConfig}. */
@@ -30,6 +31,8 @@ public final class AdminSection implements ConfigSection<AdminConfig> {
                 in.integer("port", 0, 65535),
                 BETWEEN.splitAsStream(in.text("names").toLowerCase(Locale.ROOT))
                         .filter(name -> !name.isEmpty())
-                        .toList());
+                        .toList(),
+                in.integer("max-connections", 1, 10_000),
+                in.durationNs("request-timeout", TimeUnit.MILLISECONDS.toNanos(10), TimeUnit.HOURS.toNanos(1)));
     }
 }

@@ -18,11 +18,15 @@ import java.util.concurrent.locks.LockSupport;
  * is done.
  */
 final class Introduction implements Runnable {
+    private static final System.Logger LOG = System.getLogger("io.balsa.server");
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** A change of leader explains a few refusals in a row, but not so many. */
+    private static final int REFUSALS_BEFORE_WARNING = 20;
 
     private final Node node;
     private final InetSocketAddress address;
     private volatile boolean closed;
+    private int refusals;
 
     Introduction(Node node, InetSocketAddress address) {
         this.node = node;
@@ -62,6 +66,13 @@ final class Introduction implements Runnable {
                 .putBlob(self.host().getBytes(StandardCharsets.UTF_8))
                 .putVarint(members.size());
         members.forEach(member -> request.putVarint(member.id()));
-        return Question.submit(node.replicated(), request).reason() == null;
+        Reason refusal = Question.submit(node.replicated(), request).reason();
+        if (refusal != null && ++refusals == REFUSALS_BEFORE_WARNING) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "this node cannot tell the cluster its client address and its commands (" + refusal
+                            + "), and keeps trying; until then newer commands may be answered with TRYAGAIN");
+        }
+        return refusal == null;
     }
 }

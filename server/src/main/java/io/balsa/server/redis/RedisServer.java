@@ -27,6 +27,7 @@ public final class RedisServer implements AutoCloseable {
     private static final int BACKLOG = 1024;
     private static final int KEEP_ALIVE_PROBES = 3;
     private static final long SWEEP_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MINUTE_NS = TimeUnit.MINUTES.toNanos(1);
     private static final long ACCEPT_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long CLOSE_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -35,6 +36,7 @@ public final class RedisServer implements AutoCloseable {
     private final Introduction introduction;
     private final CountDownLatch acceptsNoMore = new CountDownLatch(1);
     private volatile boolean closing;
+    private long reportedFullAtNs = System.nanoTime() - MINUTE_NS;
 
     private RedisServer(ServerSocketChannel listener, Node node) {
         this.listener = listener;
@@ -223,6 +225,7 @@ public final class RedisServer implements AutoCloseable {
     private void serve(SocketChannel channel, long id) {
         if (!node.clients().reserve()) {
             node.statistics().refusedConnections.incrementAndGet();
+            reportFull();
             refuse(channel);
             return;
         }
@@ -237,10 +240,30 @@ public final class RedisServer implements AutoCloseable {
             node.clients().add(connection);
             connection.start();
         } catch (IOException | RuntimeException e) {
-            // It was gone before it was served.
+            // After an IOException it was gone before it was served; anything else is this program's fault.
+            System.Logger.Level level =
+                    e instanceof IOException ? System.Logger.Level.DEBUG : System.Logger.Level.ERROR;
+            LOG.log(level, "a new client could not be served", e);
             node.clients().release();
             closeQuietly(channel);
         }
+    }
+
+    /** At most once a minute. The accepting thread. */
+    private void reportFull() {
+        long nowNs = System.nanoTime();
+        if (nowNs - reportedFullAtNs < MINUTE_NS) {
+            return;
+        }
+        reportedFullAtNs = nowNs;
+        long idle = node.clients().all().stream()
+                .filter(connection -> connection.session().idleNs(nowNs) >= MINUTE_NS)
+                .count();
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "new clients are refused: " + node.clients().limit() + " are connected, and " + idle
+                        + " of them have sent nothing for a minute (CLIENT LIST shows them). Raise"
+                        + " balsa.server.max-connections, or close idle ones by balsa.server.idle-timeout");
     }
 
     private static void refuse(SocketChannel channel) {
