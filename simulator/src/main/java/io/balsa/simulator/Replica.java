@@ -35,6 +35,7 @@ final class Replica implements StateMachine {
     private final Coverage coverage;
     private final boolean isUnderTest;
     private boolean isSecondRestored;
+    private boolean isDiscarded;
     private long lastCommand;
     private long appliedStateHash;
     private @Nullable AssertionError failure;
@@ -60,6 +61,7 @@ final class Replica implements StateMachine {
 
     @Override
     public void onTimer(long timer, long index, long clusterTimeMs) {
+        requireState("a timer");
         simulation.observers().onTimer(node, timer, index);
         coverage.exercised(Coverage.Feature.TIMER);
         first.onTimer(timer, index, clusterTimeMs);
@@ -72,6 +74,7 @@ final class Replica implements StateMachine {
 
     @Override
     public void apply(Command command, ResultWriter writer) {
+        requireState("a command");
         simulation.onApply(node, command);
         first.apply(command, result.over(writer));
         second.apply(command, repeated.over(null));
@@ -100,6 +103,7 @@ final class Replica implements StateMachine {
 
     @Override
     public void query(DirectBuffer query, int offset, int length, ResultWriter writer) {
+        requireState("a query");
         coverage.exercised(Coverage.Feature.QUERY);
         long before = first.stateHash();
         first.query(query, offset, length, result.over(writer));
@@ -122,12 +126,13 @@ final class Replica implements StateMachine {
 
     @Override
     public long stateHash() {
-        return first.stateHash();
+        return isDiscarded ? appliedStateHash : first.stateHash();
     }
 
     /** The state behind what is expected of it when it is read: where it stands, the last command, and the hash after that. */
     @Override
     public @Nullable StateSnapshot snapshot() {
+        requireState("a snapshot");
         StateSnapshot state = failingTheTest("take a snapshot", () -> Optional.ofNullable(first.snapshot()))
                 .orElse(null);
         if (state == null) {
@@ -221,6 +226,7 @@ final class Replica implements StateMachine {
         return () -> {
             ofFirst.run();
             ofSecond.run();
+            isDiscarded = false;
             isSecondRestored = isUnderTest;
             lastCommand = command;
             appliedStateHash = hash;
@@ -231,6 +237,29 @@ final class Replica implements StateMachine {
             coverage.exercised(node.isUp() ? Coverage.Feature.INSTALL : Coverage.Feature.RESTORE);
             simulation.observers().onRestore(node, index);
         };
+    }
+
+    @Override
+    public boolean canRestoreBeside(long snapshotBytes) {
+        // Both are asked, because the answer may prepare the restore.
+        boolean firstCan = first.canRestoreBeside(snapshotBytes);
+        boolean secondCan = second.canRestoreBeside(snapshotBytes);
+        return firstCan && secondCan;
+    }
+
+    @Override
+    public void discardState() {
+        isDiscarded = true;
+        first.discardState();
+        second.discardState();
+    }
+
+    private void requireState(String forWhat) {
+        if (isDiscarded) {
+            failure = new NondeterminismError("the state machine of " + node + " was called for " + forWhat
+                    + " after it had discarded its state; " + simulation.where());
+            throw failure;
+        }
     }
 
     private static InputStream stateIn(byte[] snapshot) {

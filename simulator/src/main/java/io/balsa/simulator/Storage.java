@@ -169,6 +169,11 @@ public final class Storage {
         return snapshots.damageNewest();
     }
 
+    /** Deletes the file of the newest snapshot. A node that runs still lists it. @return false when there is none */
+    public boolean deleteSnapshot() {
+        return snapshots.deleteNewest();
+    }
+
     /** Nothing fails from now on, and nothing stalls; what is damaged stays so. */
     public void heal() {
         faults.heal();

@@ -7,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,6 +30,9 @@ public final class SimSnapshots implements SnapshotStore {
     private List<SnapshotHead> heads = List.of();
     /** It has its final name, and a power cut may take that back. */
     private @Nullable StoredSnapshot unsynced;
+
+    /** Their files are gone, and the process that runs still lists them. */
+    private final List<StoredSnapshot> deleted = new ArrayList<>();
 
     private @Nullable Written written;
     private @Nullable Received received;
@@ -63,6 +67,12 @@ public final class SimSnapshots implements SnapshotStore {
     public void loseProcess() {
         written = null;
         stepsLeft = UNLIMITED;
+        if (!deleted.isEmpty()) {
+            keep(newestFirst.stream()
+                    .filter(stored -> !deleted.contains(stored))
+                    .toList());
+            deleted.clear();
+        }
         if (received != null) {
             received.keep(received.position / BLOCK * BLOCK);
         }
@@ -102,10 +112,20 @@ public final class SimSnapshots implements SnapshotStore {
         return true;
     }
 
+    /** Deletes the file of the newest snapshot. @return false when there is none */
+    public boolean deleteNewest() {
+        if (newestFirst.isEmpty() || deleted.contains(newestFirst.getFirst())) {
+            return false;
+        }
+        isDamaged |= !hasSpare(0);
+        return deleted.add(newestFirst.getFirst());
+    }
+
     /** Whether one behind the newest is intact and reaches as far. */
     public boolean hasSpare(long index) {
         return newestFirst.stream()
                 .skip(1)
+                .filter(stored -> !deleted.contains(stored))
                 .anyMatch(stored -> stored.isIntact() && stored.head().index() >= index);
     }
 
@@ -183,6 +203,14 @@ public final class SimSnapshots implements SnapshotStore {
         throw new IOException("the snapshot at " + head.index() + " is gone");
     }
 
+    private StoredSnapshot opened(SnapshotHead head) throws IOException {
+        StoredSnapshot stored = find(head);
+        if (deleted.contains(stored)) {
+            throw new NoSuchFileException(head.index() + ".snapshot");
+        }
+        return stored;
+    }
+
     @Override
     public Writing write(SnapshotHead head) throws IOException {
         begin();
@@ -193,12 +221,12 @@ public final class SimSnapshots implements SnapshotStore {
 
     @Override
     public InputStream read(SnapshotHead head) throws IOException {
-        return find(head).state();
+        return opened(head).state();
     }
 
     @Override
     public Content open(SnapshotHead head) throws IOException {
-        return find(head).content();
+        return opened(head).content();
     }
 
     @Override
@@ -209,7 +237,7 @@ public final class SimSnapshots implements SnapshotStore {
 
     @Override
     public Sending send(SnapshotHead head) throws IOException {
-        return new Sent(find(head).bytes());
+        return new Sent(opened(head).bytes());
     }
 
     @Override

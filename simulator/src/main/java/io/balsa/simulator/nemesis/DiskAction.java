@@ -98,6 +98,14 @@ public sealed interface DiskAction extends Action {
         }
     }
 
+    /** The file of the newest snapshot is deleted under the running node, if that can begin from the one before. */
+    record DeleteSnapshot(int node) implements DiskAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.deleteSnapshot(node);
+        }
+    }
+
     /** Everything works again; what is damaged stays so. */
     record Repair(int node) implements DiskAction {
         @Override

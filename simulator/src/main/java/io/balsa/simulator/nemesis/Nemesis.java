@@ -15,6 +15,7 @@ public final class Nemesis {
     private static final int PARAMETERS = 1;
     private static final int CALAMITIES = 2;
     private static final int SNAPSHOTS = 1 << 8;
+    private static final int LOST_SNAPSHOTS = SNAPSHOTS + 64;
     private static final int MEMBERS = 1 << 9;
     private static final int SESSIONS = 1 << 10;
     private static final int LEASES = 1 << 11;
@@ -54,7 +55,8 @@ public final class Nemesis {
 
     /** The plan of a seed for a cluster of that many nodes, at first. */
     public static Plan draw(long seed, int nodes) {
-        Plan plan = drawLastingSessions(seed, nodes);
+        Plan plan =
+                SnapshotTrouble.withLosses(new Chance(seed).branch(LOST_SNAPSHOTS), drawLastingSessions(seed, nodes));
         plan = plan.and(MemberMistakes.draw(new Chance(seed).branch(MISTYPED_ADDRESSES), plan));
         plan = withProvisioningMistake(plan, new Chance(seed).branch(PROVISIONING));
         boolean hasSessions = plan.parameters().get(Parameter.SESSIONS) != 0;

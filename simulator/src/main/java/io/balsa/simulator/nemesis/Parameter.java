@@ -84,7 +84,9 @@ public enum Parameter {
      * A mistake of an operator, played on another cluster after the run. 1: grown by editing the files; 2: restored from different
      * backups; 3: founded again without one node; 4: restored again without one node; 0: none.
      */
-    PROVISIONING(0, 0, 4);
+    PROVISIONING(0, 0, 4),
+    /** 1: the state machine discards its state before it reads another member's snapshot. */
+    DISCARDS_STATE(0, 0, 1);
 
     /** Drawn apart from all others: what else a seed gives does not depend on them. */
     static final Set<Parameter> OF_SNAPSHOTS =
@@ -100,6 +102,7 @@ public enum Parameter {
         APART.add(SESSION_MS);
         APART.add(BOOTSTRAP_WAIT_TIMES);
         APART.add(PROVISIONING);
+        APART.add(DISCARDS_STATE);
     }
 
     private static final double SIMPLE = 0.4;

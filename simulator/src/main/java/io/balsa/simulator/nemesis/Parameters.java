@@ -151,6 +151,10 @@ public final class Parameters {
     }
 
     private StateMachine stateMachine() {
+        return get(Parameter.DISCARDS_STATE) == 0 ? plainStateMachine() : new OneStateOnly(plainStateMachine());
+    }
+
+    private StateMachine plainStateMachine() {
         int filling = get(Parameter.SNAPSHOT_FILL_BYTES);
         if (get(Parameter.MESSAGES) != 0) {
             return new Letters(filling);

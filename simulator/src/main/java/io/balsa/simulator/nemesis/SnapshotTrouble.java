@@ -40,6 +40,28 @@ final class SnapshotTrouble {
         }
     }
 
+    /**
+     * Of the plans with snapshots, one in three has them deleted under running nodes, and one in three has a state machine without room for two
+     * states. Drawn apart from the rest, which stays as it is.
+     */
+    static Plan withLosses(Chance chance, Plan plan) {
+        Parameters parameters = plan.parameters();
+        if (parameters.get(Parameter.SNAPSHOT_LOG_BYTES) == 0) {
+            return plan;
+        }
+        boolean discards = chance.below(3) == 0;
+        List<Plan.Timed> deletions = new ArrayList<>();
+        if (chance.below(3) == 0) {
+            long endMs = endOf(parameters, plan.actions());
+            for (long atMs = chance.between(1, MAX_GAP_MS); atMs < endMs; atMs += chance.between(1, MAX_GAP_MS)) {
+                int node = 1 + chance.below(parameters.get(Parameter.NODES));
+                deletions.add(new Plan.Timed(atMs, new DiskAction.DeleteSnapshot(node)));
+            }
+        }
+        return plan.with(parameters.with(Parameter.DISCARDS_STATE, discards ? 1 : 0))
+                .and(deletions);
+    }
+
     /** Whether all nodes acknowledge only what a power cut leaves. */
     static boolean mayLosePower(Parameters parameters, List<Plan.Timed> others) {
         return parameters.get(Parameter.PAGE_CACHE) == 0

@@ -156,7 +156,23 @@ public final class Stage {
         if (node == null || node.raft() == null || !node.storage().hasSpareSnapshot(node.firstIndex() - 1)) {
             return false;
         }
-        return node.storage().damageSnapshot();
+        // A node that has discarded its state for this snapshot would have to stop.
+        boolean mayNeedIt = plan.get(Parameter.DISCARDS_STATE) != 0 && isInstalling(node);
+        return !mayNeedIt && node.storage().damageSnapshot();
+    }
+
+    boolean deleteSnapshot(int id) {
+        Node node = find(id);
+        return node != null
+                && node.isUp()
+                && node.storage().hasSpareSnapshot(node.firstIndex() - 1)
+                && !isInstalling(node)
+                && node.storage().deleteSnapshot();
+    }
+
+    /** Whether its newest snapshot came from another node and is not in place yet. Once it is, the one before is no spare. */
+    private static boolean isInstalling(Node node) {
+        return node.snapshots().getFirst().index() > node.appliedIndex();
     }
 
     boolean configure(int id, Parameter setting, int value) {

@@ -1,0 +1,54 @@
+package io.balsa.simulator.nemesis;
+
+import io.balsa.api.Command;
+import io.balsa.api.Effects;
+import io.balsa.api.ResultWriter;
+import io.balsa.api.StateMachine;
+import io.balsa.api.StateSnapshot;
+import java.io.IOException;
+import java.io.InputStream;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** A state machine that claims to have no room for a second state. The simulation checks that nothing calls it while it has none. */
+record OneStateOnly(StateMachine machine) implements StateMachine {
+    @Override
+    public boolean canRestoreBeside(long snapshotBytes) {
+        return false;
+    }
+
+    @Override
+    public void attach(Effects effects) {
+        machine.attach(effects);
+    }
+
+    @Override
+    public void apply(Command command, ResultWriter result) {
+        machine.apply(command, result);
+    }
+
+    @Override
+    public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
+        machine.query(query, offset, length, result);
+    }
+
+    @Override
+    public void onTimer(long timer, long index, long clusterTimeMs) {
+        machine.onTimer(timer, index, clusterTimeMs);
+    }
+
+    @Override
+    public long stateHash() {
+        return machine.stateHash();
+    }
+
+    @Override
+    public @Nullable StateSnapshot snapshot() {
+        return machine.snapshot();
+    }
+
+    @Override
+    public Runnable restore(InputStream state) throws IOException {
+        return machine.restore(state);
+    }
+}
