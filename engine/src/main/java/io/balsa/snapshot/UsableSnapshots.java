@@ -117,8 +117,8 @@ public final class UsableSnapshots {
         }
     }
 
-    /** Reading a snapshot failed. A thread that may wait. */
-    void onFailure(SnapshotHead head, IOException failure) {
+    /** Reading a snapshot failed, perhaps on several threads at once. A thread that may wait. */
+    synchronized void onFailure(SnapshotHead head, IOException failure) {
         if (!isAmong(store.list(), head)) {
             // Newer ones have replaced it, or its loss was reported before.
             return;
