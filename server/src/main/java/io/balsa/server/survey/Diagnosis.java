@@ -170,6 +170,9 @@ final class Diagnosis {
             return "no leader is known here, nor where " + unknown + " of " + members.size()
                     + " members answer clients: name their files too";
         }
+        if (answers.values().stream().anyMatch(own -> !strangersTo(own).isEmpty())) {
+            return "there is no leader: members have data of different clusters, bootstraps or backups";
+        }
         long answering = answersOfVoters().count();
         long takingPart = answersOfVoters().filter(own -> !isRefused(own)).count();
         String ofAll = " of " + voters + (voters == members.size() ? " members" : " voters");
@@ -209,6 +212,14 @@ final class Diagnosis {
                 : seenByLeader(id, "lag");
     }
 
+    /** The members that a node does not listen to because their data is of another cluster, or has another history. */
+    private List<Integer> strangersTo(NodeInfo own) {
+        return members.stream()
+                .map(Place::id)
+                .filter(id -> own.text("member" + id + "_refused").equals("other_cluster"))
+                .toList();
+    }
+
     private static boolean isRefused(NodeInfo own) {
         String refused = own.text("refused_by_members");
         return !refused.isEmpty() && !refused.equals("no");
@@ -243,13 +254,16 @@ final class Diagnosis {
         if (isRefused(own)) {
             return refusal(own.text("refused_by_members"));
         }
+        if (leader == null && own.leaderId() == 0 && !strangersTo(own).isEmpty()) {
+            return "has other data than members " + strangersTo(own) + "; its log says what to do";
+        }
         if (leader == null) {
             return own.leaderId() != 0 && own.leaderId() == followed() ? "" : "waits for a leader";
         }
         if (own == leader) {
             return "";
         }
-        if (leader.text("member" + member.id() + "_refused").equals("other_cluster")) {
+        if (strangersTo(leader).contains(member.id())) {
             return "takes no part: its data is of another cluster, bootstrap or backup than the leader's; its log says"
                     + " what to do";
         }

@@ -115,6 +115,23 @@ class DiagnosisTest {
                 .isEqualTo(100);
     }
 
+    @Test
+    void aMemberOfAnotherHistoryIsNamedWithAndWithoutALeader() {
+        Map<String, String> first = new HashMap<>(leader(100, "no").fields());
+        first.put("member2_refused", "other_cluster");
+        Map<Integer, NodeInfo> answers = Map.of(1, new NodeInfo(first), 2, follower(0));
+        assertThat(diagnosis(answers, answers).report().members().getLast().note())
+                .contains("another cluster, bootstrap or backup");
+
+        NodeInfo candidate =
+                new NodeInfo(Map.of("node_id", "1", "role", "candidate", "member2_refused", "other_cluster"));
+        answers = Map.of(1, candidate, 2, follower(0));
+        List<Place> members = List.of(new Place(1, "a:1", CLIENTS), new Place(2, "b:1", CLIENTS));
+        ClusterReport report = new Diagnosis(members, answers, answers, id -> "").report();
+        assertThat(report.summary()).contains("different clusters, bootstraps or backups");
+        assertThat(report.members().getFirst().note()).startsWith("has other data than members [2]");
+    }
+
     /** It runs, but the others do not listen to it. */
     @Test
     void aMemberThatTakesNoPartIsNoneOfThoseThatCouldElect() {
