@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Prints a journal and checks it, or tells what is in it, while no node uses it. Changes no segment. */
 public final class JournalDump {
-    private static final Set<String> ENGINE_NOTES = Set.of("directory", "members", "pledge", "taken-ids");
+    private static final Set<String> ENGINE_NOTES = Set.of("directory", "history", "members", "pledge", "taken-ids");
     private static final int LONGEST_NOTE = 1 << 20;
 
     private final RecordStore store;
