@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -83,6 +84,27 @@ class CongestedLinkTest {
                             .receiveWindow());
             int udpAndIpv6 = 8 + 40;
             assertThat(pair.relay.longestDatagram() + udpAndIpv6).isBetween(1300, 1420);
+        }
+    }
+
+    /** Such a receiver repeats its NAK all the time, as those of earlier releases do. Aeron's own linger would have twenty copies sent. */
+    @Test
+    void aSenderRetransmitsOnceInARoundTripToAReceiverWithoutCongestionControl() throws IOException {
+        AeronConfig config =
+                AeronConfig.of("balsa.transport { udp.congestion-control = false, links.liveness-timeout = 30s }");
+        try (Pair pair = new Pair(config, new Relay.Path(Long.MAX_VALUE, 100_000_000, LONG))) {
+            // The sender learns the round trip at the first loss.
+            pair.relay.lose(number -> number == 0);
+            pair.transfer(List.of(random(1_000)));
+            Turns.until(() -> pair.turn() && !pair.relay.holdsNaks());
+            long before = pair.relay.offeredBytes();
+            AtomicBoolean isFirst = new AtomicBoolean(true);
+            pair.relay.lose(_ -> isFirst.getAndSet(false));
+            pair.frames.clear();
+            pair.transfer(List.of(random(30_000)));
+            Turns.until(() -> pair.turn() && !pair.relay.holdsNaks());
+            assertThat(pair.relay.droppedDatagrams()).isEqualTo(2);
+            assertThat(pair.relay.offeredBytes() - before).isLessThan(8 * 30_000);
         }
     }
 

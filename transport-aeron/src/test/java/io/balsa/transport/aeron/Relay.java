@@ -149,6 +149,11 @@ final class Relay implements AutoCloseable {
         return droppedDatagrams;
     }
 
+    boolean holdsNaks() {
+        return backward.stream()
+                .anyMatch(held -> held.bytes().get(HeaderFlyweight.TYPE_FIELD_OFFSET) == HeaderFlyweight.HDR_TYPE_NAK);
+    }
+
     long naks() {
         return naks;
     }
