@@ -63,6 +63,7 @@
             <validValue name="CONFIGURATION" description="Payload is the template `configuration`">3</validValue>
             <validValue name="ONCE" description="For the state machine, unless the session had a command of that number before">4</validValue>
             <validValue name="SESSION" description="About a client session; payload is the template `SessionEntry`">5</validValue>
+            <validValue name="TIME_ERA" description="A NO_OP whose time has an era above 0, which earlier releases would misread: resets the time, or opens a term after a reset">6</validValue>
         </enum>
         <enum name="RequestKind" encodingType="uint8">
             <validValue name="SUBMIT" description="Through the log">1</validValue>
@@ -90,6 +91,7 @@
             <validValue name="TRANSFER">3</validValue>
             <validValue name="READMIT">4</validValue>
             <validValue name="CHANGE_OF_LEARNERS" description="A CHANGE with LEARN or PROMOTE, which earlier releases would take for PUT">5</validValue>
+            <validValue name="RESET_TIME" description="Sets the cluster time back; `target` is 1 to keep deadlines at their dates, else 0">6</validValue>
         </enum>
         <enum name="SessionChange" encodingType="uint8">
             <validValue name="OPEN" description="The index of the entry is the id of the new session">1</validValue>
@@ -125,6 +127,7 @@
         <field name="kind" id="3" type="VoteKind"/>
         <field name="granted" id="4" type="BooleanType"/>
         <field name="history" id="40" type="int64" sinceVersion="5"/>
+        <field name="clockMs" id="5" type="int64" sinceVersion="5" description="Wall clock of the sender, since the epoch; 0: not told"/>
     </sbe:message>
 
     <sbe:message name="AppendEntries" id="3" description="AppendEntries RPC (Raft 5.3); without entries a heartbeat">
@@ -150,6 +153,7 @@
         <field name="result" id="8" type="AppendResult"/>
         <field name="votesWithheldNs" id="9" type="int64" sinceVersion="3" description="For so long after that append the sender votes only as the leader wishes; 0: not promised"/>
         <field name="history" id="40" type="int64" sinceVersion="5"/>
+        <field name="clockMs" id="10" type="int64" sinceVersion="5" description="Wall clock of the sender, since the epoch; 0: not told"/>
     </sbe:message>
 
     <sbe:message name="ReadIndexRequest" id="5" description="ReadIndex (dissertation 6.4), asked by a follower">
@@ -284,6 +288,10 @@
         <field name="mayVote" id="3" type="BooleanType" description="And a restart does not change that"/>
     </sbe:message>
 
+    <sbe:message name="ClockNotice" id="27" sinceVersion="5" description="From the leader to members that report their clocks, while any clock is skewed">
+        <field name="timeMs" id="1" type="int64" description="The clock that the leader writes to the log, since the epoch"/>
+    </sbe:message>
+
     <!-- Payloads of requests and replies of kind CLUSTER: no messageHeader -->
 
     <sbe:message name="ClusterRequest" id="18">
@@ -313,7 +321,7 @@
         <field name="checksum" id="2" type="int32" description="CRC32C of the bytes from `index` to the end of the frame"/>
         <field name="index" id="3" type="int64"/>
         <field name="term" id="4" type="int64"/>
-        <field name="clusterTimeMs" id="5" type="int64" description="Leader's clock, never falling along the log"/>
+        <field name="clusterTimeMs" id="5" type="int64" description="Leader's clock, never falling along the log; the bits from 50 on are the era of `io.balsa.spi.TimeStamps`"/>
         <field name="session" id="6" type="int64"/>
         <field name="sequence" id="7" type="int64"/>
         <field name="payloadLength" id="8" type="int32"/>

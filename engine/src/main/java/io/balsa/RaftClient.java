@@ -145,6 +145,11 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
         return cluster.readmit(nodeId, timeout);
     }
 
+    @Override
+    public CompletableFuture<ClusterOutcome> resetClusterTime(boolean keepDeadlines, Duration timeout) {
+        return cluster.resetTime(keepDeadlines, timeout);
+    }
+
     /**
      * Turns the loop of a client that was built with {@link Builder#polled}: hears the cluster, calls outcome handlers, sends
      * what was submitted. Call it again and again, always on the same thread; a client that is not polled for

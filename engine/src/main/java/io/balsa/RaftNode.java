@@ -177,6 +177,11 @@ public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
         return cluster.readmit(nodeId, timeout);
     }
 
+    @Override
+    public CompletableFuture<ClusterOutcome> resetClusterTime(boolean keepDeadlines, Duration timeout) {
+        return cluster.resetTime(keepDeadlines, timeout);
+    }
+
     /** A consistent picture of this node, taken during the call; once it has stopped, the last one. */
     public NodeStatus status() {
         return threads.status();

@@ -42,7 +42,13 @@ public enum ClusterRefusal {
     /** The member was readmitted 127 times. Replace it by one with another id. */
     READMITTED_TOO_OFTEN(15),
     /** The member votes already: it cannot be promoted, and does not become a learner again. */
-    VOTES_ALREADY(16);
+    VOTES_ALREADY(16),
+    /** The cluster time is not ahead of the members' clocks by more than {@code balsa.raft.max-clock-skew}. If the clocks are wrong, set them first. */
+    TIME_NOT_AHEAD(17),
+    /** No majority of the voters has clocks that agree, so the right time is not known. Set the clocks, and start the members that are down. */
+    CLOCKS_DISAGREE(18),
+    /** The cluster time was reset more than 500 times. */
+    TIME_RESET_TOO_OFTEN(19);
 
     private static final ClusterRefusal[] BY_CODE = values();
 

@@ -11,8 +11,9 @@ public interface Command {
     long term();
 
     /**
-     * The cluster's time: milliseconds since the epoch by the clock of the leader that appended the command, never falling
-     * from one entry to the next. The only clock a state machine may use.
+     * The cluster's time: milliseconds since the epoch by the clock of the leader that appended the command, or by the
+     * majority's if that one is far off. It never falls from one entry to the next, except at {@link StateMachine#onTimeReset}. The only
+     * clock a state machine may use.
      */
     long clusterTimeMs();
 

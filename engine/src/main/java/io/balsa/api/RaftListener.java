@@ -54,6 +54,9 @@ public interface RaftListener {
     /** The state machine has caught up again. */
     default void onCaughtUp(long appliedIndex) {}
 
+    /** This node's clock, or the cluster time, is wrong, or right again. {@link ClockEvent} says what {@code ms} means. */
+    default void onClock(ClockEvent event, long ms) {}
+
     /** The node has stopped: by {@code close} when {@code cause} is null, else because of it. */
     default void onStopped(@Nullable Throwable cause) {}
 }

@@ -202,4 +202,16 @@ public interface ReplicatedStateMachine {
     default CompletableFuture<ClusterOutcome> readmit(int nodeId, Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " does not readmit members");
     }
+
+    /**
+     * Sets a cluster time that stands in the future back to the clock of the majority. Sessions keep the time that they had left. State machines
+     * are told by {@link StateMachine#onTimeReset}. Every member must run a release that knows resets; earlier releases cannot open the data
+     * afterwards.
+     *
+     * @param keepDeadlines false: each timer keeps the time that it had left; true: it keeps its date, so that none fires earlier than asked
+     * @param timeout       after which the outcome is unknown. Asking again is harmless: it is refused once the time is right
+     */
+    default CompletableFuture<ClusterOutcome> resetClusterTime(boolean keepDeadlines, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not reset the cluster time");
+    }
 }

@@ -57,6 +57,13 @@ public interface StateMachine {
     default void onTimer(long timer, long index, long clusterTimeMs) {}
 
     /**
+     * An operator set the cluster time back: later commands have an earlier time than those before. Every replica calls this at the same place of
+     * the log. The engine has moved the timers already. A state machine that stores times moves them here, by {@link TimeReset#deadlineMs}.
+     * What holds for {@link #apply} holds here, too, and it may use its {@link Effects}.
+     */
+    default void onTimeReset(TimeReset reset) {}
+
+    /**
      * A hash of the whole state, equal on replicas that have applied the same commands.
      *
      * @return the hash; 0 when the state machine does not offer one

@@ -15,6 +15,7 @@ package io.balsa.config;
  * @param tailEntries         most entries in it, and most writes whose durability is awaited apart; a power of two
  * @param changes             times of changes of members and leaders
  * @param leaseClockDriftNs   by how much the clocks of two members drift apart in a second at most; 0: no leases
+ * @param maxClockSkewNs      a wall clock that is further from the majority's is not written to the log; 0: any is
  */
 public record RaftConfig(
         long electionTimeoutNs,
@@ -28,8 +29,10 @@ public record RaftConfig(
         int tailBytes,
         int tailEntries,
         Changes changes,
-        long leaseClockDriftNs) {
+        long leaseClockDriftNs,
+        long maxClockSkewNs) {
     private static final long MS = 1_000_000;
+    private static final long USUAL_CLOCK_SKEW_NS = 5_000 * MS;
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
 
@@ -70,7 +73,38 @@ public record RaftConfig(
                 .require(changes.slowDiskNs() >= 0, "must not be negative", "slow-disk-transfer-delay")
                 .require(changes.bootstrapWaitNs() >= 0, "must not be negative", "bootstrap-wait")
                 .require(leaseClockDriftNs >= 0, "must not be negative", "lease-clock-drift")
+                .require(isSkewLimit(maxClockSkewNs), "must be at least 1s, or 0s for no limit", "max-clock-skew")
                 .enforce();
+    }
+
+    /** With the usual limit of clock skew. */
+    public RaftConfig(
+            long electionTimeoutNs,
+            long heartbeatIntervalNs,
+            long commitNoticeDelayNs,
+            long journalStallNs,
+            int maxAppendBytes,
+            int windowMessages,
+            int windowBytes,
+            int maxUncommittedBytes,
+            int tailBytes,
+            int tailEntries,
+            Changes changes,
+            long leaseClockDriftNs) {
+        this(
+                electionTimeoutNs,
+                heartbeatIntervalNs,
+                commitNoticeDelayNs,
+                journalStallNs,
+                maxAppendBytes,
+                windowMessages,
+                windowBytes,
+                maxUncommittedBytes,
+                tailBytes,
+                tailEntries,
+                changes,
+                leaseClockDriftNs,
+                USUAL_CLOCK_SKEW_NS);
     }
 
     /** Without leases. */
@@ -171,6 +205,11 @@ public record RaftConfig(
         }
     }
 
+    /** A clock is reported with the delay of the network, so a short limit would take right clocks for wrong ones. */
+    private static boolean isSkewLimit(long ns) {
+        return ns == 0 || ns >= 1_000 * MS;
+    }
+
     /** Begins with the defaults of {@code reference.conf}. */
     public static Builder builder() {
         return new Builder();
@@ -190,7 +229,8 @@ public record RaftConfig(
                 .tailBytes(tailBytes)
                 .tailEntries(tailEntries)
                 .changes(changes)
-                .leaseClockDriftNs(leaseClockDriftNs);
+                .leaseClockDriftNs(leaseClockDriftNs)
+                .maxClockSkewNs(maxClockSkewNs);
     }
 
     /** What differs from the defaults, or from a RaftConfig that is there. Each method sets the value of its name. */
@@ -207,6 +247,7 @@ public record RaftConfig(
         private int tailEntries = 256 * KIB;
         private Changes changes = Changes.USUAL;
         private long leaseClockDriftNs;
+        private long maxClockSkewNs = USUAL_CLOCK_SKEW_NS;
 
         private Builder() {}
 
@@ -270,6 +311,11 @@ public record RaftConfig(
             return this;
         }
 
+        public Builder maxClockSkewNs(long value) {
+            maxClockSkewNs = value;
+            return this;
+        }
+
         /** @throws IllegalArgumentException when the values do not fit together; the message has a line for each reason */
         public RaftConfig build() {
             return new RaftConfig(
@@ -284,7 +330,8 @@ public record RaftConfig(
                     tailBytes,
                     tailEntries,
                     changes,
-                    leaseClockDriftNs);
+                    leaseClockDriftNs,
+                    maxClockSkewNs);
         }
     }
 }

@@ -39,6 +39,7 @@ final class RaftSection implements ConfigSection<RaftConfig> {
                         in.durationNs("learner-start-limit", 10 * MS, DAY),
                         in.durationNs("slow-disk-transfer-delay", 0, 10 * MINUTE),
                         in.durationNs("bootstrap-wait", 0, 366 * DAY)),
-                in.durationNs("lease-clock-drift", 0, 500 * MS));
+                in.durationNs("lease-clock-drift", 0, 500 * MS),
+                in.durationNs("max-clock-skew", 0, DAY));
     }
 }

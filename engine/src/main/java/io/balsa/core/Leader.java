@@ -71,7 +71,7 @@ final class Leader extends Role {
 
     private long appendNoOp() {
         state.log.origin(0, 0, state.log.clusterTimeMs());
-        return state.log.append(EntryType.NO_OP, state.term(), nothing, 0, 0);
+        return state.log.append(state.log.openingType(), state.term(), nothing, 0, 0);
     }
 
     /** Ends a leadership: nothing that it had begun stays behind. */

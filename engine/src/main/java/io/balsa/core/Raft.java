@@ -20,7 +20,9 @@ import io.balsa.membership.Quorum;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotHead;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * One member of a Raft group, as a function of events (Ongaro and Ousterhout, "In Search of an Understandable Consensus
@@ -208,6 +210,26 @@ public final class Raft {
     public long append(long session, long sequence, long clusterTimeMs, DirectBuffer payload, int offset, int length) {
         origin(session, sequence, clusterTimeMs);
         return append(EntryType.COMMAND, payload, offset, length);
+    }
+
+    /** Appends the entry that resets the cluster time, with a stamp of a later era. Returns as {@link #append} does. */
+    public long appendTimeReset(long stamp) {
+        state.log.originOfReset(stamp);
+        long index = append(EntryType.TIME_ERA, new UnsafeBuffer(0, 0), 0, 0);
+        if (index > 0) {
+            state.log.reachTime(stamp);
+        }
+        return index;
+    }
+
+    /** The highest {@linkplain io.balsa.spi.TimeStamps time stamp} that this log ever held. The next entry has no lower one. */
+    public long lastTimeStamp() {
+        return state.log.timeStamp();
+    }
+
+    /** What this node's replies say of its wall clock (Rule 33). The core only passes it on. */
+    public void reportClock(LongSupplier wallMs) {
+        state.outbox.reportClock(wallMs);
     }
 
     /** Whether this node leads, and is not handing over. */

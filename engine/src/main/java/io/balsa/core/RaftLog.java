@@ -7,10 +7,10 @@ import io.balsa.incarnation.History;
 import io.balsa.incarnation.HistoryId;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
-import io.balsa.spi.Plausible;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.TermRuns;
+import io.balsa.spi.TimeStamps;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -32,7 +32,9 @@ final class RaftLog {
     private long lastIndex;
     private long writtenIndex;
     private long durableIndex;
-    private long clusterTimeMs;
+    /** The highest that this log ever held; see {@link TimeStamps}. */
+    private long timeStamp;
+
     private long writtenPosition;
     private long durablePosition;
     /** A purge is the last thing that was written, at a position that nobody waits for. */
@@ -50,7 +52,7 @@ final class RaftLog {
         this.durableIndex = lastIndex;
         this.writtenPosition = recovered.position();
         this.durablePosition = writtenPosition;
-        this.clusterTimeMs = recovered.clusterTimeMs();
+        this.timeStamp = recovered.clusterTimeMs();
         this.tail = new LogTail(config.tailBytes(), config.tailEntries(), lastIndex);
         // One mark stands for one entry at least, so more would be for entries that are in memory no more.
         this.marks = new DurableMarks(config.tailEntries());
@@ -123,19 +125,36 @@ final class RaftLog {
 
     /** What the next entries appended here say of their origin. Time never falls along the log. */
     void origin(long session, long sequence, long nowMs) {
-        reachTime(nowMs);
-        writer.origin(session, sequence, clusterTimeMs);
+        timeStamp = TimeStamps.advance(timeStamp, nowMs);
+        writer.origin(session, sequence, timeStamp);
+    }
+
+    /** The next entry has this stamp, of a later era. The log reaches it only once that entry is appended. */
+    void originOfReset(long stamp) {
+        writer.origin(0, 0, stamp);
     }
 
     /** Time that cannot be would never pass, for all that comes after it. */
-    private void reachTime(long timeMs) {
-        if (timeMs > clusterTimeMs && Plausible.isCount(timeMs)) {
-            clusterTimeMs = timeMs;
+    void reachTime(long stamp) {
+        if (stamp > timeStamp && TimeStamps.isPlausible(stamp)) {
+            timeStamp = stamp;
         }
     }
 
     long clusterTimeMs() {
-        return clusterTimeMs;
+        return TimeStamps.millis(timeStamp);
+    }
+
+    long timeStamp() {
+        return timeStamp;
+    }
+
+    /**
+     * The type of an entry that opens a term. A truncated reset leaves its era here, so any term may be the first of that era, and earlier
+     * releases must stop at it.
+     */
+    EntryType openingType() {
+        return TimeStamps.era(timeStamp) == 0 ? EntryType.NO_OP : EntryType.TIME_ERA;
     }
 
     /** Leader: frames one entry at the end of the log. Returns its index. */

@@ -5,7 +5,7 @@ import io.balsa.codec.EntryType;
 import io.balsa.membership.MembershipCodec;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.EntryFrame;
-import io.balsa.spi.Plausible;
+import io.balsa.spi.TimeStamps;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -93,7 +93,7 @@ public final class AppendBatch {
         isUniform &= (count == 0 || frame.term() == lastTerm) && frame.type() != EntryType.CONFIGURATION;
         starts[count++] = frame.frameOffset() - offset;
         lastTerm = frame.term();
-        if (Plausible.isCount(frame.clusterTimeMs())) {
+        if (TimeStamps.isPlausible(frame.clusterTimeMs())) {
             latestTimeMs = Math.max(latestTimeMs, frame.clusterTimeMs());
         }
     }

@@ -4,6 +4,7 @@ import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.codec.CampaignNowDecoder;
 import io.balsa.codec.ClientHelloDecoder;
+import io.balsa.codec.ClockNoticeDecoder;
 import io.balsa.codec.GoodbyeDecoder;
 import io.balsa.codec.IntroductionDecoder;
 import io.balsa.codec.MessagesDecoder;
@@ -91,6 +92,7 @@ final class FrameShape {
             case CampaignNowDecoder.TEMPLATE_ID -> CampaignNowDecoder.BLOCK_LENGTH;
             case ReadmissionDecoder.TEMPLATE_ID -> ReadmissionDecoder.BLOCK_LENGTH;
             case ReadmissionReplyDecoder.TEMPLATE_ID -> ReadmissionReplyDecoder.BLOCK_LENGTH;
+            case ClockNoticeDecoder.TEMPLATE_ID -> ClockNoticeDecoder.BLOCK_LENGTH;
             default -> NOT_SPOKEN;
         };
     }

@@ -11,6 +11,7 @@ import io.balsa.codec.VoteKind;
 import io.balsa.codec.VoteReplyEncoder;
 import io.balsa.codec.VoteRequestEncoder;
 import io.balsa.spi.Transport;
+import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -32,6 +33,7 @@ public final class Outbox {
     private final CampaignNowEncoder campaignNow = new CampaignNowEncoder();
     private final ReadmissionEncoder readmission = new ReadmissionEncoder();
     private final ReadmissionReplyEncoder readmissionReply = new ReadmissionReplyEncoder();
+    private LongSupplier clockMs = () -> 0;
 
     public Outbox(Transport transport, Envelope envelope) {
         this.transport = transport;
@@ -40,6 +42,11 @@ public final class Outbox {
 
     public Envelope envelope() {
         return envelope;
+    }
+
+    /** The wall clock that replies report from now on. */
+    public void reportClock(LongSupplier wallMs) {
+        clockMs = wallMs;
     }
 
     /** Most bytes of entries that fit one append. */
@@ -61,7 +68,8 @@ public final class Outbox {
                 .term(term)
                 .campaignId(campaignId)
                 .kind(kind)
-                .granted(granted ? BooleanType.TRUE : BooleanType.FALSE);
+                .granted(granted ? BooleanType.TRUE : BooleanType.FALSE)
+                .clockMs(clockMs.getAsLong());
         return send(peer, VoteReplyEncoder.TEMPLATE_ID, VoteReplyEncoder.BLOCK_LENGTH);
     }
 
@@ -113,7 +121,8 @@ public final class Outbox {
                 .conflictIndex(0)
                 .rejectedIndex(0)
                 .result(result)
-                .votesWithheldNs(0);
+                .votesWithheldNs(0)
+                .clockMs(clockMs.getAsLong());
     }
 
     public boolean sendAppendReply(int peer) {

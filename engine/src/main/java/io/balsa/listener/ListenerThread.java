@@ -1,5 +1,6 @@
 package io.balsa.listener;
 
+import io.balsa.api.ClockEvent;
 import io.balsa.api.Membership;
 import io.balsa.api.RaftListener;
 import io.balsa.api.Refusal;
@@ -91,6 +92,11 @@ public final class ListenerThread implements RaftListener {
     }
 
     /** Never dropped. Where no memory was found for a thread, on the present one: the loop has ended, and this must be heard. */
+    @Override
+    public void onClock(ClockEvent event, long ms) {
+        tell(() -> listener.onClock(event, ms));
+    }
+
     @Override
     public void onStopped(@Nullable Throwable cause) {
         try {

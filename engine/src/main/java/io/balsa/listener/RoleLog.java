@@ -1,5 +1,6 @@
 package io.balsa.listener;
 
+import io.balsa.api.ClockEvent;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.RaftListener;
@@ -136,6 +137,12 @@ public final class RoleLog implements RaftListener {
     public void onCaughtUp(long appliedIndex) {
         LOG.log(System.Logger.Level.INFO, "{0} has caught up, at entry {1}", name, Long.toString(appliedIndex));
         listener.onCaughtUp(appliedIndex);
+    }
+
+    @Override
+    public void onClock(ClockEvent event, long ms) {
+        LOG.log(ClockAdvice.levelOf(event), "{0}: {1}", name, ClockAdvice.on(event, ms));
+        listener.onClock(event, ms);
     }
 
     private String nameOf(int memberId) {

@@ -1,5 +1,6 @@
 package io.balsa.loop;
 
+import java.util.function.LongUnaryOperator;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
@@ -9,7 +10,10 @@ public final class LoopClock {
     private final EpochClock wall;
     private long nowNs;
     private long nowMs;
+    private long wallMs;
     private boolean isWallRead;
+    private boolean isCorrected;
+    private LongUnaryOperator correction = LongUnaryOperator.identity();
 
     public LoopClock(NanoClock monotonic, EpochClock wall) {
         this.monotonic = monotonic;
@@ -19,6 +23,7 @@ public final class LoopClock {
     /** A turn begins. @return its time */
     public long turn() {
         isWallRead = false;
+        isCorrected = false;
         nowNs = monotonic.nanoTime();
         return nowNs;
     }
@@ -28,13 +33,27 @@ public final class LoopClock {
         return nowNs;
     }
 
-    /** Wall clock of this turn, in milliseconds since the epoch: for entries, never for a timeout. */
+    /** What makes {@link #nowMs} of {@link #wallMs}; asked at most once a turn. */
+    public void correctBy(LongUnaryOperator given) {
+        correction = given;
+    }
+
+    /** Time of day of this turn, in milliseconds since the epoch: for entries, never for a timeout. */
     public long nowMs() {
-        if (!isWallRead) {
-            isWallRead = true;
-            nowMs = wall.time();
+        if (!isCorrected) {
+            isCorrected = true;
+            nowMs = correction.applyAsLong(wallMs());
         }
         return nowMs;
+    }
+
+    /** This machine's wall clock in this turn, right or wrong. */
+    public long wallMs() {
+        if (!isWallRead) {
+            isWallRead = true;
+            wallMs = wall.time();
+        }
+        return wallMs;
     }
 
     /** Nanoseconds since this turn began. */

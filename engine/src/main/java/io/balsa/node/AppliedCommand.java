@@ -4,6 +4,7 @@ import io.balsa.api.Command;
 import io.balsa.jvm.BoundedBuffer;
 import io.balsa.spi.CommandNumber;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.TimeStamps;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -30,7 +31,7 @@ final class AppliedCommand implements Command {
 
     @Override
     public long clusterTimeMs() {
-        return entry.clusterTimeMs();
+        return TimeStamps.millis(entry.clusterTimeMs());
     }
 
     @Override

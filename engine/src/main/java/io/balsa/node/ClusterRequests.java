@@ -39,6 +39,7 @@ public final class ClusterRequests {
     private final LoopContext context;
     private final Answers answers;
     private final MemberVersions versions;
+    private final TimeResets resets;
     private LongConsumer sendAgain = token -> {};
     /** The change and the transfer that are under way. */
     private @Nullable TrackedRequest changer;
@@ -48,10 +49,12 @@ public final class ClusterRequests {
 
     private record Key(long process, long correlationId) {}
 
-    public ClusterRequests(LoopContext context, Answers answers, MemberVersions versions) {
+    public ClusterRequests(LoopContext context, Answers answers, MemberVersions versions, ClockMonitor clocks) {
         this.versions = versions;
         this.context = context;
         this.answers = answers;
+        this.resets = new TimeResets(
+                context, answers, versions, clocks, (to, why) -> answer(to, why == null ? 0 : why.code()));
     }
 
     /** Takes a request of this process. */
@@ -91,6 +94,8 @@ public final class ClusterRequests {
             transfer(from, request.target());
         } else if (request.kind() == ClusterRequestKind.READMIT) {
             readmit(from, request.target());
+        } else if (request.kind() == ClusterRequestKind.RESET_TIME) {
+            resets.take(from, request.target() == 1);
         } else {
             done(from);
         }
@@ -152,6 +157,7 @@ public final class ClusterRequests {
 
     /** Once a turn: tells how it ended. */
     public void poll() {
+        resets.poll();
         if (changer != null) {
             lookAtChange(changer, context.raft().members().changeState());
         }
@@ -212,7 +218,7 @@ public final class ClusterRequests {
 
     /** Whether nobody waits for the end of anything here. */
     public boolean isQuiet() {
-        return changer == null && mover == null;
+        return changer == null && mover == null && resets.isQuiet();
     }
 
     private void done(TrackedRequest to) {

@@ -47,5 +47,9 @@ public enum Counter {
     /** Snapshots that could not be written. */
     SNAPSHOT_FAILURES,
     /** Snapshots of other members that took the place of the state here. */
-    SNAPSHOTS_INSTALLED
+    SNAPSHOTS_INSTALLED,
+    /** Milliseconds by which this node's clock is ahead of the other members', negative for behind; 0 within the limit. Rises and falls. */
+    CLOCK_SKEW_MS,
+    /** Milliseconds by which the cluster time is ahead of the clocks; 0 within the limit. Rises and falls. */
+    CLUSTER_TIME_AHEAD_MS
 }

@@ -7,6 +7,7 @@ import io.balsa.jvm.ProcessErrors;
 import io.balsa.service.ResultBuffer;
 import io.balsa.service.Service;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.TimeStamps;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -35,14 +36,15 @@ public final class GuardedStateMachine {
      * @throws StateMachineException when one could not be: the node must not go on
      */
     public boolean reach(EntryFrame entry, TurnShare share) {
-        if (service.nextTimerMs() > entry.clusterTimeMs()) {
+        long timeMs = TimeStamps.millis(entry.clusterTimeMs());
+        if (service.nextTimerMs() > timeMs) {
             return true;
         }
         share.beginParts();
         try {
             boolean isFiring;
             do {
-                isFiring = service.reachOne(entry.index(), entry.clusterTimeMs());
+                isFiring = service.reachOne(entry.index(), timeMs);
             } while (isFiring && share.allowsAnother());
             return !isFiring;
         } catch (Exception | StackOverflowError | LinkageError e) {
@@ -50,6 +52,11 @@ public final class GuardedStateMachine {
         } finally {
             interrupts.putAside();
         }
+    }
+
+    /** As {@link Service#onRestored}. */
+    public void onRestored(long stamp) {
+        service.onRestored(stamp);
     }
 
     /** As {@link Service#isFiring}. */

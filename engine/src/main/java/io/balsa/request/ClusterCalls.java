@@ -50,6 +50,15 @@ public final class ClusterCalls {
         return call(MembershipChange.from(0), ClusterRequestKind.READMIT, member, timeout);
     }
 
+    /** Has the leader set the cluster time back to the clock of the majority. */
+    public CompletableFuture<ClusterOutcome> resetTime(boolean keepDeadlines, Duration timeout) {
+        return call(MembershipChange.from(0), ClusterRequestKind.RESET_TIME, keepDeadlines ? 1 : 0, timeout)
+                // So a leader answers a request that it does not know, and it changes nothing then.
+                .thenApply(outcome -> outcome.equals(new ClusterOutcome.Unknown(Reason.FAILED))
+                        ? new ClusterOutcome.Refused(ClusterRefusal.EARLIER_RELEASE)
+                        : outcome);
+    }
+
     private CompletableFuture<ClusterOutcome> call(
             MembershipChange change, ClusterRequestKind kind, int target, Duration timeout) {
         ExpandableArrayBuffer payload = new ExpandableArrayBuffer();

@@ -6,6 +6,7 @@ import io.balsa.api.Reason;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
+import io.balsa.api.TimeReset;
 import io.balsa.codec.EntryType;
 import io.balsa.codec.SessionEntryDecoder;
 import io.balsa.config.SessionConfig;
@@ -13,6 +14,7 @@ import io.balsa.message.SessionMessage;
 import io.balsa.spi.CommandNumber;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotStore;
+import io.balsa.spi.TimeStamps;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Objects;
@@ -40,6 +42,7 @@ public final class Service implements Effects {
     private long reachedIndex;
 
     private long nowMs;
+    private long era;
     private boolean isApplying;
     private boolean isDiscarded;
     private long begunWith;
@@ -70,6 +73,12 @@ public final class Service implements Effects {
     /** Where messages to sessions go; nowhere unless told. Before the first entry. */
     public void sendTo(Outbox where) {
         outbox = where;
+    }
+
+    /** The state is that of a snapshot, whose head has this {@linkplain TimeStamps time stamp}. */
+    public void onRestored(long stamp) {
+        nowMs = TimeStamps.millis(stamp);
+        era = TimeStamps.era(stamp);
     }
 
     /** The cluster's time is that of the next entry: timers that are due fire. */
@@ -126,8 +135,12 @@ public final class Service implements Effects {
      * @return null when a command was applied, now or before: {@link #appliedIndex} tells where; else why it was not
      */
     public @Nullable Reason apply(EntryFrame entry, Command command, ResultBuffer result) {
-        nowMs = Math.max(nowMs, entry.clusterTimeMs());
-        if (sessions.reach(nowMs)) {
+        long stamp = entry.clusterTimeMs();
+        if (TimeStamps.era(stamp) != era) {
+            enterEra(entry.index(), stamp);
+        }
+        nowMs = Math.max(nowMs, TimeStamps.millis(stamp));
+        if (sessions.reach(sessionTimeMs())) {
             outbox.onSessionsChanged();
         }
         reachedIndex = entry.index();
@@ -144,6 +157,30 @@ public final class Service implements Effects {
             begunWith = entry.sequence();
         }
         return null;
+    }
+
+    /** Rule 33: the first entry of a later era resets the time. Its time is not earlier where the wrong one was never committed. */
+    private void enterEra(long index, long stamp) {
+        era = TimeStamps.era(stamp);
+        timers.onEra();
+        if (TimeStamps.millis(stamp) >= nowMs) {
+            return;
+        }
+        TimeReset reset = new TimeReset(index, nowMs, TimeStamps.millis(stamp), TimeStamps.keepsDeadlines(stamp));
+        nowMs = reset.toMs();
+        timers.onReset(reset);
+        message.at(index);
+        isApplying = true;
+        try {
+            stateMachine.onTimeReset(reset);
+        } finally {
+            isApplying = false;
+        }
+    }
+
+    /** Sessions know only durations, so they go by a time that no reset sets back. */
+    private long sessionTimeMs() {
+        return nowMs + timers.setBackMs();
     }
 
     /** Applies a command that belongs to no session. */
@@ -164,7 +201,7 @@ public final class Service implements Effects {
             return Reason.FORGOTTEN;
         }
         long number = CommandNumber.number(entry.sequence());
-        session.touch(nowMs);
+        session.touch(sessionTimeMs());
         session.release(CommandNumber.lowest(entry.sequence()));
         if (session.isNew(number)) {
             apply(command, result);
@@ -192,7 +229,7 @@ public final class Service implements Effects {
         change.wrap(
                 entry.buffer(), entry.offset(), SessionEntryDecoder.BLOCK_LENGTH, SessionEntryDecoder.SCHEMA_VERSION);
         switch (change.change()) {
-            case OPEN -> sessions.open(entry.index(), change.timeoutMs(), nowMs);
+            case OPEN -> sessions.open(entry.index(), change.timeoutMs(), sessionTimeMs());
             case SETTLE -> settle(entry, change.command(), sessions.find(change.session()), result);
             default -> {}
         }

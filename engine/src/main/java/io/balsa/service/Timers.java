@@ -1,7 +1,9 @@
 package io.balsa.service;
 
+import io.balsa.api.TimeReset;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.List;
 import java.util.TreeSet;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,8 @@ final class Timers {
     private final Long2ObjectHashMap<Timer> byId = new Long2ObjectHashMap<>();
     private long lastNumber;
     private long nextAtMs = NEVER;
+    private boolean hasEra;
+    private long setBackMs;
 
     private record Timer(long id, long atMs, long number) implements Comparable<Timer> {
         @Override
@@ -63,25 +67,49 @@ final class Timers {
         return first.id();
     }
 
-    /** All of them as bytes; none for none. */
+    /** Moves every timer as that reset says. Their order stays. */
+    void onReset(TimeReset reset) {
+        setBackMs += reset.fromMs() - reset.toMs();
+        List<Timer> before = List.copyOf(waiting);
+        waiting.clear();
+        byId.clear();
+        before.forEach(timer -> add(new Timer(timer.id(), reset.deadlineMs(timer.atMs()), timer.number())));
+    }
+
+    /** The time has an era above 0 from now on. */
+    void onEra() {
+        hasEra = true;
+    }
+
+    /** By how much all resets together have set the cluster time back. */
+    long setBackMs() {
+        return setBackMs;
+    }
+
+    /** All of them as bytes; none for none. In a later era {@link #setBackMs} follows, which also makes earlier releases refuse the snapshot. */
     byte[] toBytes() {
-        ByteBuffer bytes = buffer(new byte[waiting.size() * LENGTH]);
+        ByteBuffer bytes = buffer(new byte[waiting.size() * LENGTH + (hasEra ? Long.BYTES : 0)]);
         waiting.forEach(timer -> bytes.putLong(timer.id()).putLong(timer.atMs()).putLong(timer.number()));
+        if (hasEra) {
+            bytes.putLong(setBackMs);
+        }
         return bytes.array();
     }
 
     /** @return null when these bytes are no timers */
     static @Nullable Timers of(byte[] content) {
-        if (content.length % LENGTH != 0) {
+        if (content.length % LENGTH != 0 && content.length % LENGTH != Long.BYTES) {
             return null;
         }
         Timers timers = new Timers();
         ByteBuffer bytes = buffer(content);
-        while (bytes.hasRemaining()) {
+        while (bytes.remaining() >= LENGTH) {
             Timer timer = new Timer(bytes.getLong(), bytes.getLong(), bytes.getLong());
             timers.lastNumber = Math.max(timers.lastNumber, timer.number());
             timers.add(timer);
         }
+        timers.hasEra = bytes.hasRemaining();
+        timers.setBackMs = timers.hasEra ? bytes.getLong() : 0;
         return timers;
     }
 

@@ -69,6 +69,7 @@ final class Applier {
         this.share = new TurnShare(context);
         this.appliedIndex = restored == null ? context.raft().firstIndex() - 1 : restored.index();
         this.clusterTimeMs = restored == null ? 0 : restored.clusterTimeMs();
+        service.onRestored(clusterTimeMs);
     }
 
     /** Last index that the state machine reflects. */
@@ -76,7 +77,7 @@ final class Applier {
         return appliedIndex;
     }
 
-    /** Highest time of the entries that the state machine reflects. */
+    /** Highest time stamp of the entries that the state machine reflects. */
     long clusterTimeMs() {
         return clusterTimeMs;
     }
@@ -99,6 +100,7 @@ final class Applier {
         pending.passed(head.index());
         appliedIndex = head.index();
         clusterTimeMs = head.clusterTimeMs();
+        service.onRestored(clusterTimeMs);
     }
 
     /** Applies what is committed, at most {@code balsa.limits.applies-per-turn}, as far as the turn has time for it. @return how much there was to do */

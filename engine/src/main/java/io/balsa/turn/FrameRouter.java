@@ -1,6 +1,8 @@
 package io.balsa.turn;
 
+import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.codec.ClientHelloDecoder;
+import io.balsa.codec.ClockNoticeDecoder;
 import io.balsa.codec.GoodbyeDecoder;
 import io.balsa.codec.ReadIndexReplyDecoder;
 import io.balsa.codec.ReadIndexRequestDecoder;
@@ -11,9 +13,11 @@ import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
+import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.core.Raft;
 import io.balsa.frame.ReceivedFrame;
 import io.balsa.node.Clients;
+import io.balsa.node.ClockMonitor;
 import io.balsa.node.Counter;
 import io.balsa.node.DropReason;
 import io.balsa.node.Forwards;
@@ -53,6 +57,7 @@ final class FrameRouter implements TransportHandler {
             Clients clients,
             SessionMessages messages,
             PendingEntries pending,
+            ClockMonitor clocks,
             @Nullable NodeSnapshots snapshots) {}
 
     FrameRouter(Raft raft, Admission admission, LoopCounters counters, Edges edges) {
@@ -91,6 +96,11 @@ final class FrameRouter implements TransportHandler {
                     SnapshotChunkDecoder.TEMPLATE_ID -> onSnapshot(frame);
             case ReadmissionDecoder.TEMPLATE_ID, ReadmissionReplyDecoder.TEMPLATE_ID ->
                 raft.members().onReadmission(received, frame);
+            case AppendReplyDecoder.TEMPLATE_ID, VoteReplyDecoder.TEMPLATE_ID -> {
+                edges.clocks.onReply(received, frame);
+                raft.onMessage(frame, offset, length);
+            }
+            case ClockNoticeDecoder.TEMPLATE_ID -> edges.clocks.onNotice(received, frame);
             default -> raft.onMessage(frame, offset, length);
         }
     }

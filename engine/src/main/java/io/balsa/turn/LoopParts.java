@@ -14,6 +14,7 @@ import io.balsa.loop.StatusBoard;
 import io.balsa.node.Answers;
 import io.balsa.node.CallIntake;
 import io.balsa.node.Clients;
+import io.balsa.node.ClockMonitor;
 import io.balsa.node.ClusterRequests;
 import io.balsa.node.Counter;
 import io.balsa.node.Forwards;
@@ -42,6 +43,7 @@ import io.balsa.snapshot.SnapshotSetup;
 import io.balsa.spi.Journal;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.Transport;
+import io.balsa.turn.Applier.Target;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +78,7 @@ final class LoopParts {
     final @Nullable NodeSnapshots snapshots;
     final Departure departure;
     final ClusterTime clusterTime;
+    final ClockMonitor clocks;
     final SessionMessages messages;
     final Resignation resignation;
 
@@ -105,7 +108,8 @@ final class LoopParts {
         stages = new StageTimes(raft, setup.clocks().monotonic(), timings);
         Submissions.Callers callers = new Submissions.Callers(desk, session);
         submissions = new Submissions(context, pending, answers, stages, callers);
-        cluster = new ClusterRequests(context, answers, admission.versions());
+        clocks = new ClockMonitor(context, setup.listener());
+        cluster = new ClusterRequests(context, answers, admission.versions(), clocks);
         SessionRequests sessions = sessions(setup.service());
         forwards = new Forwards(context, callers, submissions, cluster, sessions);
         ResultBuffer result = new ResultBuffer(limits.maxResultLength());
@@ -113,8 +117,7 @@ final class LoopParts {
         queries = new Queries(context, service, result, answers);
         grants = new ReadGrants(context);
         probes = new ProbeAnswers(context, queries, answers);
-        Applier.Target target = new Applier.Target(journal, service, result, forwards);
-        applier = new Applier(context, target, pending, answers, restored);
+        applier = new Applier(context, new Target(journal, service, result, forwards), pending, answers, restored);
         clusterTime = new ClusterTime(context, setup.service());
         messages = new SessionMessages(context, setup.service(), session, applier::appliedIndex);
         snapshots = makeSnapshots(setup, names);
@@ -137,7 +140,8 @@ final class LoopParts {
     private FrameRouter.Edges edges(SessionRequests sessions, Service service) {
         RemoteRequests.Takers takers = new RemoteRequests.Takers(queries, cluster, sessions, probes);
         RemoteRequests requests = new RemoteRequests(context, submissions, takers, service, answers);
-        return new FrameRouter.Edges(requests, forwards, queries, grants, clients, messages, pending, snapshots);
+        return new FrameRouter.Edges(
+                requests, forwards, queries, grants, clients, messages, pending, clocks, snapshots);
     }
 
     private static @Nullable SnapshotHead restored(@Nullable SnapshotSetup keeping) {
@@ -187,6 +191,7 @@ final class LoopParts {
 
     /** Looks whether members answer, and whether the state machine keeps up. Once a turn. */
     void watchCluster(long nowNs) {
+        clocks.poll(applier.clusterTimeMs());
         presence.look(raft.envelope().nodeId(), nowNs);
         if (presence.hasChanged()) {
             raft.members().onSilence(presence::isSilent);

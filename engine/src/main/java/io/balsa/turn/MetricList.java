@@ -41,6 +41,7 @@ final class MetricList {
         log();
         status.members().forEach(this::member);
         snapshots();
+        clocks();
         turns();
         times();
         return new NodeMetrics(values, durations);
@@ -95,6 +96,21 @@ final class MetricList {
             String help = "Frames dropped before anything of them was used.";
             count("balsa.frames.dropped", help, Map.of("reason", name(reason)), counters.get(reason));
         }
+    }
+
+    private void clocks() {
+        gauge(
+                "balsa.clock.skew",
+                "seconds",
+                "By how much this node's clock is ahead of the other members'; 0 within the limit.",
+                NO_TAGS,
+                counters.get(Counter.CLOCK_SKEW_MS) / MS_PER_SECOND);
+        gauge(
+                "balsa.cluster.time.ahead",
+                "seconds",
+                "By how much the cluster time is ahead of the clocks; 0 within the limit.",
+                NO_TAGS,
+                counters.get(Counter.CLUSTER_TIME_AHEAD_MS) / MS_PER_SECOND);
     }
 
     private void log() {

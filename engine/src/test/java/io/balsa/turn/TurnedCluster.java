@@ -2,6 +2,7 @@ package io.balsa.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.api.ClockEvent;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.Outcome;
@@ -16,6 +17,7 @@ import io.balsa.config.LimitsConfig;
 import io.balsa.config.LoopConfig;
 import io.balsa.config.RaftConfig;
 import io.balsa.config.SnapshotConfig;
+import io.balsa.loop.Clocks;
 import io.balsa.node.Counter;
 import io.balsa.offline.OfflineLog;
 import io.balsa.request.ClusterCalls;
@@ -33,6 +35,7 @@ import io.balsa.testing.MemoryNetwork;
 import io.balsa.testing.MemorySnapshotStore;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -57,9 +60,18 @@ final class TurnedCluster {
     UnaryOperator<Transport> aroundTransports = UnaryOperator.identity();
 
     /** Makes the listener of each node that starts from now on, by its id. */
-    IntFunction<RaftListener> listeners = id -> new RaftListener() {};
+    IntFunction<RaftListener> listeners = id -> new RaftListener() {
+        @Override
+        public void onClock(ClockEvent event, long ms) {
+            clockEvents(id).add(event);
+        }
+    };
+
+    /** By how much the wall clocks of single nodes are ahead, by id. */
+    final Map<Integer, Long> skewMs = new TreeMap<>();
 
     private final Map<Integer, MemoryDisk> disks = new TreeMap<>();
+    private final Map<Integer, List<ClockEvent>> clockEvents = new TreeMap<>();
     private final RaftConfig raft;
     private final LimitsConfig limits;
     private final int size;
@@ -97,7 +109,7 @@ final class TurnedCluster {
                     transport,
                     service,
                     listeners.apply(id),
-                    clock.clocks(31L * id + 1009L * lives++),
+                    skewed(id, clock.clocks(31L * id + 1009L * lives++)),
                     setup(id, journal, service)));
             this.calls = loop.desk().forms();
             this.cluster = new ClusterCalls(calls);
@@ -148,6 +160,15 @@ final class TurnedCluster {
         for (int id = 1; id <= size; id++) {
             start(id);
         }
+    }
+
+    /** What a node reported in all its lives, unless {@link #listeners} was replaced. */
+    List<ClockEvent> clockEvents(int id) {
+        return clockEvents.computeIfAbsent(id, unused -> new ArrayList<>());
+    }
+
+    private Clocks skewed(int id, Clocks right) {
+        return new Clocks(right.monotonic(), () -> right.wall().time() + skewMs.getOrDefault(id, 0L), right.random());
     }
 
     /** All nodes start anew, with journals that keep notes. */

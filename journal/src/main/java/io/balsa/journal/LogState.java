@@ -6,6 +6,7 @@ import io.balsa.spi.Plausible;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.TermRuns;
+import io.balsa.spi.TimeStamps;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -99,7 +100,7 @@ final class LogState {
 
     /** An entry of that time is, or was, in the log. Truncation does not turn time back. */
     void reachTime(long timeMs) {
-        if (timeMs > clusterTimeMs && Plausible.isCount(timeMs)) {
+        if (timeMs > clusterTimeMs && TimeStamps.isPlausible(timeMs)) {
             clusterTimeMs = timeMs;
         }
     }

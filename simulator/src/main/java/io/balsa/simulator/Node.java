@@ -160,6 +160,12 @@ public final class Node {
         return host.ask(cluster -> cluster.readmit(nodeId, timeout));
     }
 
+    /** As {@link io.balsa.RaftNode#resetClusterTime}. */
+    public ClusterCall resetClusterTime(boolean keepDeadlines, Duration timeout) {
+        simulation.note("node %d is asked to reset the cluster time", id);
+        return host.ask(cluster -> cluster.resetTime(keepDeadlines, timeout));
+    }
+
     // Its machine.
 
     /** From now on its loop looks at its clock that often while nothing happens; more than nothing. */
@@ -190,6 +196,16 @@ public final class Node {
     /** Both its clocks leap forward, as after the host was suspended; the monotonic one never falls. */
     public void leapClock(Duration by) {
         host.clock.leap(by.toNanos());
+    }
+
+    /** What its wall clock shows, in milliseconds since the epoch. */
+    public long wallMs() {
+        return host.clock.wallMs();
+    }
+
+    /** The time of the simulation, which no node knows. */
+    public long virtualTimeNs() {
+        return simulation.nowNs();
     }
 
     /** What its monotonic clock shows. */

@@ -5,6 +5,7 @@ import io.balsa.api.Effects;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
+import io.balsa.api.TimeReset;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -69,6 +70,15 @@ final class Replica implements StateMachine {
         appliedStateHash = first.stateHash();
         require(second.stateHash() == appliedStateHash, "two states after the timer at", index);
         // The next command shows whether all nodes have this state.
+        lastCommand = 0;
+    }
+
+    @Override
+    public void onTimeReset(TimeReset reset) {
+        first.onTimeReset(reset);
+        second.onTimeReset(reset);
+        appliedStateHash = first.stateHash();
+        require(second.stateHash() == appliedStateHash, "two states after the reset of the time at", reset.index());
         lastCommand = 0;
     }
 

@@ -4,6 +4,7 @@ import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.snapshot.BackupFile;
 import io.balsa.server.console.StillBusy;
 import io.balsa.spi.SnapshotHead;
+import io.balsa.spi.TimeStamps;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -54,7 +55,7 @@ final class BackupCommand implements Callable<Integer> {
             spec.commandLine()
                     .getOut()
                     .println(file + " has the state up to index " + head.index() + ", of "
-                            + Instant.ofEpochMilli(head.clusterTimeMs()));
+                            + Instant.ofEpochMilli(TimeStamps.millis(head.clusterTimeMs())));
             return ExitCode.OK;
         } catch (IOException e) {
             skipped.add(FileErrors.describe(e));

@@ -31,6 +31,7 @@ import picocli.CommandLine.IVersionProvider;
             RecoverCommand.class,
             MemberCommand.class,
             LeaderCommand.class,
+            TimeCommand.class,
             StatusCommand.class,
             TopCommand.class,
             DoctorCommand.class,

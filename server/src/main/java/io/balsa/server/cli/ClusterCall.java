@@ -65,6 +65,10 @@ final class ClusterCall {
             return client.readmit(id, timeout).join();
         }
 
+        ClusterOutcome resetClusterTime(boolean keepDeadlines, Duration timeout) {
+            return client.resetClusterTime(keepDeadlines, timeout).join();
+        }
+
         ClusterOutcome transferLeadership(int id, Duration timeout) {
             return client.transferLeadership(id, timeout).join();
         }
@@ -93,6 +97,11 @@ final class ClusterCall {
                         .start()) {
             return print(call.apply(new Caller(client)), whenUnknown);
         }
+    }
+
+    /** Whether the answer is printed for people. */
+    boolean isTable() {
+        return output == Output.TABLE;
     }
 
     private int print(ClusterOutcome outcome, String whenUnknown) {
@@ -138,6 +147,11 @@ final class ClusterCall {
             case EARLIER_RELEASE ->
                 "a member runs a release that does not know this, or the leader has not heard it since its own start:"
                         + " upgrade it, start it, or remove it";
+            case TIME_NOT_AHEAD ->
+                "the cluster time is not ahead of the members' clocks; if these are wrong, set them first";
+            case CLOCKS_DISAGREE ->
+                "no majority of the members has clocks that agree: set the clocks, and start the members that are down";
+            case TIME_RESET_TOO_OFTEN -> "the cluster time was reset too often; move the data to a new cluster";
             case VOTES_ALREADY -> "that member votes already";
             case READMITTED_TOO_OFTEN -> "that member was readmitted too often; replace it by one with another id";
         };

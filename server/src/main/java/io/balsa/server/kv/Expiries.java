@@ -104,7 +104,8 @@ final class Expiries {
         entry.expiryPlace = place;
     }
 
-    private Entry at(int place) {
+    /** The entries by their places, which are below {@link #size}. */
+    Entry at(int place) {
         return Objects.requireNonNull(heap[place]);
     }
 }

@@ -45,6 +45,15 @@ final class ExpiryTimer {
         set();
     }
 
+    /** The cluster time was reset, and the engine has moved the timer. */
+    void setAgain() {
+        if (effects != null) {
+            effects.cancel(TIMER);
+        }
+        setForMs = Expiries.NEVER;
+        set();
+    }
+
     /** A snapshot was put in place, with its timer. */
     void restored() {
         setForMs = table.nextExpiryMs();

@@ -1,5 +1,6 @@
 package io.balsa.server.kv;
 
+import io.balsa.api.TimeReset;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -218,6 +219,21 @@ final class KeyTable {
         nowMs = Math.max(nowMs, clusterTimeMs);
     }
 
+    /**
+     * The cluster time is set back. Keys that had expired are removed first, or they would be found again. The others keep their order of expiry,
+     * and do not count as changed, so a {@code WATCH} holds.
+     */
+    void reset(TimeReset reset) {
+        reach(reset.fromMs());
+        removeExpired(Integer.MAX_VALUE);
+        nowMs = reset.toMs();
+        for (int place = 0; !reset.keepDeadlines() && place < expiries.size(); place++) {
+            Entry entry = writable(expiries.at(place));
+            entry.expiresAtMs = reset.deadlineMs(entry.expiresAtMs);
+            totals.valueChanged(entry, hashesByWords);
+        }
+    }
+
     long nowMs() {
         return nowMs;
     }
@@ -262,7 +278,7 @@ final class KeyTable {
         totals.longestValue = itsLongestValue;
         lastNumber = itsLastNumber;
         expiries = other.expiries;
-        nowMs = Math.max(nowMs, other.nowMs);
+        nowMs = other.nowMs;
         generation = other.generation;
         isRead = false;
     }

@@ -5,6 +5,7 @@ import io.balsa.api.Effects;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
+import io.balsa.api.TimeReset;
 import java.io.IOException;
 import java.io.InputStream;
 import org.agrona.DirectBuffer;
@@ -66,6 +67,14 @@ public final class KeyValueStore implements StateMachine {
         // The hash stays that of the last command: the one of this index, if there is one, is still to come.
         published.setKeys(table.size());
         occupancy.setUsedBytes(table.usedBytes());
+    }
+
+    @Override
+    public void onTimeReset(TimeReset reset) {
+        table.reset(reset);
+        expiryTimer.setAgain();
+        // An entry that resets the time holds no command, so the hash is that of its index.
+        publish(reset.index());
     }
 
     @Override

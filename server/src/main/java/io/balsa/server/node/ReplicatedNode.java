@@ -5,12 +5,14 @@ import io.balsa.api.NodeStatus;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.api.Refusal;
+import io.balsa.node.Counter;
 import io.balsa.server.admin.Home;
 import io.balsa.server.admin.NodeNews;
 import io.balsa.server.kv.Draft;
 import io.balsa.server.kv.KeyValueStore;
 import io.balsa.server.kv.Subscribers;
 import io.balsa.server.redis.Replicated;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +66,10 @@ final class ReplicatedNode implements Replicated {
 
     @Override
     public Map<String, Object> facts() {
-        return home.facts();
+        Map<String, Object> facts = new LinkedHashMap<>(home.facts());
+        facts.put("clock_skew_ms", node.counters().get(Counter.CLOCK_SKEW_MS));
+        facts.put("cluster_time_ahead_ms", node.counters().get(Counter.CLUSTER_TIME_AHEAD_MS));
+        return facts;
     }
 
     @Override

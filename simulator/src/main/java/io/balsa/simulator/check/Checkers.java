@@ -54,6 +54,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             JointChanges::new,
             ChangesKeepMajority::new,
             TransferEnds::new,
+            MajorityTime::new,
             RemovedStayOut::new,
             LivesApart::new);
 

@@ -3,6 +3,7 @@ package io.balsa.simulator.film;
 import io.balsa.api.Membership;
 import io.balsa.journal.JournalHistory;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.TimeStamps;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +77,7 @@ final class Writing implements JournalHistory.Listener {
     @Override
     public void onEntry(EntryFrame entry) {
         if (EntryWords.isCommand(entry)) {
-            batchTimeMs = entry.clusterTimeMs();
+            batchTimeMs = TimeStamps.millis(entry.clusterTimeMs());
         }
         Membership members = EntryWords.membersOf(entry);
         if (turns.isEmpty() || turns.getLast().term() != entry.term() || members != null) {

@@ -5,8 +5,10 @@ package io.balsa.simulator.machine;
  * but never falls, the wall clock may also be set.
  */
 public final class VirtualClock {
+    /** What a right wall clock shows when a simulation begins. */
+    public static final long EPOCH_MS = 1_767_225_600_000L;
+
     private static final long MILLION = 1_000_000;
-    private static final long EPOCH_MS = 1_767_225_600_000L;
 
     private final EventQueue time;
     private long baseNs;

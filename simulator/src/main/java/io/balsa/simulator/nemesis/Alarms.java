@@ -5,6 +5,7 @@ import io.balsa.api.Effects;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
+import io.balsa.api.TimeReset;
 import io.balsa.simulator.Registers;
 import io.balsa.simulator.machine.Chance;
 import java.io.DataInputStream;
@@ -29,6 +30,8 @@ final class Alarms implements StateMachine {
     private final TreeMap<Long, Long> dueMs = new TreeMap<>();
     private @Nullable Effects effects;
     private long fired;
+    /** Of the last command or reset; 0 after a restore. */
+    private long lastMs;
 
     /** {@code filling}: so many bytes more are in each snapshot. */
     Alarms(int filling) {
@@ -43,6 +46,10 @@ final class Alarms implements StateMachine {
     @Override
     public void apply(Command command, ResultWriter result) {
         long nowMs = command.clusterTimeMs();
+        if (nowMs < lastMs) {
+            throw new IllegalStateException("the time falls without a reset at index " + command.index());
+        }
+        lastMs = nowMs;
         for (Map.Entry<Long, Long> timer : dueMs.entrySet()) {
             require(timer.getValue() > nowMs, "has not fired", timer.getKey(), command.index());
         }
@@ -71,6 +78,14 @@ final class Alarms implements StateMachine {
         Long due = dueMs.remove(timer);
         require(due != null && due <= clusterTimeMs, "fires early, or twice,", timer, index);
         fired = Chance.mix(fired * 31 + Chance.mix(timer * 31 + clusterTimeMs));
+    }
+
+    @Override
+    public void onTimeReset(TimeReset reset) {
+        long backMs = reset.keepDeadlines() ? 0 : reset.fromMs() - reset.toMs();
+        dueMs.replaceAll((timer, atMs) -> atMs - backMs);
+        lastMs = reset.toMs();
+        fired = Chance.mix(fired * 31 + Chance.mix(reset.fromMs() * 31 + reset.toMs()));
     }
 
     private static void require(boolean isTrue, String what, long timer, long index) {
@@ -119,6 +134,7 @@ final class Alarms implements StateMachine {
         return () -> {
             ofRegisters.run();
             fired = firedThen;
+            lastMs = 0;
             dueMs.clear();
             dueMs.putAll(waiting);
         };

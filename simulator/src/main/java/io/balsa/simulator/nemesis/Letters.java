@@ -5,6 +5,7 @@ import io.balsa.api.Effects;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
+import io.balsa.api.TimeReset;
 import io.balsa.simulator.Hearer;
 import io.balsa.simulator.machine.Chance;
 import java.io.DataInputStream;
@@ -54,6 +55,11 @@ final class Letters implements StateMachine {
     public void onTimer(long timer, long index, long clusterTimeMs) {
         alarms.onTimer(timer, index, clusterTimeMs);
         sendToAnother(timer);
+    }
+
+    @Override
+    public void onTimeReset(TimeReset reset) {
+        alarms.onTimeReset(reset);
     }
 
     private void sendToAnother(long than) {

@@ -76,6 +76,8 @@ public enum Parameter {
     LEASE_DRIFT_PPM(0, 0, 200_000),
     /** 1: the state machine sends messages to sessions, if there are any. */
     MESSAGES(0, 0, 1),
+    /** A leader's clock that is further from the majority's is not written to the log: 0 for no limit, else 1,000 or more. */
+    CLOCK_SKEW_MS(0, 0, 5_000),
     /** After which a session without commands ends; 0: the default, which only a jump of a clock reaches. */
     SESSION_MS(0, 0, 30_000),
     /** Times the election timeout: how long empty nodes wait for all members before a majority founds the cluster. */
@@ -100,6 +102,7 @@ public enum Parameter {
         APART.add(LEASE_DRIFT_PPM);
         APART.add(MESSAGES);
         APART.add(SESSION_MS);
+        APART.add(CLOCK_SKEW_MS);
         APART.add(BOOTSTRAP_WAIT_TIMES);
         APART.add(PROVISIONING);
         APART.add(DISCARDS_STATE);

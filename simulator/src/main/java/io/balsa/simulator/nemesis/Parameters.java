@@ -188,6 +188,7 @@ public final class Parameters {
                                 PRIORITY_DELAYS * electionNs)
                         .bootstrapWaitNs(get(Parameter.BOOTSTRAP_WAIT_TIMES) * electionNs))
                 .leaseClockDriftNs(us(Parameter.LEASE_DRIFT_PPM))
+                .maxClockSkewNs(ns(Parameter.CLOCK_SKEW_MS))
                 .build();
     }
 

@@ -54,6 +54,7 @@ final class Reference {
         values.put(
                 Parameter.TAIL_ENTRIES_LOG2,
                 Integer.numberOfTrailingZeros(CONFIG.raft().tailEntries()));
+        values.put(Parameter.CLOCK_SKEW_MS, (int) (CONFIG.raft().maxClockSkewNs() / Stage.MS));
         values.put(Parameter.COMMAND_BYTES, CONFIG.limits().maxCommandLength());
         return values;
     }

@@ -1,0 +1,42 @@
+package io.balsa.server.cli;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code balsa time}: the cluster time of a running cluster. */
+@Command(
+        name = "time",
+        description = "Repairs the cluster time of a running cluster.",
+        mixinStandardHelpOptions = true,
+        subcommands = CommandLine.HelpCommand.class)
+final class TimeCommand {
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Command(
+            description = {
+                "Sets a cluster time that stands in the future back to the members' clocks.",
+                "Each key keeps the time to live that TTL shows. Earlier releases cannot open the data afterwards."
+            },
+            mixinStandardHelpOptions = true)
+    int reset(
+            @Mixin ClusterCall cluster,
+            @Option(names = "--keep-deadlines", description = "Each key keeps the date that EXPIRETIME shows instead.")
+                    boolean keepDeadlines) {
+        int exitCode = cluster.run(
+                caller -> caller.resetClusterTime(keepDeadlines, cluster.timeout()),
+                "run it again, which does no harm");
+        if (exitCode == ExitCode.OK && cluster.isTable()) {
+            spec.commandLine()
+                    .getOut()
+                    .println("\nthe cluster time follows the clocks again; keys keep their "
+                            + (keepDeadlines ? "dates of expiry" : "time to live"));
+        }
+        return exitCode;
+    }
+}
