@@ -1,5 +1,6 @@
 package io.balsa.server.doctor;
 
+import io.balsa.listener.ClockAdvice;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Locale;
@@ -21,8 +22,18 @@ final class Clock {
 
     private Clock() {}
 
-    /** @param others by how many milliseconds the clocks of members are ahead, by id */
-    static Finding look(Map<Integer, Long> others) {
+    /**
+     * @param others             by how many milliseconds the clocks of members are ahead, by id
+     * @param clusterTimeAheadMs as the leader says; 0 when the cluster time follows the clocks
+     */
+    static Finding look(Map<Integer, Long> others, long clusterTimeAheadMs) {
+        if (clusterTimeAheadMs > 0) {
+            return Finding.fail(
+                    WHAT,
+                    "the cluster time is " + ClockAdvice.span(clusterTimeAheadMs)
+                            + " ahead of the members' clocks and stands still, so no key expires",
+                    "see that the clocks are right, then run balsa time reset");
+        }
         long best = Long.MAX_VALUE;
         for (int round = 0; round < ROUNDS; round++) {
             long startNs = System.nanoTime();
@@ -48,11 +59,10 @@ final class Clock {
                     WHAT,
                     String.format(
                             Locale.ROOT,
-                            "the clock of node %d is %.1f s %s this one; keys expire by the leader's, so too early or"
-                                    + " too late when another node leads",
+                            "the clock of node %d is %s this one; keys may expire too early or too late when another"
+                                    + " node leads",
                             farthest.getKey(),
-                            Math.abs(farthest.getValue()) / 1e3,
-                            farthest.getValue() > 0 ? "ahead of" : "behind"),
+                            ClockAdvice.skew(farthest.getValue())),
                     "set the clock that is wrong, and keep all of them right with NTP");
         }
         String found = "reading it takes " + readingNs + " ns";

@@ -33,7 +33,7 @@ public final class Doctor {
                 sockets::adminPort,
                 () -> Descriptors.look(config),
                 () -> Processors.ofThisMachine().look(),
-                () -> Clock.look(node.clocks()));
+                () -> Clock.look(node.clocks(), node.clusterTimeAheadMs()));
         checks.forEach(check -> findings.accept(check.get()));
     }
 

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param state  of its process
  * @param report how it stands in its cluster; null when it does not answer, or is no member
  * @param clocks by how many milliseconds those of the members that answer are ahead of this machine's, by id
+ * @param clusterTimeAheadMs by how much the cluster time is ahead of the members' clocks; 0 for not
  */
-record OwnNode(State state, @Nullable MemberReport report, Map<Integer, Long> clocks) {
+record OwnNode(State state, @Nullable MemberReport report, Map<Integer, Long> clocks, long clusterTimeAheadMs) {
     private static final String WHAT = "node";
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
@@ -46,7 +47,7 @@ record OwnNode(State state, @Nullable MemberReport report, Map<Integer, Long> cl
                         .filter(member -> member.id() == id && member.term() >= 0)
                         .findFirst()
                         .orElse(null);
-        return new OwnNode(report != null ? State.RUNS : asked, report, survey.clocks());
+        return new OwnNode(report != null ? State.RUNS : asked, report, survey.clocks(), survey.clusterTimeAheadMs());
     }
 
     /** Of a node that is no member yet the others know nothing. */

@@ -61,7 +61,7 @@ final class Diagnosis {
         this.committedBefore = earlier == null ? 0 : earlier.commitIndex();
     }
 
-    private static @Nullable NodeInfo leaderOf(Map<Integer, NodeInfo> answers) {
+    static @Nullable NodeInfo leaderOf(Map<Integer, NodeInfo> answers) {
         return answers.values().stream()
                 .filter(NodeInfo::isLeader)
                 .max(Comparator.comparingLong(NodeInfo::term))
@@ -189,7 +189,7 @@ final class Diagnosis {
         NodeInfo own = answers.get(member.id());
         String note = own == null
                 ? silent(member)
-                : Stream.of(note(member, own), fullDisk(own))
+                : Stream.of(note(member, own), fullDisk(own), ClockNotes.of(own, leader))
                         .filter(text -> !text.isEmpty())
                         .collect(Collectors.joining("; "));
         return new MemberReport(

@@ -118,6 +118,15 @@ public final class Survey {
         return ahead;
     }
 
+    /** What the members that answered {@link #take} say of the cluster time, in milliseconds; 0 unless it is ahead of the clocks. */
+    public long clusterTimeAheadMs() {
+        NodeInfo leader = Diagnosis.leaderOf(lastWords);
+        return lastWords.values().stream()
+                .mapToLong(member -> ClockNotes.clusterTimeAheadMs(member, leader))
+                .max()
+                .orElse(0);
+    }
+
     /** Takes a second or two at most, more only when given members do not answer. @return null when none does */
     public @Nullable ClusterReport take() {
         Found found = find();

@@ -183,7 +183,19 @@ class FindingsTest {
             List<Finding> findings = findingsWhere(door, text(member));
             assertThat(findings.getLast().grade()).isEqualTo(WARN);
             assertThat(findings.getLast().found())
-                    .containsPattern("the clock of node 2 is 8\\d{4}\\.\\d s ahead of this one");
+                    .containsPattern("the clock of node 2 is 2\\d\\.\\d hours ahead of this one");
+        }
+    }
+
+    @Test
+    void aClusterTimeThatIsAheadFailsAndNamesTheRepair() throws IOException {
+        try (ServerSocket door = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String leader = "node_id:2\r\nrole:leader\r\nleader_id:2\r\nmembers:2@127.0.0.1:1\r\n"
+                    + "cluster_time_ahead_ms:31536000000\r\n";
+            Finding clock = findingsWhere(door, text(leader)).getLast();
+            assertThat(clock.grade()).isEqualTo(FAIL);
+            assertThat(clock.found()).contains("365.0 days ahead");
+            assertThat(clock.remedy()).contains("balsa time reset");
         }
     }
 
