@@ -5,6 +5,7 @@ import io.balsa.api.Effects;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
+import io.balsa.api.TimeReset;
 import java.io.IOException;
 import java.io.InputStream;
 import org.agrona.DirectBuffer;
@@ -35,6 +36,11 @@ record OneStateOnly(StateMachine machine) implements StateMachine {
     @Override
     public void onTimer(long timer, long index, long clusterTimeMs) {
         machine.onTimer(timer, index, clusterTimeMs);
+    }
+
+    @Override
+    public void onTimeReset(TimeReset reset) {
+        machine.onTimeReset(reset);
     }
 
     @Override
