@@ -7,7 +7,7 @@ import io.balsa.incarnation.HistoryId;
 /**
  * Decides whether a node with an empty log may take part in founding a cluster (Rule 35). Empty nodes that make a majority of their file
  * would elect a leader among themselves, although another member of that file already runs a cluster. So they first wait for all members
- * to answer, up to {@code balsa.raft.bootstrap-wait}, and do not found one at all once a member turns out to have a cluster. They still
+ * to answer, up to {@code balsa.raft.bootstrap-wait}, and do not found one at all once a member turns out to have a cluster, after a restart neither. They still
  * follow its leader, and vote for candidates that have its log.
  */
 final class Bootstrap {
@@ -15,7 +15,6 @@ final class Bootstrap {
     private boolean isStarted;
     private long startedAtNs;
     private boolean hasWaited;
-    private boolean isBarred;
     private boolean isReported;
 
     Bootstrap(RaftState state) {
@@ -24,6 +23,9 @@ final class Bootstrap {
 
     /** Once a turn. */
     void poll() {
+        if (state.history.awaitedMember() != 0) {
+            await();
+        }
         if (hasWaited) {
             return;
         }
@@ -35,6 +37,21 @@ final class Bootstrap {
         hasWaited = !isFounder() || isOver || haveAllAnswered();
     }
 
+    private void await() {
+        if (state.log.durableIndex() > 0) {
+            state.history.awaitClusterOf(0, false);
+        } else if (isBarred() && state.history.isUnlisted() && !isReported) {
+            isReported = true;
+            state.observer.onNotListed(state.history.awaitedMember());
+        }
+    }
+
+    /** An operator who takes that member out of the file wants another cluster, unless this node has begun to receive the first. */
+    private boolean isBarred() {
+        int member = state.history.awaitedMember();
+        return member != 0 && (state.quorum().isVoter(member) || HistoryId.isCommitted(state.history.id()));
+    }
+
     private boolean haveAllAnswered() {
         for (int voter : state.quorum().voters()) {
             if (voter != state.nodeId && !state.lives.wasHeard(voter)) {
@@ -44,36 +61,39 @@ final class Bootstrap {
         return true;
     }
 
-    /** Whether this node has no history, and is a voter by its file. */
+    /** Whether this node has no log, and is a voter by its file. It may have an id already, while a snapshot is on its way. */
     private boolean isFounder() {
-        return state.history.id() == HistoryId.EMPTY && state.quorum().isVoter(state.nodeId);
+        return state.log.lastIndex() == 0
+                && state.history.id() != HistoryId.UNKNOWN
+                && state.quorum().isVoter(state.nodeId);
     }
 
     /** Whether this node may campaign, and vote for a candidate, with an empty log. */
     boolean isAllowed() {
-        return !isFounder() || hasWaited && !isBarred;
+        return !isFounder() || hasWaited && !isBarred();
     }
 
     /** Whether it still waits for members to answer. It introduces itself meanwhile, so that those who do not list it can. */
     boolean isWaiting() {
-        return !hasWaited && !isBarred && isFounder();
+        return !hasWaited && !isBarred() && isFounder();
     }
 
     /** A member reports its history. A tentative one is a bootstrap in progress, which may come to nothing. */
     void onHistory(int member, long history) {
         boolean hasCluster = HistoryId.isCommitted(history) || history == HistoryId.UNNAMED;
-        isBarred |= hasCluster && state.quorum().isVoter(member);
+        boolean isNews = state.history.awaitedMember() == 0
+                || !isBarred() && state.quorum().isVoter(member);
+        if (hasCluster && isFounder() && isNews) {
+            state.history.awaitClusterOf(member, false);
+        }
     }
 
     /** A member introduces its configuration. */
     void onIntroduction(int member, Membership theirs) {
         boolean isTheirVoter = theirs.voters().stream().map(Member::id).anyMatch(id -> id == member);
         if (isFounder() && state.quorum().isVoter(member) && isTheirVoter && theirs.find(state.nodeId) == null) {
-            isBarred = true;
-            if (!isReported) {
-                isReported = true;
-                state.observer.onNotListed(member);
-            }
+            state.history.awaitClusterOf(
+                    isBarred() && state.history.isUnlisted() ? state.history.awaitedMember() : member, true);
         }
     }
 }

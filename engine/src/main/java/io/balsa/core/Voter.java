@@ -2,7 +2,6 @@ package io.balsa.core;
 
 import io.balsa.codec.VoteKind;
 import io.balsa.codec.VoteRequestDecoder;
-import io.balsa.incarnation.HistoryId;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -128,10 +127,9 @@ final class Voter {
         return refusals.get(candidate);
     }
 
-    /** A candidate without a history would found a cluster (Rule 35). */
+    /** A candidate without a log would found a cluster (Rule 35). */
     private boolean mayVoteOn(VoteRequestDecoder request) {
-        boolean founds = request.lastLogIndex() == 0 && !HistoryId.isCommitted(request.history());
-        return state.own.mayVote() && (!founds || state.bootstrap.isAllowed());
+        return state.own.mayVote() && (request.lastLogIndex() > 0 || state.bootstrap.isAllowed());
     }
 
     private boolean hearsLeader() {

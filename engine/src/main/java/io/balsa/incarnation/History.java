@@ -22,11 +22,18 @@ public final class History {
     private static final String COMMITTED = "committed";
     private static final String FIRST_TERM = "first-term";
 
+    private static final String AWAITED_MEMBER = "awaits-cluster-of";
+    private static final String UNLISTED = "unlisted";
+
     private final @Nullable Journal journal;
     private long id;
     /** Term of entry 1, while the id is tentative. An earlier release may overwrite that entry and leave the note. */
     private long firstTerm;
 
+    /** A member that has a cluster, whose log this node has not received yet; 0 for none. */
+    private int awaitedMember;
+
+    private boolean isUnlisted;
     private boolean isNoteDue;
     private long noteAfterPosition;
     private boolean isStored = true;
@@ -45,9 +52,10 @@ public final class History {
         }
         Recovered log = journal.recovered();
         id = idIn(note);
-        if (HistoryId.isTentative(id)) {
-            firstTerm = Long.parseLong(Notes.read(NOTE, note).getOrDefault(FIRST_TERM, "0"));
-        }
+        Map<String, String> lines = linesOf(note);
+        firstTerm = Long.parseLong(lines.getOrDefault(FIRST_TERM, "0"));
+        awaitedMember = Integer.parseInt(lines.getOrDefault(AWAITED_MEMBER, "0"));
+        isUnlisted = Boolean.parseBoolean(lines.get(UNLISTED));
         boolean hasFirstEntry = log.firstIndex() == 1
                 && log.lastIndex() > 0
                 && log.runs().getFirst().term() == firstTerm;
@@ -62,7 +70,7 @@ public final class History {
 
     /** The id that a note names; {@link HistoryId#UNKNOWN} where there is no note, or it names none. */
     public static long idIn(byte @Nullable [] note) {
-        Map<String, String> lines = note == null || note.length == 0 ? Map.of() : Notes.read(NOTE, note);
+        Map<String, String> lines = linesOf(note);
         String text = lines.get(ID);
         if (text == null) {
             return HistoryId.UNKNOWN;
@@ -71,15 +79,21 @@ public final class History {
         return Boolean.parseBoolean(lines.get(COMMITTED)) ? HistoryId.committed(source) : HistoryId.tentative(source);
     }
 
+    private static Map<String, String> linesOf(byte @Nullable [] note) {
+        return note == null || note.length == 0 ? Map.of() : Notes.read(NOTE, note);
+    }
+
     /** Gives the directory of a stopped node a committed id. Returns once that is durable. */
     public static void assign(Journal journal, long committedId) {
         if (journal.note(NOTE) != null) {
-            journal.keepNote(NOTE, noteOf(committedId, 0));
+            History assigned = new History();
+            assigned.id = committedId;
+            journal.keepNote(NOTE, assigned.note());
             journal.awaitNotes();
         }
     }
 
-    private static byte[] noteOf(long id, long firstTerm) {
+    private byte[] note() {
         Map<String, String> lines = new TreeMap<>();
         if (HistoryId.isNamed(id)) {
             lines.put(ID, HistoryId.text(id));
@@ -87,6 +101,10 @@ public final class History {
         }
         if (HistoryId.isTentative(id)) {
             lines.put(FIRST_TERM, Long.toString(firstTerm));
+        }
+        if (awaitedMember != 0) {
+            lines.put(AWAITED_MEMBER, Integer.toString(awaitedMember));
+            lines.put(UNLISTED, Boolean.toString(isUnlisted));
         }
         return Notes.write(lines);
     }
@@ -109,6 +127,26 @@ public final class History {
             isNoteDue = true;
             isStored = false;
         }
+    }
+
+    /**
+     * The log is empty and that member has a cluster, which a restart must not forget; 0 once the log has entries.
+     *
+     * @param unlisted whether that cluster is known not to list this node
+     */
+    public void awaitClusterOf(int member, boolean unlisted) {
+        isNoteDue |= member != awaitedMember || unlisted != isUnlisted;
+        awaitedMember = member;
+        isUnlisted = unlisted;
+    }
+
+    /** See {@link #awaitClusterOf}; 0 for none. */
+    public int awaitedMember() {
+        return awaitedMember;
+    }
+
+    public boolean isUnlisted() {
+        return isUnlisted;
     }
 
     /** The first entry of the log is committed, and with it a tentative id. */
@@ -147,7 +185,7 @@ public final class History {
         }
         if (isNoteDue && durablePosition >= noteAfterPosition) {
             isNoteDue = false;
-            journal.keepNote(NOTE, noteOf(id, firstTerm));
+            journal.keepNote(NOTE, note());
         }
         isStored |= !isNoteDue && journal.hasKeptNotes();
     }

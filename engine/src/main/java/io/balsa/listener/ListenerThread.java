@@ -91,12 +91,12 @@ public final class ListenerThread implements RaftListener {
         tell(() -> listener.onCaughtUp(appliedIndex));
     }
 
-    /** Never dropped. Where no memory was found for a thread, on the present one: the loop has ended, and this must be heard. */
     @Override
     public void onClock(ClockEvent event, long ms) {
         tell(() -> listener.onClock(event, ms));
     }
 
+    /** Never dropped. Where no memory was found for a thread, on the present one: the loop has ended, and this must be heard. */
     @Override
     public void onStopped(@Nullable Throwable cause) {
         try {

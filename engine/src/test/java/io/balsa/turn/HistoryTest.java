@@ -152,6 +152,58 @@ class HistoryTest {
         assertThat(cluster.nodes.values()).noneMatch(Node::isLeader);
     }
 
+    private void growByEditingFiles() {
+        startEmpty(ONE, 1);
+        add(1, 400);
+        startEmpty(THREE, 2, 3);
+        cluster.turns(LONG);
+    }
+
+    @Test
+    void emptyNodesRememberTheClusterThroughARestart() {
+        growByEditingFiles();
+        stopAll();
+        reports.clear();
+
+        start(2, 3);
+        cluster.turns(LONG);
+
+        assertThat(cluster.nodes.values()).noneMatch(Node::isLeader);
+        assertThat(reports).containsExactlyInAnyOrder("2 is not listed by 1", "3 is not listed by 1");
+    }
+
+    @Test
+    void emptyNodesFoundAClusterOnceTheirFilesLeaveThatMemberOut() {
+        growByEditingFiles();
+        stopAll();
+
+        Membership others = Membership.of(THREE.voters().subList(1, 3));
+        cluster.start(2, others);
+        cluster.start(3, others);
+
+        add(2, 1);
+        assertThat(node(3).adder.sum()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNodeThatHasTheIdAndWaitsForItsSnapshotDoesNotLead(boolean restarts) {
+        growByEditingFiles();
+        node(1).cluster.change(MembershipChange.from(1).put(TurnedCluster.member(2)), Duration.ofSeconds(10));
+        cluster.until("the id", () -> history(2) == history(1));
+        cluster.kill(node(1));
+        cluster.turns(10);
+        assertThat(node(2).loop.raft().lastIndex()).isZero();
+        if (restarts) {
+            stopAll();
+            start(2, 3);
+        }
+
+        cluster.turns(LONG);
+
+        assertThat(cluster.nodes.values()).noneMatch(Node::isLeader);
+    }
+
     @Test
     void aMajorityFoundsTheClusterAfterItsWaitAndAllAtOnce() {
         startEmpty(THREE, 1, 2);
