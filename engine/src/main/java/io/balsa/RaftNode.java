@@ -373,7 +373,8 @@ public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
                         System.Logger.Level.WARNING,
                         "the cluster has moved: node {0} takes the addresses in balsa.cluster.members in place of"
                             + " those in its journal, and calls {1}. The next leader writes them to the log. If none"
-                            + " is elected, see that the file of each node lists every member at its new address",
+                            + " is elected, see that the file of each node lists every member at its new address, and"
+                            + " give members that have not moved a new address too (another port is enough)",
                         nodeId,
                         inForce.all().stream()
                                 .map(member -> member.id() + "=" + member.address())
