@@ -70,8 +70,11 @@ final class Leader extends Role {
     }
 
     private long appendNoOp() {
-        state.log.origin(0, 0, state.log.clusterTimeMs());
-        return state.log.append(state.log.openingType(), state.term(), nothing, 0, 0);
+        EntryType type = state.log.openingType();
+        // The stamp of a truncated reset is stale: deadlines would move back to it, and pass with the next entry.
+        state.log.origin(
+                0, 0, type == EntryType.TIME_ERA ? state.majorityTimeMs.getAsLong() : state.log.clusterTimeMs());
+        return state.log.append(type, state.term(), nothing, 0, 0);
     }
 
     /** Ends a leadership: nothing that it had begun stays behind. */

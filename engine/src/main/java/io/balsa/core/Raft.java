@@ -227,8 +227,14 @@ public final class Raft {
         return state.log.timeStamp();
     }
 
-    /** What this node's replies say of its wall clock (Rule 33). The core only passes it on. */
-    public void reportClock(LongSupplier wallMs) {
+    /**
+     * Rule 33.
+     *
+     * @param wallMs     what this node's replies say of its wall clock
+     * @param majorityMs the time for an entry that opens a term and may reset the cluster time
+     */
+    public void useClocks(LongSupplier wallMs, LongSupplier majorityMs) {
+        state.majorityTimeMs = majorityMs;
         state.outbox.reportClock(wallMs);
     }
 

@@ -18,6 +18,7 @@ import io.balsa.spi.SnapshotHead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 import org.agrona.collections.IntHashSet;
 
 /**
@@ -58,6 +59,9 @@ final class RaftState {
 
     /** The node shuts down, and does not campaign any more. */
     boolean isStopping;
+
+    /** See {@link Raft#useClocks}. */
+    LongSupplier majorityTimeMs = () -> 0;
 
     private int priority;
     private int stepsBelowHighestPriority;

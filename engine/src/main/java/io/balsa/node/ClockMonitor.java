@@ -60,7 +60,7 @@ public final class ClockMonitor {
         limitMs = context.raftConfig().maxClockSkewNs() / NS_PER_MS;
         majority = new MajorityClock(
                 raft.envelope().nodeId(), limitMs, context.raftConfig().electionTimeoutNs());
-        raft.reportClock(clock::wallMs);
+        raft.useClocks(clock::wallMs, clock::nowMs);
         if (limitMs > 0) {
             clock.correctBy(this::majorityTimeMs);
         }

@@ -90,6 +90,27 @@ class TimeResetTest {
     }
 
     @Test
+    void aTruncatedResetThatTakesEffectLaterGoesToThePresent() {
+        Node holder = cluster.leader();
+        cluster.network.isolate(holder.id);
+        long lastIndex = holder.loop.raft().lastIndex();
+        holder.cluster.resetTime(false, Duration.ofSeconds(1));
+        cluster.until("the entry", () -> holder.loop.raft().lastIndex() > lastIndex);
+        cluster.turns(2_000);
+        cluster.network.heal();
+        cluster.turns(3_000);
+        addLater(7, 300);
+
+        assertThat(cluster.outcome(holder.cluster.transfer(holder.id, Duration.ofSeconds(5)))
+                        .isDone())
+                .isTrue();
+
+        cluster.turns(10);
+        assertThat(sums()).containsExactly(0L);
+        assertFiresIn300Ms(7);
+    }
+
+    @Test
     void aTimerMayKeepItsDate() {
         addLater(7, 300);
         assertThat(reset(true).isDone()).isTrue();
