@@ -168,6 +168,9 @@ final class ProvisioningMistakes {
         Node stray = nodes.remove(chance.below(nodes.size()));
         stray.stop();
         stray.storage().deleteNote("members");
+        nodes.forEach(Node::stop);
+        // No frame of this cluster is on its way when the next one starts.
+        pass(1);
         return stray;
     }
 
