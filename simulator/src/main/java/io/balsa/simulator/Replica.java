@@ -192,6 +192,9 @@ final class Replica implements StateMachine {
                     Objects.requireNonNull(second.snapshot(), "only one of two instances has a snapshot")) {
                 bytes = written(state).toByteArray();
             }
+            if (!second.canRestoreBeside(bytes.length)) {
+                second.discardState();
+            }
             second.restore(new ByteArrayInputStream(bytes)).run();
             isSecondRestored = true;
             require(

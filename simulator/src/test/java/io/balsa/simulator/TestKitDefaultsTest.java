@@ -92,6 +92,23 @@ class TestKitDefaultsTest {
     }
 
     @Test
+    void aMachineWithRoomForOneStateIsEmptiedBeforeEachRestore() {
+        Supplier<StateMachine> oneArena = () -> new Counter(Long::sum) {
+            @Override
+            public boolean canRestoreBeside(long snapshotBytes) {
+                return false;
+            }
+
+            @Override
+            public void discardState() {
+                count = 0;
+            }
+        };
+
+        assertThat(run(of(oneArena))).isEqualTo(run(of(() -> new Counter(CORRECT))));
+    }
+
+    @Test
     void aCorrectMachinePassesAndLearnsWhatWasLeftOut() {
         assertThat(run(of(() -> new Counter(CORRECT))))
                 .containsExactly(
