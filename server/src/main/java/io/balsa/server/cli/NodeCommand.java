@@ -41,7 +41,7 @@ final class NodeCommand implements Callable<Integer> {
     }
 
     private RunningNode open() {
-        BalsaConfig config = NodeFile.load(file, warning -> LOG.log(System.Logger.Level.WARNING, warning));
+        BalsaConfig config = NodeFile.loadOwn(file);
         try {
             return RunningNode.start(config);
         } catch (JournalException

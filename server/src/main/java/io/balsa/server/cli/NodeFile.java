@@ -14,6 +14,15 @@ final class NodeFile {
         return load(file, warning -> {});
     }
 
+    /** For a node of this server, which has no foreign sections: an unknown one is a mistake, and its settings must not be dropped. */
+    static BalsaConfig loadOwn(Path file) {
+        try {
+            return BalsaConfig.load(file);
+        } catch (ConfigException e) {
+            throw new UserError(e.getMessage(), e);
+        }
+    }
+
     /** @param warnings receives a sentence for each section that is ignored */
     static BalsaConfig load(Path file, Consumer<String> warnings) {
         try {

@@ -97,6 +97,17 @@ class ConfigCommandTest {
         assertThat(wrong.errors().getFirst()).contains("node.conf:3", "balsa.server.port");
     }
 
+    /** Else it would keep its journal in the default directory. */
+    @Test
+    void aNodeOfTheServerRefusesAnUnknownSection() throws IOException {
+        Path file = Files.writeString(folder.resolve("node.conf"), RIGHT + "balsa.storage.directory = disk\n");
+        CommandLine line = BalsaCommand.commandLine();
+        line.setErr(new PrintWriter(out, true));
+
+        assertThat(line.execute("node", "--config", file.toString())).isEqualTo(2);
+        assertThat(out.toString()).contains("balsa.storage", "is not a known key");
+    }
+
     @Test
     void anEmbeddersSectionsAreIgnoredWithANote() throws IOException {
         assertThat(run(RIGHT + "balsa.book.depth = 5\nbook.depth = 6\n", "check"))
