@@ -96,6 +96,10 @@ public final class Chaos {
             }
             bar.show(rounds, progress());
             bar.end();
+            if (findings.violations().isEmpty()) {
+                // While the load runs: a few rounds may not write enough for a snapshot.
+                cluster.await("snapshots of all nodes", PATIENCE, this::hasSnapshots);
+            }
         } finally {
             workload.stop();
         }
@@ -182,7 +186,6 @@ public final class Chaos {
         long keys = 0;
         try (StillBusy busy = busy("comparing the nodes, and reading every key back from each")) {
             hash = cluster.awaitEqualState(PATIENCE);
-            cluster.await("snapshots of all nodes", PATIENCE, this::hasSnapshots);
             for (NodeProcess node : cluster.nodes()) {
                 keys = workload.check(node);
             }
