@@ -1,7 +1,7 @@
 package io.balsa;
 
-import static io.balsa.call.CallForms.QUERY;
-import static io.balsa.call.CallForms.SUBMIT;
+import static io.balsa.internal.client.CallForms.QUERY;
+import static io.balsa.internal.client.CallForms.SUBMIT;
 
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.MembershipChange;
@@ -10,16 +10,16 @@ import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.api.ReplicatedStateMachine;
-import io.balsa.call.CallForms;
-import io.balsa.client.Client;
-import io.balsa.client.ClientSettings;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.LoopConfig;
 import io.balsa.config.SessionConfig;
+import io.balsa.internal.client.CallForms;
+import io.balsa.internal.client.Client;
+import io.balsa.internal.client.ClientSettings;
+import io.balsa.internal.client.ClusterCalls;
+import io.balsa.internal.client.PlainCalls;
 import io.balsa.jvm.Interrupts;
 import io.balsa.jvm.JvmFlags;
-import io.balsa.request.ClusterCalls;
-import io.balsa.request.PlainCalls;
 import io.balsa.spi.ClientTransport;
 import java.time.Duration;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.RaftListener;
-import io.balsa.call.CallEvents;
+import io.balsa.internal.client.CallEvents;
 import io.balsa.listener.ListenerThread;
 import io.balsa.loop.ClosingSteps;
 import java.util.List;

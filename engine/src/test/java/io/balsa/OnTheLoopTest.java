@@ -6,7 +6,7 @@ import io.balsa.RaftNodeTest.CountingService;
 import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
-import io.balsa.client.EchoTransport;
+import io.balsa.internal.client.EchoTransport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,6 +5,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** One message of the state machine to a session. A flyweight: valid only during the call that is given it. Loop thread. */
 public final class SessionMessage {
+    /** Instead of a number of messages: the session is not open. */
+    public static final long ENDED = -1;
+
     private long session;
     private long number;
     private long index;

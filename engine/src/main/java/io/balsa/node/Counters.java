@@ -1,7 +1,7 @@
 package io.balsa.node;
 
 import io.balsa.api.Reason;
-import io.balsa.call.CallEvents;
+import io.balsa.internal.client.CallEvents;
 import io.balsa.jvm.FailureLog;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

@@ -1,6 +1,7 @@
 package io.balsa.node;
 
-import io.balsa.call.CallEvents;
+import io.balsa.api.Reason;
+import io.balsa.internal.client.CallEvents;
 
 /** The counters of a node as its loop writes them. Embedders get them as {@link Counters}, which they can only read. */
 public final class LoopCounters extends Counters {
@@ -22,6 +23,16 @@ public final class LoopCounters extends Counters {
     @Override
     public void dropped(DropReason reason) {
         super.dropped(reason);
+    }
+
+    @Override
+    public void refused(Reason reason) {
+        super.refused(reason);
+    }
+
+    @Override
+    public void queryFailed(Throwable thrown) {
+        super.queryFailed(thrown);
     }
 
     @Override

@@ -4,7 +4,7 @@ package io.balsa.node;
 public final class StateMachineException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    StateMachineException(long index, long term, Throwable cause) {
+    public StateMachineException(long index, long term, Throwable cause) {
         super(
                 "the state machine threw while it applied the command at index " + index + ", term " + term + ": "
                         + cause

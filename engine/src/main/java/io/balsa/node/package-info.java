@@ -1,7 +1,4 @@
-/**
- * Who asks a node, and what each is told: commands and queries of callers in its process, of clients and of other members, until they are
- * answered. One thread owns everything here, that of {@code io.balsa.turn}.
- */
+/** The counters of a node, and the exception with which its state machine stops it. */
 @NullMarked
 package io.balsa.node;
 

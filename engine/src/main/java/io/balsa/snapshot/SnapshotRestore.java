@@ -1,6 +1,6 @@
 package io.balsa.snapshot;
 
-import io.balsa.service.Service;
+import io.balsa.internal.statemachine.Service;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;

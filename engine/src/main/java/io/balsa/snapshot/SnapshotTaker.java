@@ -1,10 +1,10 @@
 package io.balsa.snapshot;
 
 import io.balsa.config.SnapshotConfig;
+import io.balsa.internal.statemachine.Service;
 import io.balsa.jvm.ProcessErrors;
 import io.balsa.loop.Errands;
 import io.balsa.metrics.FlightEvents;
-import io.balsa.service.Service;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;

@@ -29,23 +29,23 @@ class ArchitectureTest {
         "spi, api codec",
         "incarnation, spi",
         "membership, api codec spi",
-        "frame, codec spi incarnation membership",
+        "frame, api codec spi incarnation membership",
         "core, api codec config spi incarnation frame jvm membership",
         "offline, api codec config spi incarnation membership",
         "metrics, api",
         "jvm, config",
         "loop, api config spi jvm",
-        "call, api config jvm loop",
-        "request, api codec config spi frame membership call service",
         "presence, api codec spi frame core membership",
         "message, api jvm",
-        "service, api codec config spi message",
-        "snapshot, api codec config spi frame core jvm loop presence metrics service",
+        "internal.client, api codec config spi incarnation frame jvm loop membership message",
+        "node, api jvm internal.client",
+        "internal.statemachine, api codec config spi frame jvm message node",
+        "snapshot, api codec config spi frame core jvm loop presence metrics internal.statemachine",
         "listener, api spi metrics",
-        "node, api codec config spi frame core jvm loop call request presence metrics service membership message",
-        "turn, api codec config spi incarnation frame core jvm loop call request presence snapshot listener metrics"
-                + " service message node",
-        "client, api codec config spi incarnation frame jvm loop call request service message"
+        "internal.request, api codec config spi frame core jvm loop presence metrics membership message node"
+                + " internal.client internal.statemachine",
+        "internal.runtime, api codec config spi incarnation frame core jvm loop presence snapshot listener metrics"
+                + " message node internal"
     })
     void importsRunOneWay(String name, String allowed) {
         String[] packages =

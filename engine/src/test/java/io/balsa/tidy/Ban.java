@@ -14,7 +14,7 @@ record Ban(Predicate<SourceFile> where, String name, String instead) {
     private static final String CLOCK = "the core owns no clock: use the time that onTick brought";
     private static final String CHANCE = "the core owns no random source: use the one it was given";
     private static final String ONE_THREAD =
-            "one thread turns the core: no threads, no locks; helpers belong to io.balsa.node";
+            "one thread turns the core: no threads, no locks; helpers belong to io.balsa.internal.runtime";
     private static final String SALTED = "iteration order differs between runs: use an array by member, an ordered "
             + "collection, or one of Agrona's maps without iterating over it";
     private static final String SILENT = "the core does not log: report through its listener port";

@@ -3,7 +3,7 @@ package io.balsa.simulator;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.ClusterRefusal;
 import io.balsa.api.Reason;
-import io.balsa.request.ClusterCalls;
+import io.balsa.internal.client.ClusterCalls;
 import io.balsa.simulator.machine.Process;
 import java.util.ArrayList;
 import java.util.List;

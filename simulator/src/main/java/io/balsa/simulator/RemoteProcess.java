@@ -1,12 +1,12 @@
 package io.balsa.simulator;
 
 import io.balsa.api.Member;
-import io.balsa.call.CallDesk;
-import io.balsa.call.CallEvents;
-import io.balsa.call.Completions;
-import io.balsa.client.ClientLoop;
-import io.balsa.client.ClientSettings;
 import io.balsa.config.LoopConfig;
+import io.balsa.internal.client.CallDesk;
+import io.balsa.internal.client.CallEvents;
+import io.balsa.internal.client.ClientLoop;
+import io.balsa.internal.client.ClientSettings;
+import io.balsa.internal.client.Completions;
 import io.balsa.loop.PolledLoop;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.Event;

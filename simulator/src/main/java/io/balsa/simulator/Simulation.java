@@ -2,7 +2,7 @@ package io.balsa.simulator;
 
 import io.balsa.api.Command;
 import io.balsa.api.Membership;
-import io.balsa.call.CallForms;
+import io.balsa.internal.client.CallForms;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.Event;
 import io.balsa.simulator.machine.EventQueue;

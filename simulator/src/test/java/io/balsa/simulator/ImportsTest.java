@@ -40,13 +40,9 @@ class ImportsTest {
                                 "io.balsa.message",
                                 "io.balsa.node",
                                 "io.balsa.offline",
-                                "io.balsa.turn",
-                                "io.balsa.call",
-                                "io.balsa.request",
+                                "io.balsa.internal..",
                                 "io.balsa.loop",
-                                "io.balsa.service",
                                 "io.balsa.snapshot",
-                                "io.balsa.client",
                                 "io.balsa.journal")))
                 .check(SIMULATOR);
     }

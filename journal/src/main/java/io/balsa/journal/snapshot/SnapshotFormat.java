@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
  * <pre>
  * 1 head      one block: index, term, cluster time, index of the configuration, id (8 each), configuration (the rest)
  * 2 state     what the state machine wrote
- * 3 sessions  of clients, as io.balsa.service.Session writes them
+ * 3 sessions  of clients, as io.balsa.internal.statemachine.Session writes them
  * 4 timers    of the state machine, in their order: id, time, number (8 each)
  * 5 end       one block: number of the blocks before it (8), bytes of the whole file (8), the checksum before it (4)
  * </pre>

@@ -3,23 +3,23 @@ package io.balsa.simulator.machine;
 import io.balsa.api.Membership;
 import io.balsa.api.RaftListener;
 import io.balsa.api.StateMachine;
-import io.balsa.call.CallForms;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
 import io.balsa.config.SessionConfig;
 import io.balsa.config.SnapshotConfig;
+import io.balsa.internal.client.CallForms;
+import io.balsa.internal.runtime.LoopSetup;
+import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.statemachine.Service;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.RecordJournal;
 import io.balsa.loop.Clocks;
-import io.balsa.service.Service;
 import io.balsa.snapshot.SnapshotRestore;
 import io.balsa.snapshot.SnapshotSetup;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotStore;
-import io.balsa.turn.LoopSetup;
-import io.balsa.turn.NodeLoop;
 import org.jspecify.annotations.Nullable;
 
 /** One life of a node: the journal and the loop that production runs, over a simulated disk, network and clock. */

@@ -1,0 +1,224 @@
+package io.balsa.internal.client;
+
+import io.balsa.api.Reason;
+import io.balsa.frame.Envelope;
+import io.balsa.frame.FrameSink;
+import io.balsa.loop.ClosingSteps;
+import io.balsa.loop.Loop;
+import io.balsa.message.MessageTaker;
+import io.balsa.message.OwnMessages;
+import io.balsa.spi.Arrivals;
+import io.balsa.spi.ClientTransport;
+import io.balsa.spi.NodeIdentity;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * One turn of a client: hear the node, look after the connection, take what callers placed, send it together. Batching is what
+ * arrived since the last turn, never a timer. One thread turns it.
+ */
+public final class ClientLoop implements Loop {
+    private static final long LIVELY_NS = 20_000_000;
+
+    private final ClientTransport transport;
+    private final CallDesk desk;
+    private final NanoClock clock;
+    private final OwnSession own;
+    private final OwnMessages messages = new OwnMessages();
+    private final OpenRequests requests;
+    private final RequestSender sender;
+    private final RequestOutcomes outcomes;
+    private final LossProbe probe;
+    private final FrameSink sink = new ToNode();
+    private final LeaderSearch search;
+    private final NodeConnection connection;
+    private final IncomingFrames incoming;
+    private final CallDesk.Taker taker;
+    private final int maxPayloadLength;
+    private final int framesPerTurn;
+    /** Rises with each check for losses. A connection that is lost loses what was sent in any epoch. */
+    private long epoch = 1;
+
+    private long sequence;
+    private boolean wasCalled;
+    private long calledAtNs;
+    private long turnedAtNs;
+
+    /**
+     * @param session random and positive: who this client is, on the connection
+     * @throws IllegalArgumentException when the transport's frames are too short for the longest command
+     */
+    public ClientLoop(
+            ClientSettings settings, ClientTransport transport, CallDesk desk, NanoClock clock, long session) {
+        this.transport = transport;
+        this.desk = desk;
+        this.clock = clock;
+        this.maxPayloadLength = settings.limits().maxCommandLength();
+        this.framesPerTurn = settings.limits().framesPerTurn();
+        Envelope envelope = new Envelope(new NodeIdentity(settings.clusterName(), settings.groupId(), 0), 0);
+        NodeAddresses addresses = new NodeAddresses(settings.addresses());
+        own = new OwnSession(desk);
+        requests = new OpenRequests(desk, own);
+        search = new LeaderSearch(addresses);
+        connection = new NodeConnection(
+                transport, settings.times(), search, new Greeting(envelope, session, messages), requests);
+        probe = new LossProbe(requests);
+        outcomes = new RequestOutcomes(requests, desk, new Replies());
+        IncomingFrames.Readers readers = new IncomingFrames.Readers(outcomes, new IncomingMessages(messages, own));
+        incoming = new IncomingFrames(envelope, connection, addresses, readers, desk);
+        taker = this::onCall;
+        checkFrames();
+        sender = new RequestSender(
+                requests,
+                envelope,
+                new RequestSender.Sender(own, session),
+                () -> ++sequence,
+                settings.limits().commandsPerTurn());
+        connection.start(clock.nanoTime());
+    }
+
+    /** Who hears the messages of the state machine to the session of this process. Before the first turn. */
+    public void deliverTo(MessageTaker listener) {
+        messages.deliverTo(listener);
+    }
+
+    @Override
+    public int turn() {
+        desk.interrupts().putAside();
+        try {
+            return turnParts();
+        } finally {
+            desk.interrupts().giveBack();
+        }
+    }
+
+    private int turnParts() {
+        long nowNs = clock.nanoTime();
+        int work = transport.poll(incoming.at(nowNs), framesPerTurn);
+        // Before any command of a new session leaves, the node hears that its messages are wanted.
+        messages.follow(own.id());
+        work += connection.drive(nowNs);
+        own.poll(nowNs, connection.version());
+        int calls = desk.take(nowNs, taker);
+        turnedAtNs = nowNs;
+        if (calls > 0) {
+            wasCalled = true;
+            calledAtNs = nowNs;
+        }
+        work += calls;
+        if (connection.takesRequests()) {
+            probeForLosses(nowNs);
+            work += sender.send(sink, search.nodeId(), epoch, nowNs);
+        }
+        work += transport.flush();
+        work += desk.sweep(nowNs, connection.isAtLeader());
+        desk.flush(nowNs);
+        return work;
+    }
+
+    private void probeForLosses(long nowNs) {
+        if (own.mayProbe() && probe.isDue(nowNs, search.electionNs())) {
+            long correlationId = probe.check(++epoch, nowNs);
+            if (correlationId != 0) {
+                sender.sendProbe(sink, search.nodeId(), correlationId);
+            }
+        }
+    }
+
+    @Override
+    public boolean isQuiet() {
+        return desk.isQuiet();
+    }
+
+    @Override
+    public boolean isLively() {
+        return calledWithin(LIVELY_NS) || !desk.isQuiet() || connection.isSearching();
+    }
+
+    private boolean calledWithin(long ns) {
+        return wasCalled && turnedAtNs - calledAtNs < ns;
+    }
+
+    @Override
+    public Arrivals arrivals() {
+        return transport;
+    }
+
+    @Override
+    public void refuseCalls() {
+        desk.close();
+    }
+
+    @Override
+    public void finish(boolean inGoodOrder) {
+        ClosingSteps ending = new ClosingSteps();
+        if (inGoodOrder) {
+            ending.step("say goodbye", connection::close);
+        }
+        desk.end(ending, clock.nanoTime());
+        ending.step("close the transport", transport::close);
+        desk.interrupts().giveBack();
+        ending.done();
+    }
+
+    /** Frames that did not fit this cluster, this connection, or their own lengths. Loop thread. */
+    public long framesDropped() {
+        return incoming.dropped();
+    }
+
+    /** Replies that answered nothing under way. Loop thread. */
+    public long repliesIgnored() {
+        return outcomes.ignored();
+    }
+
+    private void onCall(long token, int kind, DirectBuffer payload, int offset, int length) {
+        if (!requests.add(token, kind, payload, offset, length)) {
+            desk.notAppended(token, Reason.BUSY);
+        }
+    }
+
+    private void checkFrames() {
+        int possible = transport.maxFrameLength();
+        if (possible < RequestSender.frameLength(maxPayloadLength)) {
+            throw new IllegalArgumentException(
+                    "the transport takes frames of at most " + possible + " bytes, too short for a command of "
+                            + maxPayloadLength + "; lower the client's longest command");
+        }
+    }
+
+    /** What replies mean beyond the outcome of a call. */
+    private final class Replies implements RequestOutcomes.Sender {
+        @Override
+        public void onRefused(Reason reason) {
+            connection.onRefused(reason);
+        }
+
+        @Override
+        public void onApplied() {
+            connection.onApplied();
+        }
+
+        @Override
+        public boolean onProbeAnswered(long correlationId) {
+            return probe.onAnswer(correlationId, 1);
+        }
+    }
+
+    /** The node at the other end of the connection. */
+    private final class ToNode implements FrameSink {
+        @Override
+        public boolean send(DirectBuffer frame, int offset, int length) {
+            return transport.send(frame, offset, length);
+        }
+
+        @Override
+        public int maxFrameLength() {
+            return transport.maxFrameLength();
+        }
+
+        @Override
+        public boolean hasRoom() {
+            return transport.hasRoom();
+        }
+    }
+}

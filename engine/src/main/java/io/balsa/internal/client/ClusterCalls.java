@@ -1,0 +1,121 @@
+package io.balsa.internal.client;
+
+import io.balsa.api.ClusterOutcome;
+import io.balsa.api.ClusterRefusal;
+import io.balsa.api.Member;
+import io.balsa.api.MembershipChange;
+import io.balsa.api.Outcome;
+import io.balsa.api.Reason;
+import io.balsa.codec.ClusterReplyDecoder;
+import io.balsa.codec.ClusterRequestEncoder;
+import io.balsa.codec.ClusterRequestKind;
+import io.balsa.codec.MemberChange;
+import io.balsa.config.Address;
+import io.balsa.membership.MembershipCodec;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Calls about the cluster itself, of a node and of a client alike. Rare, so they allocate. Any thread. */
+public final class ClusterCalls {
+    private final CallForms calls;
+
+    public ClusterCalls(CallForms calls) {
+        this.calls = calls;
+    }
+
+    /** Asks the leader for the members. */
+    public CompletableFuture<ClusterOutcome> members(Duration timeout) {
+        return call(MembershipChange.from(0), ClusterRequestKind.MEMBERS, 0, timeout);
+    }
+
+    /** Has the leader change the members. @throws IllegalArgumentException when an address is none */
+    public CompletableFuture<ClusterOutcome> change(MembershipChange change, Duration timeout) {
+        change.members().forEach(member -> Address.parse(member.address()));
+        change.learners().forEach(learner -> Address.parse(learner.address()));
+        boolean isPlain = change.learners().isEmpty() && change.promoted().isEmpty();
+        return call(change, isPlain ? ClusterRequestKind.CHANGE : ClusterRequestKind.CHANGE_OF_LEARNERS, 0, timeout);
+    }
+
+    /** Has the leader hand over; to the best when {@code target} is 0. */
+    public CompletableFuture<ClusterOutcome> transfer(int target, Duration timeout) {
+        return call(MembershipChange.from(0), ClusterRequestKind.TRANSFER, target, timeout);
+    }
+
+    /** Has the leader take a member in again as a new life. */
+    public CompletableFuture<ClusterOutcome> readmit(int member, Duration timeout) {
+        return call(MembershipChange.from(0), ClusterRequestKind.READMIT, member, timeout);
+    }
+
+    /** Has the leader set the cluster time back to the clock of the majority. */
+    public CompletableFuture<ClusterOutcome> resetTime(boolean keepDeadlines, Duration timeout) {
+        return call(MembershipChange.from(0), ClusterRequestKind.RESET_TIME, keepDeadlines ? 1 : 0, timeout)
+                // So a leader answers a request that it does not know, and it changes nothing then.
+                .thenApply(outcome -> outcome.equals(new ClusterOutcome.Unknown(Reason.FAILED))
+                        ? new ClusterOutcome.Refused(ClusterRefusal.EARLIER_RELEASE)
+                        : outcome);
+    }
+
+    private CompletableFuture<ClusterOutcome> call(
+            MembershipChange change, ClusterRequestKind kind, int target, Duration timeout) {
+        ExpandableArrayBuffer payload = new ExpandableArrayBuffer();
+        ClusterRequestEncoder request = new ClusterRequestEncoder()
+                .wrap(payload, 0)
+                .kind(kind)
+                .fromIndex(change.fromIndex())
+                .target(target);
+        ClusterRequestEncoder.MemberEncoder group =
+                request.memberCount(change.members().size()
+                        + change.removed().size()
+                        + change.learners().size()
+                        + change.promoted().size());
+        change.members().forEach(member -> put(group, member, MemberChange.PUT));
+        change.removed().forEach(id -> put(group, id, MemberChange.REMOVE));
+        change.learners().forEach(learner -> put(group, learner, MemberChange.LEARN));
+        change.promoted().forEach(id -> put(group, id, MemberChange.PROMOTE));
+        return calls.call(CallForms.CLUSTER, payload, 0, request.limit(), timeout.toNanos())
+                .thenApply(ClusterCalls::outcomeOf);
+    }
+
+    /** Whether the payload of such a call only asks for the members, so that it can be sent any number of times. */
+    static boolean asksForMembers(DirectBuffer payload, int offset, int length) {
+        return length >= ClusterRequestEncoder.BLOCK_LENGTH
+                && payload.getByte(offset + ClusterRequestEncoder.kindEncodingOffset())
+                        == ClusterRequestKind.MEMBERS.value();
+    }
+
+    private static void put(ClusterRequestEncoder.MemberEncoder group, Member member, MemberChange change) {
+        group.next().id(member.id()).priority(member.priority()).change(change).address(member.address());
+    }
+
+    private static void put(ClusterRequestEncoder.MemberEncoder group, int id, MemberChange change) {
+        group.next().id(id).priority(0).change(change).address("");
+    }
+
+    private static ClusterOutcome outcomeOf(Outcome outcome) {
+        return switch (outcome) {
+            case Outcome.Applied applied -> decode(applied.result());
+            case Outcome.NotAppended refused -> new ClusterOutcome.Refused(ClusterRefusal.NOT_ASKED);
+            case Outcome.Unknown unknown -> new ClusterOutcome.Unknown(unknown.reason());
+        };
+    }
+
+    private static ClusterOutcome decode(byte[] reply) {
+        UnsafeBuffer buffer = new UnsafeBuffer(reply);
+        int at = ClusterReplyDecoder.BLOCK_LENGTH + ClusterReplyDecoder.configurationHeaderLength();
+        if (reply.length < at || !MembershipCodec.isSound(buffer, at, reply.length - at)) {
+            return new ClusterOutcome.Unknown(Reason.FAILED);
+        }
+        ClusterReplyDecoder decoder = new ClusterReplyDecoder()
+                .wrap(buffer, 0, ClusterReplyDecoder.BLOCK_LENGTH, ClusterReplyDecoder.SCHEMA_VERSION);
+        int refusal = decoder.refusal();
+        if (refusal == 0) {
+            return new ClusterOutcome.Done(decoder.index(), MembershipCodec.decode(buffer, at), decoder.leaderId());
+        }
+        return refusal <= ClusterRefusal.values().length
+                ? new ClusterOutcome.Refused(ClusterRefusal.of(refusal))
+                : new ClusterOutcome.Unknown(Reason.FAILED);
+    }
+}

@@ -1,0 +1,72 @@
+package io.balsa.internal.client;
+
+import io.balsa.codec.ClientHelloEncoder;
+import io.balsa.codec.ElsewhereEncoder;
+import io.balsa.codec.GoodbyeEncoder;
+import io.balsa.frame.Envelope;
+import io.balsa.message.OwnMessages;
+import io.balsa.spi.ClientTransport;
+import io.balsa.spi.NodeIdentity;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** What a client says of itself: hello, again and again, and goodbye. Loop thread. */
+final class Greeting {
+    /** As much as a node of another cluster needs to say so: it answers strangers with no more than they sent. */
+    private static final int HELLO_BLOCK_LENGTH =
+            NodeIdentity.MAX_NAME_LENGTH + ElsewhereEncoder.clusterHeaderLength() + ElsewhereEncoder.BLOCK_LENGTH;
+
+    private final UnsafeBuffer frame = new UnsafeBuffer(new byte[Envelope.LENGTH + HELLO_BLOCK_LENGTH]);
+    private final ClientHelloEncoder hello = new ClientHelloEncoder();
+    private final GoodbyeEncoder goodbye = new GoodbyeEncoder();
+    private final Envelope envelope;
+    private final long clientId;
+    private final OwnMessages messages;
+    private long toldSession;
+    private long firstNonce;
+    private long nonce;
+
+    /** @param messages that this client wants, of the session that they name */
+    Greeting(Envelope envelope, long clientId, OwnMessages messages) {
+        this.envelope = envelope;
+        this.clientId = clientId;
+        this.messages = messages;
+    }
+
+    /** Whether the node does not know yet for which session this client wants messages. */
+    boolean hasNews() {
+        return messages.session() != toldSession;
+    }
+
+    /** A connection begins: what is said on it is told from everything said before. */
+    void begin() {
+        firstNonce = nonce + 1;
+    }
+
+    /** @return false when there was no room */
+    boolean sayHello(ClientTransport transport) {
+        envelope.write(frame, 0, ClientHelloEncoder.TEMPLATE_ID, HELLO_BLOCK_LENGTH);
+        hello.wrap(frame, Envelope.LENGTH)
+                .clientId(clientId)
+                .nonce(nonce + 1)
+                .session(messages.session())
+                .heard(messages.heard());
+        if (!transport.send(frame, 0, Envelope.LENGTH + HELLO_BLOCK_LENGTH)) {
+            return false;
+        }
+        nonce++;
+        toldSession = messages.session();
+        return true;
+    }
+
+    /** Best effort: a node that does not hear it notices that the connection is gone. */
+    void sayGoodbye(ClientTransport transport) {
+        envelope.write(frame, 0, GoodbyeEncoder.TEMPLATE_ID, GoodbyeEncoder.BLOCK_LENGTH);
+        goodbye.wrap(frame, Envelope.LENGTH).nonce(nonce);
+        transport.send(frame, 0, Envelope.LENGTH + GoodbyeEncoder.BLOCK_LENGTH);
+    }
+
+    /** Whether that answers a hello said on this connection. */
+    boolean isEcho(long echoed) {
+        return echoed >= firstNonce && echoed <= nonce;
+    }
+}

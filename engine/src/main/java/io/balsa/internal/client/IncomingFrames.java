@@ -1,0 +1,128 @@
+package io.balsa.internal.client;
+
+import io.balsa.api.Reason;
+import io.balsa.codec.GoodbyeDecoder;
+import io.balsa.codec.MessagesDecoder;
+import io.balsa.codec.RepliesDecoder;
+import io.balsa.codec.WelcomeDecoder;
+import io.balsa.frame.Envelope;
+import io.balsa.frame.ReceivedFrame;
+import io.balsa.frame.ReceivedFrame.Speaker;
+import io.balsa.spi.ClientTransport;
+import org.agrona.DirectBuffer;
+
+/**
+ * Hears the node: what does not fit this cluster, this connection or its own lengths is counted and dropped before anything is
+ * changed for it. Loop thread.
+ */
+final class IncomingFrames implements ClientTransport.FrameHandler {
+    private final ReceivedFrame received = new ReceivedFrame();
+    private final RepliesDecoder replies = new RepliesDecoder();
+    private final WelcomeDecoder welcome = new WelcomeDecoder();
+    private final Envelope envelope;
+    private final NodeConnection connection;
+    private final NodeAddresses addresses;
+    private final RequestOutcomes outcomes;
+    private final IncomingMessages messages;
+    private final CallDesk desk;
+    private final OtherClusterNotice otherCluster;
+    private long nowNs;
+    private long dropped;
+
+    /** Who reads what a node has for this client. */
+    record Readers(RequestOutcomes outcomes, IncomingMessages messages) {}
+
+    IncomingFrames(
+            Envelope envelope, NodeConnection connection, NodeAddresses addresses, Readers readers, CallDesk desk) {
+        this.envelope = envelope;
+        this.connection = connection;
+        this.addresses = addresses;
+        this.outcomes = readers.outcomes();
+        this.messages = readers.messages();
+        this.desk = desk;
+        this.otherCluster = new OtherClusterNotice(envelope);
+    }
+
+    /** The time of the turn whose frames come next. */
+    IncomingFrames at(long nowNs) {
+        this.nowNs = nowNs;
+        return this;
+    }
+
+    /** Frames that did not fit. */
+    long dropped() {
+        return dropped;
+    }
+
+    @Override
+    public void onFrame(DirectBuffer frame, int offset, int length) {
+        if (!received.wrap(frame, offset, length)) {
+            dropped++;
+        } else if (!isForUs()) {
+            dropped++;
+            if (otherCluster.isFound(received, frame, length) && connection.isFrom(received.sender())) {
+                desk.withoutLeader(Reason.OTHER_CLUSTER);
+                connection.onGoodbye(nowNs);
+            }
+        } else if (!received.isWhole(Speaker.NODE) || !take(frame, length)) {
+            dropped++;
+        }
+    }
+
+    @Override
+    public void onProgress() {
+        connection.onTraffic(nowNs);
+    }
+
+    private boolean isForUs() {
+        return received.isOfSchema()
+                && received.isOfGroup(envelope)
+                && received.receiver() == 0
+                && received.sender() > 0
+                && connection.isFrom(received.sender());
+    }
+
+    private boolean take(DirectBuffer frame, int length) {
+        int body = received.bodyOffset();
+        switch (received.template()) {
+            case RepliesDecoder.TEMPLATE_ID -> {
+                replies.wrap(frame, body, received.blockLength(), received.version());
+                connection.onReplies(replies.leaderId(), nowNs);
+                outcomes.onReplies(replies);
+            }
+            case WelcomeDecoder.TEMPLATE_ID -> {
+                welcome.wrap(frame, body, received.blockLength(), received.version());
+                int members = body + received.blockLength();
+                return onWelcome(frame, members, length - Envelope.LENGTH - received.blockLength());
+            }
+            case MessagesDecoder.TEMPLATE_ID -> {
+                connection.onTraffic(nowNs);
+                return messages.take(frame, body, received.blockLength(), received.version());
+            }
+            case GoodbyeDecoder.TEMPLATE_ID -> connection.onGoodbye(nowNs);
+            default -> throw new IllegalStateException("no node says " + received.template());
+        }
+        return true;
+    }
+
+    private boolean onWelcome(DirectBuffer frame, int members, int membersLength) {
+        if (welcome.nodeId() != received.sender()
+                || !connection.isEcho(welcome.nonce())
+                || welcome.leaderId() < 0
+                || welcome.electionTimeoutNs() <= 0) {
+            return false;
+        }
+        int leaderId = welcome.leaderId();
+        long term = welcome.term();
+        long electionNs = welcome.electionTimeoutNs();
+        addresses.learn(welcome, frame, members, membersLength);
+        connection.version(received.version());
+        connection.onIncarnation(received.senderIncarnation());
+        if (!connection.acceptsHistory(received.history(), leaderId)) {
+            term = 0;
+        }
+        connection.onWelcome(received.sender(), leaderId, term, electionNs, nowNs);
+        desk.withoutLeader(Reason.NO_LEADER);
+        return true;
+    }
+}

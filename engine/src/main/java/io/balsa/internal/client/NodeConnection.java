@@ -1,0 +1,342 @@
+package io.balsa.internal.client;
+
+import io.balsa.api.Reason;
+import io.balsa.incarnation.HistoryId;
+import io.balsa.spi.ClientTransport;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The way to one node at a time, best the leader: makes it, says hello, keeps it alive, and goes on to another node when this
+ * one is silent or of no use. A leader that still owes answers is not left, another node only after some patience. Loop thread.
+ */
+final class NodeConnection implements RequestOutcomes.Sender {
+    private enum State {
+        /** None; the next is made after a pause. */
+        DOWN,
+        /** Under way. */
+        CONNECTING,
+        /** Up; the node has not answered yet. */
+        GREETING,
+        /** The node answered. */
+        OPEN
+    }
+
+    private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long FIRST_PAUSE_NS = 10 * MS;
+    private static final int MOST_DOUBLINGS = 5;
+    /** Between two tries with a node that did not answer yet, does not lead, or refused. */
+    private static final long RETRY_NS = 10 * MS;
+    /** Tries with such a node before another is asked. */
+    private static final int TRIES = 20;
+    /** Nodes that are left for the next, or tries that fail, in a row, before a search has taken longer than an election may. */
+    private static final int FAST_DETOURS = 5;
+    /** How long a move waits for answers that a node owes which does not lead, and requests for the move. */
+    private static final long MOVE_PATIENCE_NS = 250 * MS;
+    /** No restored cluster is there in less time after the one before. */
+    private static final long REPLACEMENT_NS = 1_000 * MS;
+
+    private final ClientTransport transport;
+    private final ClientSettings.Times times;
+    private final LeaderSearch search;
+    private final Greeting greeting;
+    private final OpenRequests requests;
+
+    private State state = State.DOWN;
+    private long sinceNs;
+    private long heardNs;
+    private long drivenNs;
+    private long helloNs;
+    private long pausedUntilNs;
+    private long incarnation;
+    private int version;
+    private int failures;
+    private int uselessTries;
+    private int detours;
+    private boolean asksAgain;
+    private boolean isUnsure;
+    /** In this turn. */
+    private boolean isWelcomed;
+    /** Of the cluster that answered last with a leader. */
+    private long history = HistoryId.UNKNOWN;
+
+    private boolean isLeaving;
+    private boolean isMoving;
+    private long movingSinceNs;
+
+    NodeConnection(
+            ClientTransport transport,
+            ClientSettings.Times times,
+            LeaderSearch search,
+            Greeting greeting,
+            OpenRequests requests) {
+        this.transport = transport;
+        this.times = times;
+        this.search = search;
+        this.greeting = greeting;
+        this.requests = requests;
+    }
+
+    /** Begins; nothing is done before. */
+    void start(long nowNs) {
+        pausedUntilNs = nowNs;
+        drivenNs = nowNs;
+    }
+
+    /** Does what is due, after what came was heard. @return how much it was */
+    int drive(long nowNs) {
+        long stoodStillNs = nowNs - drivenNs - times.keepAliveNs();
+        if (stoodStillNs > 0) {
+            // No silence of the node: nobody listened.
+            sinceNs = Math.min(nowNs, sinceNs + stoodStillNs);
+            heardNs = Math.min(nowNs, heardNs + stoodStillNs);
+            if (stoodStillNs > REPLACEMENT_NS && !isWelcomed) {
+                // Meanwhile a node of a restored cluster may have got the address, where another client has the session
+                // of this one.
+                isUnsure = true;
+                asksAgain = true;
+            }
+        }
+        isWelcomed = false;
+        drivenNs = nowNs;
+        return switch (state) {
+            case DOWN -> nowNs - pausedUntilNs >= 0 ? connect(nowNs) : 0;
+            case CONNECTING -> connecting(nowNs);
+            case GREETING -> greeting(nowNs);
+            case OPEN -> open(nowNs);
+        };
+    }
+
+    /** Whether requests may be sent now. */
+    boolean takesRequests() {
+        return isAtLeader() && !isMoving && !isUnsure;
+    }
+
+    /** Whether the node answered, and leads as far as it knows. */
+    boolean isAtLeader() {
+        return state == State.OPEN && search.isAtLeader();
+    }
+
+    /** Version of the schema that the leader speaks at the other end; 0 when none is there. */
+    int version() {
+        return takesRequests() ? version : 0;
+    }
+
+    /** The node speaks that version. */
+    void version(int spoken) {
+        version = spoken;
+    }
+
+    /** Whether a leader is not found yet, but may be at any moment. */
+    boolean isSearching() {
+        return !takesRequests() && Math.max(failures, detours) <= FAST_DETOURS;
+    }
+
+    /** Whether a frame from this node can be meant for this connection. */
+    boolean isFrom(int sender) {
+        return state == State.GREETING || (state == State.OPEN && search.nodeId() == sender);
+    }
+
+    /** Whether that answers a hello said on this connection. */
+    boolean isEcho(long nonce) {
+        return greeting.isEcho(nonce);
+    }
+
+    /**
+     * Before {@link #onWelcome}: the life in which the node answers. A link may outlast a restart of its node, as when this process stood still
+     * meanwhile. The new life knows nothing of what the one before was asked.
+     */
+    void onIncarnation(long answering) {
+        if (state == State.OPEN && answering != incarnation) {
+            requests.loseSentBefore(Long.MAX_VALUE);
+        }
+        incarnation = answering;
+    }
+
+    /**
+     * Before {@link #onWelcome}: the history of the node's log. Another one that has a leader belongs to a cluster that took the place of the
+     * known one, with sessions and terms of its own.
+     *
+     * @return false for a node of another history without a leader: its term says nothing about the known cluster
+     */
+    boolean acceptsHistory(long reported, int leaderId) {
+        if (!HistoryId.isNamed(reported) || !HistoryId.isSound(reported)) {
+            return true;
+        }
+        boolean isOther = HistoryId.differ(history, reported);
+        if (leaderId == 0) {
+            return !isOther;
+        }
+        if (isOther) {
+            requests.loseCluster();
+            search.forgetTerm();
+        }
+        history = reported;
+        return true;
+    }
+
+    /** The node answered a hello of this connection. */
+    void onWelcome(int nodeId, int leaderId, long term, long electionNs, long nowNs) {
+        heardNs = nowNs;
+        if (state == State.GREETING) {
+            state = State.OPEN;
+        }
+        asksAgain = false;
+        isUnsure = false;
+        isWelcomed = true;
+        if (search.isNewCluster(term)) {
+            requests.loseCluster();
+        }
+        search.arrived(nodeId, leaderId, term, electionNs);
+        if (search.isAtLeader()) {
+            detours = 0;
+        } else {
+            uselessTries++;
+        }
+    }
+
+    /** Something arrives from the node that its answers to hellos may wait behind. */
+    void onTraffic(long nowNs) {
+        heardNs = nowNs;
+    }
+
+    /** The node answered requests. */
+    void onReplies(int leaderId, long nowNs) {
+        heardNs = nowNs;
+        asksAgain |= leaderId != search.leaderId();
+    }
+
+    @Override
+    public void onApplied() {
+        uselessTries = 0;
+    }
+
+    /** Nothing more is sent until the node told who leads now; one that will close soon is left. */
+    @Override
+    public void onRefused(Reason reason) {
+        if (reason == Reason.CLOSED) {
+            isLeaving = true;
+        } else if (!isUnsure) {
+            isUnsure = true;
+            asksAgain = true;
+            uselessTries++;
+        }
+    }
+
+    /** The node closes. */
+    void onGoodbye(long nowNs) {
+        lose(nowNs);
+    }
+
+    /** The client ends. */
+    void close() {
+        if (state == State.GREETING || state == State.OPEN) {
+            greeting.sayGoodbye(transport);
+            transport.flush();
+        }
+        state = State.DOWN;
+    }
+
+    private int connect(long nowNs) {
+        transport.connect(search.aim(nowNs));
+        greeting.begin();
+        state = State.CONNECTING;
+        sinceNs = nowNs;
+        uselessTries = 0;
+        isLeaving = false;
+        isMoving = false;
+        asksAgain = false;
+        isUnsure = false;
+        return 1;
+    }
+
+    private int connecting(long nowNs) {
+        if (transport.isConnected()) {
+            state = State.GREETING;
+            sinceNs = nowNs;
+            return sayHello(nowNs);
+        }
+        return nowNs - sinceNs >= times.connectNs() ? lose(nowNs) : 0;
+    }
+
+    private int greeting(long nowNs) {
+        if (!transport.isConnected() || nowNs - sinceNs >= answerNs()) {
+            return lose(nowNs);
+        }
+        // A node cannot answer before the way back is up, which takes a moment longer.
+        return nowNs - helloNs >= retryNs() ? sayHello(nowNs) : 0;
+    }
+
+    private int open(long nowNs) {
+        if (!transport.isConnected() || nowNs - heardNs >= answerNs()) {
+            return lose(nowNs);
+        }
+        if (isLeaving || isUseless() || search.isLeaderElsewhere(nowNs)) {
+            return move(nowNs);
+        }
+        isMoving = false;
+        long intervalNs = asksAgain || !isAtLeader() ? retryNs() : times.keepAliveNs();
+        return greeting.hasNews() || nowNs - helloNs >= intervalNs ? sayHello(nowNs) : 0;
+    }
+
+    /** A node that was elected meanwhile, and did not refuse since, is of use. */
+    private boolean isUseless() {
+        return uselessTries >= TRIES && !(isAtLeader() && !isUnsure);
+    }
+
+    /** A group without a leader for longer than an election takes is asked no more often than one that has one. */
+    private long retryNs() {
+        int doublings = Math.clamp(detours - FAST_DETOURS, 0, MOST_DOUBLINGS);
+        return Math.min(RETRY_NS << doublings, times.keepAliveNs());
+    }
+
+    /** Unless told otherwise a little less patient than followers are, so that this is elsewhere before they elect. */
+    private long answerNs() {
+        return times.answerNs() > 0 ? times.answerNs() : Math.max(search.electionNs() / 5 * 4, 2 * times.keepAliveNs());
+    }
+
+    private int move(long nowNs) {
+        if (!isMoving) {
+            isMoving = true;
+            movingSinceNs = nowNs;
+        }
+        boolean isOwed = requests.hasSent();
+        boolean isPatient = nowNs - movingSinceNs < MOVE_PATIENCE_NS;
+        if (isOwed && isPatient) {
+            return 0;
+        }
+        if (isOwed && isAtLeader()) {
+            // The answers are worth more than the move: go on here for now.
+            isLeaving = false;
+            isMoving = false;
+            uselessTries = 0;
+            return 0;
+        }
+        requests.loseSentBefore(Long.MAX_VALUE);
+        if (isLeaving) {
+            search.leave(nowNs);
+        }
+        detours++;
+        greeting.sayGoodbye(transport);
+        transport.flush();
+        return connect(nowNs);
+    }
+
+    private int lose(long nowNs) {
+        search.failed(nowNs);
+        requests.loseSentBefore(Long.MAX_VALUE);
+        // A node that served for a while may just have died, and another is there: no pause before the first try.
+        boolean served = state == State.OPEN && nowNs - sinceNs >= times.keepAliveNs();
+        failures = served ? 0 : failures + 1;
+        pausedUntilNs = served ? nowNs : nowNs + (FIRST_PAUSE_NS << Math.min(failures - 1, MOST_DOUBLINGS));
+        state = State.DOWN;
+        return 1;
+    }
+
+    private int sayHello(long nowNs) {
+        if (!greeting.sayHello(transport)) {
+            return 0;
+        }
+        helloNs = nowNs;
+        return 1;
+    }
+}

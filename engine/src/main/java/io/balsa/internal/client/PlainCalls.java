@@ -1,0 +1,105 @@
+package io.balsa.internal.client;
+
+import io.balsa.api.ClusterOutcome;
+import io.balsa.api.Freshness;
+import io.balsa.api.MembershipChange;
+import io.balsa.api.Outcome;
+import io.balsa.api.OutcomeHandler;
+import io.balsa.api.ReplicatedStateMachine;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.agrona.DirectBuffer;
+
+/** The calls of a node or client, with commands that belong to no session. Any thread. */
+public final class PlainCalls implements ReplicatedStateMachine {
+    private final ReplicatedStateMachine others;
+    private final CallForms calls;
+
+    /** @param others takes all calls but commands */
+    public PlainCalls(ReplicatedStateMachine others, CallForms calls) {
+        this.others = others;
+        this.calls = calls;
+    }
+
+    @Override
+    public CompletableFuture<Outcome> submit(DirectBuffer command, int offset, int length) {
+        return calls.call(CallForms.PLAIN, command, offset, length);
+    }
+
+    @Override
+    public CompletableFuture<Outcome> submit(DirectBuffer command, int offset, int length, Duration timeout) {
+        return calls.call(CallForms.PLAIN, command, offset, length, timeout.toNanos());
+    }
+
+    @Override
+    public Outcome submitAndWait(DirectBuffer command, int offset, int length, Duration timeout) {
+        return calls.callAndWait(CallForms.PLAIN, command, offset, length, timeout.toNanos());
+    }
+
+    @Override
+    public boolean submit(DirectBuffer command, int offset, int length, long correlationId, OutcomeHandler handler) {
+        return calls.call(CallForms.PLAIN, command, offset, length, correlationId, handler);
+    }
+
+    @Override
+    public boolean submit(
+            DirectBuffer command,
+            int offset,
+            int length,
+            Duration timeout,
+            long correlationId,
+            OutcomeHandler handler) {
+        return calls.call(CallForms.PLAIN, command, offset, length, timeout.toNanos(), correlationId, handler);
+    }
+
+    @Override
+    public CompletableFuture<Outcome> whatBecameOf(Outcome.Unknown outcome, Duration timeout) {
+        return others.whatBecameOf(outcome, timeout);
+    }
+
+    @Override
+    public CompletableFuture<Outcome> query(byte[] query, Freshness freshness, Duration timeout) {
+        return others.query(query, freshness, timeout);
+    }
+
+    @Override
+    public CompletableFuture<ClusterOutcome> members(Duration timeout) {
+        return others.members(timeout);
+    }
+
+    @Override
+    public CompletableFuture<ClusterOutcome> changeMembers(MembershipChange change, Duration timeout) {
+        return others.changeMembers(change, timeout);
+    }
+
+    @Override
+    public CompletableFuture<ClusterOutcome> transferLeadership(int nodeId, Duration timeout) {
+        return others.transferLeadership(nodeId, timeout);
+    }
+
+    @Override
+    public CompletableFuture<Outcome> query(DirectBuffer query, int offset, int length) {
+        return others.query(query, offset, length);
+    }
+
+    @Override
+    public CompletableFuture<Outcome> query(DirectBuffer query, int offset, int length, Duration timeout) {
+        return others.query(query, offset, length, timeout);
+    }
+
+    @Override
+    public Outcome queryAndWait(DirectBuffer query, int offset, int length, Duration timeout) {
+        return others.queryAndWait(query, offset, length, timeout);
+    }
+
+    @Override
+    public boolean query(DirectBuffer query, int offset, int length, long correlationId, OutcomeHandler handler) {
+        return others.query(query, offset, length, correlationId, handler);
+    }
+
+    @Override
+    public boolean query(
+            DirectBuffer query, int offset, int length, Duration timeout, long correlationId, OutcomeHandler handler) {
+        return others.query(query, offset, length, timeout, correlationId, handler);
+    }
+}

@@ -1,0 +1,113 @@
+package io.balsa.internal.request;
+
+import io.balsa.api.Reason;
+import io.balsa.internal.client.CallDesk;
+import io.balsa.internal.statemachine.ResultBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Brings outcomes to whoever waits for them: a call of this process, a client, or the member that passed it on. Loop thread. */
+public final class Answers {
+    private final Int2ObjectHashMap<ReplyBatch> members = new Int2ObjectHashMap<>();
+    private final List<ReplyBatch> unsent = new ArrayList<>();
+    private final LoopContext context;
+    private final CallDesk desk;
+    private final Clients clients;
+
+    public Answers(LoopContext context, CallDesk desk, Clients clients) {
+        this.context = context;
+        this.desk = desk;
+        this.clients = clients;
+    }
+
+    public void applied(Requester requester, long index, long term, ResultBuffer result) {
+        if (requester.kind == Requester.LOCAL) {
+            desk.applied(requester.correlationId, index, term, result.bytes(), 0, result.length());
+        } else {
+            ReplyBatch batch = batchFor(requester);
+            if (batch != null) {
+                batch.applied(requester.correlationId, index, term, result);
+            }
+        }
+    }
+
+    public void notAppended(Requester requester, Reason reason) {
+        if (requester.kind == Requester.LOCAL) {
+            desk.notAppended(requester.correlationId, reason);
+        } else {
+            context.counters().refused(reason);
+            ReplyBatch batch = batchFor(requester);
+            if (batch != null) {
+                batch.notAppended(requester.correlationId, reason);
+            }
+        }
+    }
+
+    public void unknown(Requester requester, Reason reason) {
+        if (requester.kind == Requester.LOCAL) {
+            desk.unknown(requester.correlationId, reason);
+        } else {
+            context.counters().refused(reason);
+            ReplyBatch batch = batchFor(requester);
+            if (batch != null) {
+                batch.unknown(requester.correlationId, reason);
+            }
+        }
+    }
+
+    /** Whether anybody is still there to be told. */
+    boolean isWanted(Requester requester) {
+        return switch (requester.kind) {
+            case Requester.LOCAL -> desk.isOpen(requester.correlationId);
+            case Requester.CLIENT -> clients.find(requester.source) != null;
+            default -> true;
+        };
+    }
+
+    /** Whether a result for somebody who is there would not be lost at once. */
+    boolean hasRoomFor(Requester requester) {
+        ReplyBatch batch = requester.kind == Requester.CLIENT ? clients.find(requester.source) : null;
+        return batch == null || batch.takesResults();
+    }
+
+    /** Sends what this turn has to tell remote parties. */
+    public void flush() {
+        if (unsent.isEmpty()) {
+            return;
+        }
+        int kept = 0;
+        for (int i = 0; i < unsent.size(); i++) {
+            ReplyBatch batch = unsent.get(i);
+            if (batch.flush()) {
+                batch.listed(false);
+            } else {
+                unsent.set(kept++, batch);
+            }
+        }
+        for (int i = unsent.size() - 1; i >= kept; i--) {
+            unsent.remove(i);
+        }
+    }
+
+    private @Nullable ReplyBatch batchFor(Requester requester) {
+        ReplyBatch batch = requester.kind == Requester.CLIENT
+                ? clients.find(requester.source)
+                : memberBatch((int) requester.source);
+        if (batch != null && !batch.isListed()) {
+            batch.listed(true);
+            unsent.add(batch);
+        }
+        return batch;
+    }
+
+    private ReplyBatch memberBatch(int memberId) {
+        ReplyBatch batch = members.get(memberId);
+        if (batch == null) {
+            batch = new ReplyBatch(context.links().to(memberId), context.counters(), context.limits());
+            members.put(memberId, batch);
+        }
+        return batch;
+    }
+}

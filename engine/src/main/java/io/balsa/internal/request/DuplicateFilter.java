@@ -1,0 +1,95 @@
+package io.balsa.internal.request;
+
+import java.util.Arrays;
+import org.agrona.collections.Long2LongHashMap;
+
+/** The newest commands that came one way, so that a frame that comes twice is taken once. Loop thread. */
+final class DuplicateFilter {
+    /** Calls below may have a place in an array. The map has as many others at most, and then begins anew with all. */
+    private static final int MOST_CALLS = 1 << 20;
+
+    private static final long NONE = Long.MIN_VALUE;
+
+    private static final int FIRST_CALLS = 256;
+    /** A longer array is made only where one in so many of its calls is in the map: a sender chooses the numbers. */
+    private static final int MOST_PLACES_FOR_ONE = 16;
+
+    private static final int EASY_CALLS = 1 << 12;
+
+    /** The newest sending of each call, by its number. To look it up in the map costs several times as much. */
+    private long[] sendings = none(FIRST_CALLS);
+
+    private final Long2LongHashMap furtherSendings = new Long2LongHashMap(NONE);
+    private long session;
+    private long sequence;
+    private long onceSession;
+
+    /** Whether a command is new: its sender counts upwards at each sending, and counts anew only in a new session. */
+    boolean isNew(long itsSession, long itsSequence) {
+        boolean isNew = itsSession != session || itsSequence > sequence;
+        if (isNew) {
+            session = itsSession;
+            sequence = itsSequence;
+        }
+        return isNew;
+    }
+
+    /**
+     * Whether this is a new sending of a command that takes effect once. It keeps its number when it is sent again, but gets another correlation
+     * id: the lower half names the call, and the upper half rises.
+     *
+     * @param itsSession a later session of the same sender has a higher id
+     */
+    boolean isNewSending(long itsSession, long correlationId) {
+        if (itsSession > onceSession || furtherSendings.size() == MOST_CALLS) {
+            onceSession = itsSession;
+            Arrays.fill(sendings, NONE);
+            furtherSendings.clear();
+        }
+        if (itsSession != onceSession) {
+            return false;
+        }
+        int call = (int) correlationId;
+        int sending = (int) (correlationId >>> Integer.SIZE);
+        long last = remember(call, sending);
+        // The difference, because the upper half begins anywhere and may overflow.
+        boolean isNew = last == NONE || sending - (int) last > 0;
+        if (!isNew) {
+            remember(call, last);
+        }
+        return isNew;
+    }
+
+    /** @return what was remembered before */
+    private long remember(int call, long sending) {
+        if (call < 0 || call >= sendings.length && !growTo(call)) {
+            return furtherSendings.put(call, sending);
+        }
+        long last = sendings[call];
+        sendings[call] = sending;
+        return last;
+    }
+
+    private boolean growTo(int call) {
+        if (call >= MOST_CALLS) {
+            return false;
+        }
+        int calls = 2 * Integer.highestOneBit(call);
+        if (calls > EASY_CALLS && calls > MOST_PLACES_FOR_ONE * furtherSendings.size()) {
+            return false;
+        }
+        long[] larger = none(calls);
+        System.arraycopy(sendings, 0, larger, 0, sendings.length);
+        for (int moved = sendings.length; moved < calls; moved++) {
+            larger[moved] = furtherSendings.remove(moved);
+        }
+        sendings = larger;
+        return true;
+    }
+
+    private static long[] none(int calls) {
+        long[] made = new long[calls];
+        Arrays.fill(made, NONE);
+        return made;
+    }
+}

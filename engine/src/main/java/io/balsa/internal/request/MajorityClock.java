@@ -1,0 +1,207 @@
+package io.balsa.internal.request;
+
+import io.balsa.api.Membership;
+import io.balsa.membership.Quorum;
+import java.util.Arrays;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the clock that a leader writes to the log (Rule 33), from its own wall clock and those that the voters report:
+ *
+ * <ol>
+ *   <li>its own, if the clocks of a majority are within the limit of it;
+ *   <li>else the earliest clock that has a majority within the limit;
+ *   <li>else the clock that is nearest to the last one that had a majority, or, if none is known, to the time of the log.
+ * </ol>
+ *
+ * <p>Clocks are held as offsets from a steady time, so that they run on between reports. The steady time follows the monotonic clock, but by
+ * at most an election timeout in one step: a monotonic clock may leap too, and must not carry the others' clocks along. Loop thread.
+ */
+final class MajorityClock {
+    private static final long NS_PER_MS = 1_000_000;
+    private static final long UNKNOWN = Long.MIN_VALUE;
+    /** An offset that moves by less is the same clock, seen with another delay. */
+    private static final long JITTER_MS = 50;
+    /** In election timeouts. A leader hears a majority more often, or steps down. */
+    private static final int REPORT_LIFETIME = 4;
+
+    private final Int2ObjectHashMap<Report> reports = new Int2ObjectHashMap<>();
+    private final Quorum.Score agreement = this::agreementOf;
+    private final int self;
+    private final long limitMs;
+    private final long electionTimeoutNs;
+    private @Nullable Membership membership;
+    private @Nullable Quorum quorum;
+    private int[] others = new int[0];
+    private boolean isStarted;
+    private long monotonicNs;
+    private long steadyNs;
+    private boolean isChosen;
+    private long ownOffsetMs;
+    private long chosenOffsetMs;
+    private long agreedOffsetMs = UNKNOWN;
+    private long candidateOffsetMs;
+    private boolean hasMajority;
+
+    private static final class Report {
+        private long offsetMs;
+        private long atNs;
+    }
+
+    MajorityClock(int self, long limitMs, long electionTimeoutNs) {
+        this.self = self;
+        this.limitMs = limitMs;
+        this.electionTimeoutNs = electionTimeoutNs;
+    }
+
+    /** The monotonic time of this turn. Before anything else of a turn, and in every turn. */
+    void onTime(long nowNs) {
+        steadyNs += isStarted ? Math.min(nowNs - monotonicNs, electionTimeoutNs) : 0;
+        monotonicNs = nowNs;
+        isStarted = true;
+    }
+
+    /** The configuration in force. Cheap while it is the same object. */
+    void onMembership(Membership inForce) {
+        @SuppressWarnings("ReferenceEquality")
+        boolean isSame = inForce == membership;
+        if (!isSame) {
+            membership = inForce;
+            quorum = new Quorum(inForce);
+            others = Arrays.stream(quorum.voters()).filter(id -> id != self).toArray();
+            reports.keySet().removeIf(id -> inForce.find(id) == null);
+            isChosen = false;
+        }
+    }
+
+    /** What a member's wall clock showed a moment ago. */
+    void onReport(int member, long wallMs) {
+        Report report = reports.get(member);
+        long offsetMs = wallMs - steadyMs();
+        if (report == null || !isFresh(report) || Math.abs(offsetMs - report.offsetMs) > JITTER_MS) {
+            isChosen = false;
+        }
+        if (report == null) {
+            report = new Report();
+            reports.put(member, report);
+        }
+        report.offsetMs = offsetMs;
+        report.atNs = steadyNs;
+    }
+
+    /** The time that another leader goes by. */
+    void onLeaderTime(long timeMs) {
+        agreedOffsetMs = timeMs - steadyMs();
+    }
+
+    /** What the clock of {@link #onLeaderTime} shows now. */
+    long leaderTimeMs() {
+        return steadyMs() + agreedOffsetMs;
+    }
+
+    /**
+     * The time to write. Chooses again only when a clock has moved.
+     *
+     * @param wallMs this node's wall clock
+     * @param logMs  the time of the log's last entry
+     */
+    long timeMs(long wallMs, long logMs) {
+        if (!isChosen || Math.abs(wallMs - steadyMs() - ownOffsetMs) > JITTER_MS) {
+            choose(wallMs, logMs);
+        }
+        return wallMs + chosenOffsetMs - ownOffsetMs;
+    }
+
+    /** The next {@link #timeMs} chooses again: reports grow old, and clocks drift. */
+    void invalidate() {
+        isChosen = false;
+    }
+
+    /** Whether a majority agreed with the last {@link #timeMs}. */
+    boolean hasMajority() {
+        return hasMajority;
+    }
+
+    /** Whether this node has no other voter's clock to compare its own with. */
+    boolean isAlone() {
+        for (int voter : others) {
+            if (isReporting(voter)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether a member has reported its clock lately. */
+    boolean isReporting(int member) {
+        return offsetOf(member) != UNKNOWN;
+    }
+
+    /** Whether this node's clock, or that of a member that reports, is beyond the limit from the last {@link #timeMs}. */
+    boolean isAnySkewed() {
+        boolean isSkewed = Math.abs(ownOffsetMs - chosenOffsetMs) > limitMs;
+        for (Report report : reports.values()) {
+            isSkewed |= isFresh(report) && Math.abs(report.offsetMs - chosenOffsetMs) > limitMs;
+        }
+        return isSkewed;
+    }
+
+    private void choose(long wallMs, long logMs) {
+        isChosen = true;
+        ownOffsetMs = wallMs - steadyMs();
+        long agreedMs = hasMajorityNear(ownOffsetMs) ? ownOffsetMs : earliestWithMajority();
+        hasMajority = agreedMs != UNKNOWN;
+        if (hasMajority) {
+            agreedOffsetMs = agreedMs;
+            chosenOffsetMs = agreedMs;
+        } else {
+            chosenOffsetMs = nearestTo(agreedOffsetMs == UNKNOWN ? logMs - steadyMs() : agreedOffsetMs);
+        }
+    }
+
+    private long earliestWithMajority() {
+        long earliestMs = UNKNOWN;
+        for (int voter : others) {
+            long offsetMs = offsetOf(voter);
+            if (offsetMs != UNKNOWN && (earliestMs == UNKNOWN || offsetMs < earliestMs) && hasMajorityNear(offsetMs)) {
+                earliestMs = offsetMs;
+            }
+        }
+        return earliestMs;
+    }
+
+    private long nearestTo(long referenceMs) {
+        long nearestMs = ownOffsetMs;
+        for (int voter : others) {
+            long offsetMs = offsetOf(voter);
+            if (offsetMs != UNKNOWN && Math.abs(offsetMs - referenceMs) < Math.abs(nearestMs - referenceMs)) {
+                nearestMs = offsetMs;
+            }
+        }
+        return nearestMs;
+    }
+
+    private boolean hasMajorityNear(long offsetMs) {
+        candidateOffsetMs = offsetMs;
+        return quorum != null && quorum.reached(agreement) >= 1;
+    }
+
+    private long agreementOf(int voter) {
+        long offsetMs = voter == self ? ownOffsetMs : offsetOf(voter);
+        return offsetMs != UNKNOWN && Math.abs(offsetMs - candidateOffsetMs) <= limitMs ? 1 : 0;
+    }
+
+    private long offsetOf(int member) {
+        Report report = reports.get(member);
+        return report != null && isFresh(report) ? report.offsetMs : UNKNOWN;
+    }
+
+    private boolean isFresh(Report report) {
+        return steadyNs - report.atNs <= REPORT_LIFETIME * electionTimeoutNs;
+    }
+
+    private long steadyMs() {
+        return steadyNs / NS_PER_MS;
+    }
+}

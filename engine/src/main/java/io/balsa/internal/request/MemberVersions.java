@@ -1,0 +1,53 @@
+package io.balsa.internal.request;
+
+import io.balsa.api.Member;
+import io.balsa.codec.MessageHeaderEncoder;
+import io.balsa.core.Raft;
+import org.agrona.collections.Int2IntHashMap;
+
+/** Which version of the schema each member spoke last, so that nobody is sent what it does not know. Loop thread. */
+public final class MemberVersions {
+    private static final int UNKNOWN = 0;
+
+    private final Int2IntHashMap versions = new Int2IntHashMap(UNKNOWN);
+
+    /** A member was heard. */
+    public void onHeard(int member, int version) {
+        if (versions.get(member) != version) {
+            versions.put(member, version);
+        }
+    }
+
+    /** A life of a member spoke that is not listened to. It tells what the machine runs, unless something better is known. */
+    public void onRefused(int member, int version) {
+        if (versions.get(member) == UNKNOWN) {
+            versions.put(member, version);
+        }
+    }
+
+    /** What a node speaks, which may be this one; 0 when it was not heard, or there is none. */
+    public int of(int node, Raft raft) {
+        return node == raft.envelope().nodeId() ? MessageHeaderEncoder.SCHEMA_VERSION : versions.get(node);
+    }
+
+    /** Whether a member was heard that speaks an earlier version than that. */
+    boolean isAnyBefore(int version, Raft raft) {
+        for (Member member : raft.membership().all()) {
+            int spoken = of(member.id(), raft);
+            if (spoken != UNKNOWN && spoken < version) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether every member was heard, and speaks that version or a later one. */
+    boolean areAllFrom(int version, Raft raft) {
+        for (Member member : raft.membership().all()) {
+            if (of(member.id(), raft) < version) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

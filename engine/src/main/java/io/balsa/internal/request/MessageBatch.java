@@ -1,0 +1,120 @@
+package io.balsa.internal.request;
+
+import io.balsa.codec.MessagesEncoder;
+import io.balsa.codec.MessagesEncoder.MessageEncoder;
+import io.balsa.frame.Envelope;
+import io.balsa.message.SessionMessage;
+import io.balsa.presence.NodeLink;
+import org.agrona.ExpandableArrayBuffer;
+
+/**
+ * Messages to the session of one client: those of a turn travel together. What its link has no room for waits, up to a limit; what is lost
+ * beyond that the client finds out by the numbers of later ones, or by its next hello. Loop thread.
+ */
+final class MessageBatch {
+    private static final int FRAME_OVERHEAD =
+            Envelope.LENGTH + MessagesEncoder.BLOCK_LENGTH + MessageEncoder.HEADER_SIZE;
+    private static final int MESSAGE_OVERHEAD = MessageEncoder.sbeBlockLength() + MessageEncoder.payloadHeaderLength();
+    private static final int MAX_MESSAGES = MessageEncoder.countMaxValue();
+
+    final long session;
+    final long clientLink;
+    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(512);
+    private final MessagesEncoder messages = new MessagesEncoder();
+    private final NodeLink link;
+    private final FrameQueue queue;
+    private final int usualFrameLength;
+    private MessageEncoder message;
+    private long newest;
+    private long heard;
+    private int count;
+    private boolean isDue;
+    private boolean isListed;
+
+    MessageBatch(long session, long clientLink, NodeLink link, int queueBytes) {
+        this.session = session;
+        this.clientLink = clientLink;
+        this.link = link;
+        this.queue = new FrameQueue(link, queueBytes);
+        // So that a frame that the link has no room for has room in the queue.
+        this.usualFrameLength = Math.min(Envelope.USUAL_FRAME_LENGTH, Math.min(link.maxFrameLength(), queueBytes / 2));
+        this.message = messages.wrap(frame, Envelope.LENGTH).messageCount(0);
+    }
+
+    /** The client heard of the messages up to that number, perhaps from another node. */
+    void heard(long number) {
+        heard = number;
+    }
+
+    long heard() {
+        return heard;
+    }
+
+    /** The client is to know how many messages there are, or that the session ended. */
+    void tell(long sent) {
+        newest = sent;
+        isDue = true;
+    }
+
+    /** @return whether the client is to hear of it */
+    boolean add(SessionMessage next) {
+        if (next.number() <= heard) {
+            return false;
+        }
+        // Of one that no frame takes the client is told the number alone, and so that it missed the message.
+        if (FRAME_OVERHEAD + MESSAGE_OVERHEAD + next.length() <= link.maxFrameLength()) {
+            append(next);
+        }
+        newest = next.number();
+        isDue = true;
+        return true;
+    }
+
+    private void append(SessionMessage next) {
+        boolean isFull = messages.limit() + MESSAGE_OVERHEAD + next.length() > usualFrameLength;
+        if (count > 0 && (isFull || count == MAX_MESSAGES)) {
+            seal();
+        }
+        if (count == 0) {
+            message = messages.wrap(frame, Envelope.LENGTH).messageCount(MAX_MESSAGES);
+        }
+        count++;
+        message.next()
+                .number(next.number())
+                .index(next.index())
+                .putPayload(next.buffer(), next.offset(), next.length());
+    }
+
+    /** Whether it is in a list of batches with something to send; kept for the owner of that list. */
+    boolean isListed() {
+        return isListed;
+    }
+
+    void listed(boolean listed) {
+        isListed = listed;
+    }
+
+    /** Sends what there is, as far as the link takes it. @return whether nothing is left to send */
+    boolean flush() {
+        if (!queue.flush()) {
+            return false;
+        }
+        if (isDue) {
+            seal();
+        }
+        return queue.isEmpty();
+    }
+
+    private void seal() {
+        if (count == 0) {
+            message = messages.wrap(frame, Envelope.LENGTH).messageCount(0);
+        } else {
+            message.resetCountToIndex();
+        }
+        count = 0;
+        isDue = false;
+        messages.session(session).newest(newest);
+        link.envelope(frame, MessagesEncoder.TEMPLATE_ID, MessagesEncoder.BLOCK_LENGTH);
+        queue.send(frame, messages.limit());
+    }
+}

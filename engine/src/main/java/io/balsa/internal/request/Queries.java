@@ -1,0 +1,320 @@
+package io.balsa.internal.request;
+
+import io.balsa.api.Reason;
+import io.balsa.codec.ReadIndexRequestEncoder;
+import io.balsa.config.LimitsConfig;
+import io.balsa.frame.Envelope;
+import io.balsa.internal.client.RecordQueue;
+import io.balsa.internal.statemachine.ResultBuffer;
+import io.balsa.node.Counter;
+import io.balsa.presence.NodeLink;
+import io.balsa.spi.Plausible;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Linearizable reads (ReadIndex, dissertation §6.4), in the order in which they came. All that arrive in one turn share one
+ * question: a leader confirms its leadership with a round of its own, a follower asks the leader for a read index. When the
+ * answer is there and applied, all of them are answered here, in several turns when that takes long. A question that gets no answer is asked
+ * again, and whichever answer comes first counts: a read changes nothing, so that is always allowed. Loop thread.
+ */
+public final class Queries {
+    private static final int SOURCE_OFFSET = 0;
+    private static final int CORRELATION_OFFSET = 8;
+    private static final int DEADLINE_OFFSET = 16;
+    private static final int KIND_OFFSET = 24;
+    private static final int LENGTH_OFFSET = 28;
+    private static final int LEAST_INDEX_OFFSET = 32;
+    private static final int HEADER_LENGTH = 40;
+    private static final long NEVER = Long.MIN_VALUE;
+
+    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(128);
+    private final ReadIndexRequestEncoder request = new ReadIndexRequestEncoder();
+    private final Requester requester = new Requester();
+    private final LoopContext context;
+    private final GuardedStateMachine service;
+    private final ResultBuffer result;
+    private final Answers answers;
+    private final RecordQueue reads;
+    private final ReadQuestions questions;
+    private final TurnShare share;
+    private final TurnShare shareAtOnce;
+    private int waiting;
+    private long askedUpTo;
+    private long lastQuestion;
+    private long lastAskedNs;
+    private long knownTerm;
+    private int knownLeader;
+    private long pausedUntilNs;
+    /** In which reads were answered at once. */
+    private long turnNs = NEVER;
+
+    private long appliedIndex;
+    /** Whatever was acknowledged before is in the state; {@link #NEVER} while that is not known. */
+    private long freshAtNs = NEVER;
+
+    public Queries(LoopContext context, GuardedStateMachine service, ResultBuffer result, Answers answers) {
+        this.context = context;
+        this.service = service;
+        this.result = result;
+        this.answers = answers;
+        this.share = new TurnShare(context);
+        this.shareAtOnce = new TurnShare(context);
+        LimitsConfig.Backlogs backlogs = context.limits().backlogs();
+        this.reads = new RecordQueue(1024, backlogs.maxPendingReadBytes());
+        this.questions = new ReadQuestions(backlogs.maxReadRounds());
+    }
+
+    /**
+     * Takes a read over.
+     *
+     * @param leastIndex that the state must reflect; 0 for any
+     * @return false when there is no room
+     */
+    boolean add(Requester from, long deadlineNs, long leastIndex, DirectBuffer query, int offset, int length) {
+        if (waiting >= context.limits().maxPendingReads()) {
+            return false;
+        }
+        long position = reads.claim(HEADER_LENGTH + length);
+        if (position == RecordQueue.FULL) {
+            return false;
+        }
+        UnsafeBuffer buffer = reads.buffer();
+        int at = reads.offset(position);
+        buffer.putLong(at + SOURCE_OFFSET, from.source);
+        buffer.putLong(at + CORRELATION_OFFSET, from.correlationId);
+        buffer.putLong(at + DEADLINE_OFFSET, deadlineNs);
+        buffer.putLong(at + LEAST_INDEX_OFFSET, leastIndex);
+        buffer.putInt(at + KIND_OFFSET, from.kind);
+        buffer.putInt(at + LENGTH_OFFSET, length);
+        buffer.putBytes(at + HEADER_LENGTH, query, offset, length);
+        waiting++;
+        return true;
+    }
+
+    /** Whether the state reflects that index and was the newest so long ago. 0 is no demand; without any, only the newest state will do. */
+    boolean isNewEnough(long index, long ageNs) {
+        if (ageNs == 0) {
+            return index > 0 && appliedIndex >= index;
+        }
+        // Not the time of the turn: the process may have been paused since, and the query be younger than that.
+        long nowNs = context.clock().nowNs() + context.clock().elapsedNs();
+        return appliedIndex >= index && freshAtNs != NEVER && nowNs - freshAtNs <= ageNs;
+    }
+
+    /** Whether this turn may answer another read that needs no leader: it has the time, and the state is that of a whole entry. */
+    boolean hasTimeNow() {
+        if (context.clock().nowNs() != turnNs) {
+            turnNs = context.clock().nowNs();
+            shareAtOnce.begin(Long.MAX_VALUE);
+        }
+        return service.isReadable() && shareAtOnce.allowsAnother();
+    }
+
+    /** Answers a read from the state as it is. */
+    void answerNow(Requester from, DirectBuffer query, int offset, int length) {
+        answer(from, query, offset, length);
+        context.counters().add(Counter.QUERIES, 1);
+    }
+
+    /** How many wait for their answer. */
+    public int waiting() {
+        return waiting;
+    }
+
+    /** Position behind the reads that wait now. */
+    long end() {
+        return reads.tail();
+    }
+
+    /** Whether all reads before such a position were answered. */
+    boolean areServedBefore(long position) {
+        return reads.isEmpty() || reads.head() >= position;
+    }
+
+    /** Whether there is no room for more. */
+    public boolean isFull() {
+        return waiting >= context.limits().maxPendingReads();
+    }
+
+    /** Asks on behalf of the reads that nothing was asked for yet. Before the core replicates. */
+    public void ask() {
+        if (reads.isEmpty()) {
+            return;
+        }
+        watchLeader();
+        boolean isOverdue = isOverdue();
+        if (isOverdue || questions.isEmpty()) {
+            dropAbandoned();
+        }
+        boolean isAsked = askedUpTo >= reads.tail() || questions.isFull();
+        if (isAsked && !isOverdue) {
+            return;
+        }
+        if (context.isLeader()) {
+            questions.add(reads.tail(), context.openRead(), context.clock().nowNs());
+            questions.answerNewest(context.raft().readIndex());
+            askedUpTo = reads.tail();
+        } else if (context.leaderId() != 0 && context.clock().nowNs() - pausedUntilNs >= 0) {
+            askLeader(context.leaderId(), isAsked);
+        }
+    }
+
+    /** The leader's answer to a question, and so to every earlier one; negative when it does not lead. */
+    public void onReadIndex(long question, long readIndex) {
+        if (context.isLeader() || readIndex > Plausible.MOST_COUNTED) {
+            return;
+        }
+        if (question > lastQuestion || !questions.isAsked(question)) {
+            return;
+        }
+        if (readIndex >= 0) {
+            questions.answerUpTo(question, readIndex);
+        } else {
+            pausedUntilNs = context.clock().nowNs() + context.raftConfig().heartbeatIntervalNs();
+            askAnew();
+        }
+    }
+
+    /** Answers what may be answered now, as far as the turn has time for it. @return how many */
+    public int serve(long reflected) {
+        appliedIndex = reflected;
+        if (questions.isEmpty() || !service.isReadable()) {
+            return 0;
+        }
+        if (context.leaderId() != knownLeader || context.raft().term() != knownTerm) {
+            // What was asked under another leader is asked anew, and nothing unconfirmed is taken for confirmed.
+            return 0;
+        }
+        long confirmed = context.isLeader() ? context.raft().confirmedRound() : Long.MAX_VALUE;
+        if (!questions.isAnswered(confirmed, appliedIndex)) {
+            return 0;
+        }
+        int served = serveConfirmed(confirmed);
+        context.counters().add(Counter.QUERIES, served);
+        return served;
+    }
+
+    private int serveConfirmed(long confirmed) {
+        int most = context.limits().appliesPerTurn();
+        int served = 0;
+        share.begin(waiting);
+        while (questions.isAnswered(confirmed, appliedIndex)) {
+            freshAtNs = questions.oldestAskedAtNs();
+            long end = questions.oldestEnd();
+            while (reads.head() < end) {
+                if (served == most || !share.allowsAnother()) {
+                    return served;
+                }
+                answer(reads.head());
+                served++;
+            }
+            questions.removeOldest();
+        }
+        return served;
+    }
+
+    /** The node ends: whoever still waits elsewhere is told. */
+    public void close() {
+        while (!reads.isEmpty()) {
+            answers.notAppended(requesterAt(reads.head()), Reason.CLOSED);
+            remove(reads.head());
+        }
+    }
+
+    /** @param isAgain whether that is for reads that were asked for already: then it takes no place among the questions */
+    private void askLeader(int leader, boolean isAgain) {
+        NodeLink link = context.links().to(leader);
+        link.envelope(frame, ReadIndexRequestEncoder.TEMPLATE_ID, ReadIndexRequestEncoder.BLOCK_LENGTH);
+        request.wrap(frame, Envelope.LENGTH).correlationId(lastQuestion + 1);
+        if (link.send(frame, 0, request.limit())) {
+            lastQuestion++;
+            lastAskedNs = context.clock().nowNs();
+            if (!isAgain) {
+                questions.add(reads.tail(), lastQuestion, lastAskedNs);
+                askedUpTo = reads.tail();
+            }
+        }
+    }
+
+    private void watchLeader() {
+        boolean isSame = context.leaderId() == knownLeader && context.raft().term() == knownTerm;
+        if (!isSame) {
+            knownLeader = context.leaderId();
+            knownTerm = context.raft().term();
+            pausedUntilNs = context.clock().nowNs();
+            askAnew();
+        }
+    }
+
+    /** Whether an answer of the leader is missed. Earlier questions stay, because their answers may only be late. */
+    private boolean isOverdue() {
+        long patienceNs = context.raftConfig().electionTimeoutNs() / 2;
+        return !context.isLeader() && questions.isAnyOpen() && context.clock().nowNs() - lastAskedNs > patienceNs;
+    }
+
+    private void askAnew() {
+        questions.clear();
+        askedUpTo = reads.head();
+    }
+
+    /** Without a leader that answers nothing is served: make room for others where nobody waits any more. */
+    private void dropAbandoned() {
+        while (!reads.isEmpty()) {
+            long head = reads.head();
+            if (!isOver(head) && answers.isWanted(requesterAt(head))) {
+                return;
+            }
+            answers.notAppended(requesterAt(head), context.leaderId() == 0 ? Reason.NO_LEADER : Reason.DEADLINE);
+            remove(head);
+        }
+    }
+
+    private void answer(long position) {
+        Requester from = requesterAt(position);
+        // The desk knows of its own calls whether they are over.
+        boolean isTooLate = from.kind != Requester.LOCAL && isOver(position);
+        if (isTooLate) {
+            answers.notAppended(from, Reason.DEADLINE);
+        } else if (reads.buffer().getLong(reads.offset(position) + LEAST_INDEX_OFFSET) > appliedIndex) {
+            // The state is the newest, so this cluster has not committed that index.
+            answers.notAppended(from, Reason.FAILED);
+        } else if (!answers.hasRoomFor(from)) {
+            answers.unknown(from, Reason.BUSY);
+        } else if (answers.isWanted(from)) {
+            int at = reads.offset(position);
+            int length = reads.buffer().getInt(at + LENGTH_OFFSET);
+            answer(from, reads.buffer(), at + HEADER_LENGTH, length);
+        }
+        remove(position);
+    }
+
+    private boolean isOver(long position) {
+        long deadlineNs = reads.buffer().getLong(reads.offset(position) + DEADLINE_OFFSET);
+        return context.clock().nowNs() - deadlineNs >= 0;
+    }
+
+    private void answer(Requester from, DirectBuffer query, int offset, int length) {
+        Reason failure = service.query(query, offset, length, result.reset());
+        if (failure == null) {
+            answers.applied(from, appliedIndex, context.raft().term(), result);
+        } else {
+            answers.notAppended(from, failure);
+        }
+    }
+
+    private Requester requesterAt(long position) {
+        int at = reads.offset(position);
+        UnsafeBuffer buffer = reads.buffer();
+        return requester.set(
+                buffer.getInt(at + KIND_OFFSET),
+                buffer.getLong(at + SOURCE_OFFSET),
+                buffer.getLong(at + CORRELATION_OFFSET));
+    }
+
+    private void remove(long position) {
+        waiting--;
+        reads.release(position);
+    }
+}

@@ -1,0 +1,142 @@
+package io.balsa.internal.request;
+
+import io.balsa.codec.ClientHelloDecoder;
+import io.balsa.internal.client.OwnSession;
+import io.balsa.internal.statemachine.Outbox;
+import io.balsa.internal.statemachine.Service;
+import io.balsa.message.OwnMessages;
+import io.balsa.message.SessionMessage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.agrona.collections.Long2ObjectHashMap;
+
+/**
+ * Brings messages of the state machine to those whose session they are for: this process, or a client that is linked to this node and said so.
+ * Messages to anybody else are dropped here, as every other node has them too. Loop thread.
+ */
+public final class SessionMessages implements Outbox {
+    private final Long2ObjectHashMap<MessageBatch> bySession = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<MessageBatch> byLink = new Long2ObjectHashMap<>();
+    private final List<MessageBatch> unsent = new ArrayList<>();
+    private final OwnMessages ownMessages = new OwnMessages();
+    private final LoopContext context;
+    private final Service service;
+    private final OwnSession own;
+    private final LongSupplier appliedIndex;
+    private boolean haveSessionsChanged;
+
+    public SessionMessages(LoopContext context, Service service, OwnSession own, LongSupplier appliedIndex) {
+        this.context = context;
+        this.service = service;
+        this.own = own;
+        this.appliedIndex = appliedIndex;
+        service.sendTo(this);
+    }
+
+    /** Those to this process. */
+    public OwnMessages own() {
+        return ownMessages;
+    }
+
+    @Override
+    public void send(SessionMessage message) {
+        ownMessages.onMessage(message);
+        MessageBatch batch = bySession.get(message.session());
+        if (batch != null && batch.add(message)) {
+            list(batch);
+        }
+    }
+
+    @Override
+    public void onSessionsChanged() {
+        haveSessionsChanged = true;
+    }
+
+    /** A client says hello. {@code knows}: its hello has the fields that name a session. */
+    public void onHello(long link, ClientHelloDecoder hello, boolean knows) {
+        long session = knows ? hello.session() : 0;
+        MessageBatch batch = byLink.get(link);
+        if (batch != null && batch.session != session) {
+            remove(link);
+            batch = null;
+        }
+        if (session > 0) {
+            MessageBatch present = batch == null ? add(link, session) : batch;
+            present.heard(hello.heard());
+            compare(present);
+        }
+    }
+
+    private MessageBatch add(long link, long session) {
+        MessageBatch batch =
+                new MessageBatch(session, link, context.links().toClient(link), service.messageQueueBytes());
+        byLink.put(link, batch);
+        bySession.put(session, batch);
+        return batch;
+    }
+
+    /** A client's link is no more. */
+    public void remove(long link) {
+        MessageBatch batch = byLink.remove(link);
+        if (batch != null) {
+            unsent.remove(batch);
+            bySession.remove(batch.session, batch);
+        }
+    }
+
+    /** What the client does not know, and this node does. One that has not applied the beginning of a session knows nothing of it. */
+    private void compare(MessageBatch batch) {
+        long sent = messagesTo(batch.session);
+        if (sent == ENDED || sent > batch.heard()) {
+            batch.tell(sent);
+            list(batch);
+        }
+    }
+
+    private long messagesTo(long session) {
+        long sent = service.messagesTo(session);
+        return sent == ENDED && session > appliedIndex.getAsLong() ? 0 : sent;
+    }
+
+    private void list(MessageBatch batch) {
+        if (!batch.isListed()) {
+            batch.listed(true);
+            unsent.add(batch);
+        }
+    }
+
+    /** Sends what this turn brought. */
+    public void flush() {
+        if (haveSessionsChanged) {
+            haveSessionsChanged = false;
+            byLink.values().forEach(this::compare);
+            compareOwn();
+        }
+        for (int i = unsent.size() - 1; i >= 0; i--) {
+            MessageBatch batch = unsent.get(i);
+            if (batch.flush()) {
+                batch.listed(false);
+                // The last one takes its place: in which order clients are sent to does not matter.
+                MessageBatch last = unsent.removeLast();
+                if (last != batch) {
+                    unsent.set(i, last);
+                }
+            }
+        }
+    }
+
+    private void compareOwn() {
+        long sent = own.isOpen() ? messagesTo(own.id()) : 0;
+        if (sent == ENDED) {
+            own.onEnded(own.id());
+        } else {
+            ownMessages.onNewest(own.id(), sent);
+        }
+    }
+
+    /** Once a turn, before calls are taken. */
+    public void followSession() {
+        ownMessages.follow(own.id());
+    }
+}

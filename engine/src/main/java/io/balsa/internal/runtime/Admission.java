@@ -1,0 +1,299 @@
+package io.balsa.internal.runtime;
+
+import io.balsa.api.Member;
+import io.balsa.api.Membership;
+import io.balsa.api.Refusal;
+import io.balsa.codec.AppendReplyDecoder;
+import io.balsa.codec.ClientHelloDecoder;
+import io.balsa.codec.IntroductionDecoder;
+import io.balsa.codec.ReadIndexReplyDecoder;
+import io.balsa.codec.ReadIndexRequestDecoder;
+import io.balsa.codec.ReadmissionDecoder;
+import io.balsa.codec.ReadmissionReplyDecoder;
+import io.balsa.codec.VoteReplyDecoder;
+import io.balsa.frame.Envelope;
+import io.balsa.frame.ReceivedFrame;
+import io.balsa.frame.ReceivedFrame.Speaker;
+import io.balsa.incarnation.History;
+import io.balsa.incarnation.HistoryId;
+import io.balsa.incarnation.KnownIncarnations.Verdict;
+import io.balsa.internal.request.MemberVersions;
+import io.balsa.internal.request.Requester;
+import io.balsa.node.DropReason;
+import io.balsa.node.LoopCounters;
+import io.balsa.spi.Plausible;
+import java.util.List;
+import org.agrona.DirectBuffer;
+
+/**
+ * The gate every frame passes before anything is decoded, allocated or changed for it: envelope, members, incarnations, and
+ * lengths. What does not fit is counted and dropped. Loop thread.
+ */
+public final class Admission {
+    /** Told what the envelopes of admitted and dropped frames reveal. */
+    public interface Events {
+        /** A member speaks from a newer life than before: what was owed to the earlier one is owed to nobody. */
+        void onReborn(int nodeId);
+
+        /** A member means an earlier life of this node, so that everything it says is dropped until it hears of this one. */
+        void onMistaken(int nodeId);
+
+        /** A node reports a history that is not this node's, and does not conflict with it: one of the two has none yet. */
+        default void onHistory(int nodeId, long history) {}
+
+        /** A frame was dropped because its sender's log began with another bootstrap or backup. */
+        default void onOtherHistory(int nodeId) {}
+
+        /** A frame of that member was admitted. */
+        default void onHeard(int nodeId) {}
+
+        /** A frame was dropped for who its sender is; frames on the way from an earlier life are, too. */
+        default void onRefused(int nodeId, Refusal why) {}
+
+        /** A member knows a later life of this node, or another directory, and drops what this one says. */
+        default void onRefusedBy(int nodeId, Refusal why) {}
+    }
+
+    /** In place of a template: a client says hello to another cluster. */
+    static final int HELLO_TO_ANOTHER_CLUSTER = -2;
+
+    private final ReceivedFrame received = new ReceivedFrame();
+    private final Envelope envelope;
+    private final LoopCounters counters;
+    private final Events events;
+    private final MemberVersions versions = new MemberVersions();
+    private int[] memberIds = new int[0];
+
+    public Admission(Envelope envelope, LoopCounters counters, Events events) {
+        this.envelope = envelope;
+        this.counters = counters;
+        this.events = events;
+    }
+
+    /** What the members speak. */
+    MemberVersions versions() {
+        return versions;
+    }
+
+    /** A node that was refused in an earlier life still is, whoever answers now. */
+    void tellEarlierRefusal() {
+        Verdict refusal = envelope.own().refusal();
+        if (refusal != Verdict.KNOWN) {
+            events.onRefusedBy(Requester.NONE, refusalOf(refusal));
+        }
+    }
+
+    /** This node listens to these from now on. */
+    public void onMembership(Membership heard) {
+        List<Member> members = heard.all();
+        int[] ids = new int[members.size()];
+        for (int i = 0; i < ids.length; i++) {
+            ids[i] = members.get(i).id();
+        }
+        memberIds = ids;
+    }
+
+    /** The template of a frame from a member, or -1 when it was dropped. */
+    public int admitPeer(DirectBuffer frame, int offset, int length) {
+        if (!isForThisGroup(frame, offset, length) || !isOfThisHistory()) {
+            return -1;
+        }
+        int sender = received.sender();
+        boolean isSelf = sender == envelope.nodeId();
+        if (!isSelf && isHeardFromAnybody(received.template())) {
+            return admitIntroduction(sender);
+        }
+        if (isSelf || !isMember(sender)) {
+            events.onRefused(sender, isSelf ? Refusal.TWICE : Refusal.NO_MEMBER);
+            return drop(DropReason.SENDER);
+        }
+        int template = shaped(Speaker.MEMBER);
+        if (template < 0 || !isOfThisLife(sender)) {
+            return -1;
+        }
+        versions.onHeard(sender, received.version());
+        events.onHeard(sender);
+        return template;
+    }
+
+    /** Rule 34. Comes before the check of incarnations, so that a directory of another cluster is never noted as a member's. */
+    private boolean isOfThisHistory() {
+        History history = envelope.history();
+        long own = history.id();
+        long theirs = received.history();
+        if (theirs == own || theirs == HistoryId.UNKNOWN) {
+            return true;
+        }
+        if (!HistoryId.isSound(theirs)) {
+            return refuse(DropReason.MALFORMED);
+        }
+        if (!HistoryId.differ(own, theirs)) {
+            if (HistoryId.isCommitted(theirs)) {
+                history.commit();
+            }
+            events.onHistory(received.sender(), theirs);
+            return true;
+        }
+        if (!HistoryId.isCommitted(own)) {
+            return true;
+        }
+        if (HistoryId.isCommitted(theirs)) {
+            events.onOtherHistory(received.sender());
+            return refuse(DropReason.CLUSTER);
+        }
+        // The sender has the entries of a first leader that lost. It may vote and follow, but not lead.
+        return isHarmless(received.template()) || refuse(DropReason.CLUSTER);
+    }
+
+    private static boolean isHarmless(int template) {
+        return template == VoteReplyDecoder.TEMPLATE_ID
+                || template == AppendReplyDecoder.TEMPLATE_ID
+                || template == ReadIndexRequestDecoder.TEMPLATE_ID
+                || template == ReadIndexReplyDecoder.TEMPLATE_ID;
+    }
+
+    /**
+     * Whether the beginning of a frame is from a member whose frames are admitted, and has all fixed fields. Nothing is counted or learned from it,
+     * because the frame passes {@link #admitPeer} when it is whole.
+     */
+    boolean admitPart(DirectBuffer frame, int offset, int length) {
+        boolean fits = received.wrap(frame, offset, length)
+                && received.isOfSchema()
+                && received.isOfGroup(envelope)
+                && received.receiver() == envelope.nodeId()
+                && received.hasWholeBlock(Speaker.MEMBER)
+                && !HistoryId.differ(envelope.history().id(), received.history())
+                && isMember(received.sender())
+                && envelope.lives().isCurrent(received.sender(), received.senderIncarnation(), received.senderOrigin());
+        if (fits) {
+            events.onHeard(received.sender());
+        }
+        return fits;
+    }
+
+    private static boolean isHeardFromAnybody(int template) {
+        return template == IntroductionDecoder.TEMPLATE_ID
+                || template == ReadmissionDecoder.TEMPLATE_ID
+                || template == ReadmissionReplyDecoder.TEMPLATE_ID;
+    }
+
+    /** Heard from everybody: who speaks may be no member yet as far as this node knows, and not know this life of it. */
+    private int admitIntroduction(int sender) {
+        int template = shaped(Speaker.MEMBER);
+        if (template > 0 && isMember(sender) && isOfThisLife(sender)) {
+            events.onHeard(sender);
+        }
+        return template;
+    }
+
+    /** The template of a frame from a client, or a negative number when it was dropped. */
+    public int admitClient(DirectBuffer frame, int offset, int length) {
+        if (!isForThisGroup(frame, offset, length)) {
+            return isHelloToAnotherCluster(length) ? HELLO_TO_ANOTHER_CLUSTER : -1;
+        }
+        if (received.sender() != 0) {
+            return drop(DropReason.SENDER);
+        }
+        if (isAnotherLife()) {
+            return drop(DropReason.RECEIVER_INCARNATION);
+        }
+        return shaped(Speaker.CLIENT);
+    }
+
+    /** The frame admitted last. */
+    public ReceivedFrame admitted() {
+        return received;
+    }
+
+    private boolean isForThisGroup(DirectBuffer frame, int offset, int length) {
+        if (!received.wrap(frame, offset, length)) {
+            return refuse(DropReason.SHORT);
+        }
+        if (!received.isOfSchema()) {
+            return refuse(DropReason.SCHEMA);
+        }
+        if (!received.isOfGroup(envelope)) {
+            events.onRefused(received.sender(), Refusal.OTHER_CLUSTER);
+            return refuse(DropReason.CLUSTER);
+        }
+        // A client that only knows an address means whoever is there.
+        boolean isMine =
+                received.receiver() == envelope.nodeId() || (received.receiver() == 0 && received.sender() == 0);
+        return isMine || refuse(DropReason.RECEIVER);
+    }
+
+    private boolean isHelloToAnotherCluster(int length) {
+        return length >= Envelope.LENGTH
+                && received.isOfSchema()
+                && received.clusterId() != envelope.clusterId()
+                && received.sender() == 0
+                && received.template() == ClientHelloDecoder.TEMPLATE_ID;
+    }
+
+    private int shaped(Speaker speaker) {
+        if (!received.isSpokenBy(speaker)) {
+            return drop(DropReason.TEMPLATE);
+        }
+        return received.isWhole(speaker) ? received.template() : drop(DropReason.MALFORMED);
+    }
+
+    private boolean isOfThisLife(int sender) {
+        long life = received.senderIncarnation();
+        boolean isPossible = life >= 1 && Plausible.isCount(life);
+        Verdict verdict = isPossible ? envelope.lives().judge(sender, life, received.senderOrigin()) : Verdict.OLDER;
+        if (verdict == Verdict.NEWER) {
+            events.onReborn(sender);
+        } else if (verdict != Verdict.KNOWN && verdict != Verdict.FIRST) {
+            versions.onRefused(sender, received.version());
+            events.onRefused(sender, refusalOf(verdict));
+            return refuse(DropReason.SENDER_INCARNATION);
+        }
+        return isForThisLife(sender);
+    }
+
+    private boolean isForThisLife(int sender) {
+        long meant = received.receiverIncarnation();
+        Verdict verdict = envelope.own().onAddressed(sender, meant);
+        if (verdict == Verdict.KNOWN) {
+            return true;
+        }
+        if (verdict != Verdict.NEWER && envelope.own().onObjection(sender, meant, verdict)) {
+            events.onRefusedBy(sender, refusalOf(verdict));
+        } else {
+            events.onMistaken(sender);
+        }
+        return refuse(DropReason.RECEIVER_INCARNATION);
+    }
+
+    private static Refusal refusalOf(Verdict verdict) {
+        return switch (verdict) {
+            case OTHER_DIRECTORY -> Refusal.OTHER_DATA;
+            case TWICE -> Refusal.TWICE;
+            default -> Refusal.OLDER_DATA;
+        };
+    }
+
+    private int drop(DropReason reason) {
+        counters.dropped(reason);
+        return -1;
+    }
+
+    private boolean refuse(DropReason reason) {
+        counters.dropped(reason);
+        return false;
+    }
+
+    private boolean isAnotherLife() {
+        long meant = received.receiverIncarnation();
+        return meant != 0 && meant != envelope.incarnation();
+    }
+
+    private boolean isMember(int id) {
+        for (int member : memberIds) {
+            if (member == id) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

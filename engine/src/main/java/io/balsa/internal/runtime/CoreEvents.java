@@ -1,0 +1,168 @@
+package io.balsa.internal.runtime;
+
+import io.balsa.api.Membership;
+import io.balsa.api.RaftListener;
+import io.balsa.api.Refusal;
+import io.balsa.api.RoleName;
+import io.balsa.core.Raft;
+import io.balsa.core.RaftObserver;
+import io.balsa.internal.request.PendingEntries;
+import io.balsa.internal.request.ReadGrants;
+import io.balsa.internal.request.Requester;
+import io.balsa.node.Counter;
+import io.balsa.node.DropReason;
+import io.balsa.node.LoopCounters;
+import io.balsa.presence.Introductions;
+import io.balsa.presence.Presence;
+import io.balsa.presence.Refusals;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** What the core reports, counted and passed on. Loop thread. */
+final class CoreEvents implements RaftObserver, Admission.Events {
+    private final LoopCounters counters;
+    private final RaftListener listener;
+    private final Introductions introductions;
+    private final Presence presence;
+    private final Refusals refusals;
+    private @Nullable Admission admission;
+    private @Nullable PendingEntries pending;
+    private @Nullable ReadGrants grants;
+    private @Nullable Raft raft;
+    private @Nullable Membership heard;
+    private LongConsumer truncation = index -> {};
+    private long removedAt;
+
+    CoreEvents(LoopCounters counters, RaftListener listener, Introductions introductions, Presence presence) {
+        this.counters = counters;
+        this.listener = listener;
+        this.introductions = introductions;
+        this.presence = presence;
+        this.refusals = new Refusals(listener, presence, introductions);
+    }
+
+    /** The core reports its configuration while it is made, before these can be. */
+    void connect(Raft core, Admission gate, PendingEntries waiting, ReadGrants reading) {
+        raft = core;
+        admission = gate;
+        pending = waiting;
+        grants = reading;
+        gate.tellEarlierRefusal();
+        if (heard != null) {
+            gate.onMembership(heard);
+        }
+    }
+
+    /** Who looks at entries before they are removed. */
+    void onTruncation(LongConsumer before) {
+        truncation = before;
+    }
+
+    @Override
+    public void onRole(RoleName role, long term) {
+        if (role == RoleName.CANDIDATE) {
+            counters.add(Counter.ELECTIONS, 1);
+        } else if (role == RoleName.LEADER) {
+            counters.add(Counter.LEADERSHIPS, 1);
+        }
+        listener.onRole(role, term);
+    }
+
+    @Override
+    public void onLeader(int leaderId, long term) {
+        listener.onLeader(leaderId, term);
+    }
+
+    @Override
+    public void onMembership(Membership present) {
+        presence.onMembership(present);
+        listener.onMembership(present);
+    }
+
+    @Override
+    public void onContacts(Membership present, Membership reached) {
+        heard = present;
+        introductions.onContacts(reached);
+        if (admission != null) {
+            admission.onMembership(present);
+        }
+    }
+
+    @Override
+    public void onRemoved(long configurationIndex) {
+        removedAt = configurationIndex;
+    }
+
+    @Override
+    public void onReadmitted() {
+        refusals.onReadmitted();
+    }
+
+    /** Index of the configuration that removed this node; 0 while it is a member. */
+    long removedAt() {
+        return removedAt;
+    }
+
+    @Override
+    public void onTruncated(long fromIndex) {
+        truncation.accept(fromIndex);
+    }
+
+    @Override
+    public void onDropped(String why) {
+        counters.dropped(DropReason.CONTENT);
+    }
+
+    @Override
+    public void onReborn(int nodeId) {
+        refusals.onAccepted(nodeId);
+        if (pending != null && grants != null) {
+            pending.removeSource(Requester.MEMBER, nodeId);
+            grants.onReborn(nodeId);
+        }
+    }
+
+    @Override
+    public void onMistaken(int nodeId) {
+        introductions.introduceAgain(nodeId);
+    }
+
+    @Override
+    public void onHeard(int nodeId) {
+        presence.onHeard(nodeId);
+    }
+
+    @Override
+    public void onRefused(int nodeId, Refusal why) {
+        if (why == Refusal.NO_MEMBER && raft != null) {
+            raft.members().onStranger(nodeId);
+        }
+        refusals.onRefused(nodeId, why);
+    }
+
+    @Override
+    public void onHistory(int nodeId, long history) {
+        if (raft != null) {
+            raft.members().onHistory(nodeId, history);
+        }
+    }
+
+    @Override
+    public void onOtherHistory(int nodeId) {
+        if (raft != null) {
+            // So that a node which is no member here hears of this history, and reports it too.
+            raft.members().onStranger(nodeId);
+        }
+        refusals.onOtherHistory(nodeId);
+    }
+
+    @Override
+    public void onNotListed(int memberId) {
+        listener.onNotListed(memberId);
+    }
+
+    @Override
+    public void onRefusedBy(int nodeId, Refusal why) {
+        refusals.onRefusedBy(nodeId, why);
+    }
+}

@@ -1,0 +1,180 @@
+package io.balsa.internal.runtime;
+
+import io.balsa.codec.AppendReplyDecoder;
+import io.balsa.codec.ClientHelloDecoder;
+import io.balsa.codec.ClockNoticeDecoder;
+import io.balsa.codec.GoodbyeDecoder;
+import io.balsa.codec.ReadIndexReplyDecoder;
+import io.balsa.codec.ReadIndexRequestDecoder;
+import io.balsa.codec.ReadmissionDecoder;
+import io.balsa.codec.ReadmissionReplyDecoder;
+import io.balsa.codec.RepliesDecoder;
+import io.balsa.codec.RequestsDecoder;
+import io.balsa.codec.SnapshotChunkDecoder;
+import io.balsa.codec.SnapshotOfferDecoder;
+import io.balsa.codec.SnapshotRequestDecoder;
+import io.balsa.codec.VoteReplyDecoder;
+import io.balsa.core.Raft;
+import io.balsa.frame.ReceivedFrame;
+import io.balsa.internal.request.Clients;
+import io.balsa.internal.request.ClockMonitor;
+import io.balsa.internal.request.Forwards;
+import io.balsa.internal.request.PendingEntries;
+import io.balsa.internal.request.Queries;
+import io.balsa.internal.request.ReadGrants;
+import io.balsa.internal.request.RemoteRequests;
+import io.balsa.internal.request.Requester;
+import io.balsa.internal.request.SessionMessages;
+import io.balsa.node.Counter;
+import io.balsa.node.DropReason;
+import io.balsa.node.LoopCounters;
+import io.balsa.spi.TransportHandler;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Every frame that comes in, admitted and brought to whom it concerns. Loop thread. */
+final class FrameRouter implements TransportHandler {
+    private final ReadIndexRequestDecoder readIndexRequest = new ReadIndexRequestDecoder();
+    private final ReadIndexReplyDecoder readIndexReply = new ReadIndexReplyDecoder();
+    private final RepliesDecoder replies = new RepliesDecoder();
+    private final SnapshotOfferDecoder snapshotOffer = new SnapshotOfferDecoder();
+    private final SnapshotRequestDecoder snapshotRequest = new SnapshotRequestDecoder();
+    private final SnapshotChunkDecoder snapshotChunk = new SnapshotChunkDecoder();
+    private final ClientHelloDecoder hello = new ClientHelloDecoder();
+    private final Raft raft;
+    private final Admission admission;
+    private final ReceivedFrame received;
+    private final LoopCounters counters;
+    private final Edges edges;
+    private final LongFrames longFrames;
+
+    /** Whom frames concern, besides the core. */
+    record Edges(
+            RemoteRequests requests,
+            Forwards forwards,
+            Queries queries,
+            ReadGrants grants,
+            Clients clients,
+            SessionMessages messages,
+            PendingEntries pending,
+            ClockMonitor clocks,
+            @Nullable NodeSnapshots snapshots) {}
+
+    FrameRouter(Raft raft, Admission admission, LoopCounters counters, Edges edges) {
+        this.raft = raft;
+        this.admission = admission;
+        this.received = admission.admitted();
+        this.counters = counters;
+        this.edges = edges;
+        this.longFrames = new LongFrames(raft);
+    }
+
+    @Override
+    public void onPeerFrame(DirectBuffer frame, int offset, int length) {
+        counters.add(Counter.FRAMES, 1);
+        int template = admission.admitPeer(frame, offset, length);
+        if (template >= 0) {
+            longFrames.onWhole(received, frame, length);
+        }
+        switch (template) {
+            case -1 -> {}
+            case RequestsDecoder.TEMPLATE_ID -> edges.requests.onMember(received.sender(), requests(frame));
+            case RepliesDecoder.TEMPLATE_ID ->
+                edges.forwards.onReplies(
+                        received.sender(),
+                        replies.wrap(frame, received.bodyOffset(), received.blockLength(), received.version()));
+            case ReadIndexRequestDecoder.TEMPLATE_ID -> {
+                readIndexRequest.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
+                edges.grants.onQuestion(received.sender(), readIndexRequest.correlationId());
+            }
+            case ReadIndexReplyDecoder.TEMPLATE_ID -> {
+                readIndexReply.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
+                edges.queries.onReadIndex(readIndexReply.correlationId(), readIndexReply.readIndex());
+            }
+            case SnapshotOfferDecoder.TEMPLATE_ID,
+                    SnapshotRequestDecoder.TEMPLATE_ID,
+                    SnapshotChunkDecoder.TEMPLATE_ID -> onSnapshot(frame);
+            case ReadmissionDecoder.TEMPLATE_ID, ReadmissionReplyDecoder.TEMPLATE_ID ->
+                raft.members().onReadmission(received, frame);
+            case AppendReplyDecoder.TEMPLATE_ID, VoteReplyDecoder.TEMPLATE_ID -> {
+                edges.clocks.onReply(received, frame);
+                raft.onMessage(frame, offset, length);
+            }
+            case ClockNoticeDecoder.TEMPLATE_ID -> edges.clocks.onNotice(received, frame);
+            default -> raft.onMessage(frame, offset, length);
+        }
+    }
+
+    @Override
+    public void onPeerProgress(DirectBuffer frame, int offset, int length) {
+        if (admission.admitPart(frame, offset, length)) {
+            longFrames.onPart(received, frame);
+        }
+    }
+
+    @Override
+    public void onClientProgress(long clientLink) {
+        edges.clients.onProgress(clientLink);
+    }
+
+    private void onSnapshot(DirectBuffer frame) {
+        NodeSnapshots snapshots = edges.snapshots;
+        if (snapshots == null) {
+            counters.dropped(DropReason.TEMPLATE);
+            return;
+        }
+        int body = received.bodyOffset();
+        int block = received.blockLength();
+        switch (received.template()) {
+            case SnapshotOfferDecoder.TEMPLATE_ID ->
+                snapshots.onOffer(received.sender(), snapshotOffer.wrap(frame, body, block, received.version()));
+            case SnapshotRequestDecoder.TEMPLATE_ID ->
+                snapshots.onRequest(received.sender(), snapshotRequest.wrap(frame, body, block, received.version()));
+            default -> snapshots.onChunk(received.sender(), snapshotChunk.wrap(frame, body, block, received.version()));
+        }
+    }
+
+    @Override
+    public void onClientFrame(long clientLink, DirectBuffer frame, int offset, int length) {
+        counters.add(Counter.FRAMES, 1);
+        switch (admission.admitClient(frame, offset, length)) {
+            case RequestsDecoder.TEMPLATE_ID -> onClientRequests(clientLink, frame);
+            case ClientHelloDecoder.TEMPLATE_ID -> onHello(clientLink, frame);
+            case GoodbyeDecoder.TEMPLATE_ID -> onGoodbye(clientLink);
+            case Admission.HELLO_TO_ANOTHER_CLUSTER -> edges.clients.onStranger(clientLink, length);
+            default -> {}
+        }
+    }
+
+    private void onHello(long clientLink, DirectBuffer frame) {
+        hello.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
+        edges.clients.onHello(clientLink, hello);
+        if (edges.clients.find(clientLink) != null) {
+            edges.messages.onHello(clientLink, hello, received.blockLength() >= ClientHelloDecoder.BLOCK_LENGTH);
+        }
+    }
+
+    @Override
+    public void onClientGone(long clientLink) {
+        onGoodbye(clientLink);
+        edges.clients.onGone(clientLink);
+    }
+
+    private void onGoodbye(long clientLink) {
+        edges.clients.remove(clientLink);
+        edges.messages.remove(clientLink);
+        edges.pending.removeSource(Requester.CLIENT, clientLink);
+    }
+
+    private void onClientRequests(long clientLink, DirectBuffer frame) {
+        if (edges.clients.find(clientLink) == null) {
+            counters.dropped(DropReason.CLIENT);
+        } else {
+            edges.requests.onClient(clientLink, edges.clients.seenFrom(clientLink), requests(frame));
+        }
+    }
+
+    private RequestsDecoder requests(DirectBuffer frame) {
+        return edges.requests.decoder().wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
+    }
+}

@@ -1,0 +1,47 @@
+package io.balsa.internal.runtime;
+
+import io.balsa.api.Membership;
+import io.balsa.api.RaftListener;
+import io.balsa.config.LimitsConfig;
+import io.balsa.config.RaftConfig;
+import io.balsa.internal.statemachine.Service;
+import io.balsa.loop.Clocks;
+import io.balsa.snapshot.SnapshotSetup;
+import io.balsa.spi.Journal;
+import io.balsa.spi.NodeIdentity;
+import io.balsa.spi.Transport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a loop is made of. From here on it alone calls journal, transport and state machine.
+ *
+ * @param identity       of the node
+ * @param initialMembers in force while the journal holds no configuration
+ * @param listener       called on the loop thread: it must hand over and return
+ * @param snapshots      null for a node that keeps none: its log is kept whole
+ */
+public record LoopSetup(
+        NodeIdentity identity,
+        Membership initialMembers,
+        RaftConfig raft,
+        LimitsConfig limits,
+        Journal journal,
+        Transport transport,
+        Service service,
+        RaftListener listener,
+        Clocks clocks,
+        @Nullable SnapshotSetup snapshots) {
+    /** Of a node that keeps no snapshots. */
+    public LoopSetup(
+            NodeIdentity identity,
+            Membership initialMembers,
+            RaftConfig raft,
+            LimitsConfig limits,
+            Journal journal,
+            Transport transport,
+            Service service,
+            RaftListener listener,
+            Clocks clocks) {
+        this(identity, initialMembers, raft, limits, journal, transport, service, listener, clocks, null);
+    }
+}

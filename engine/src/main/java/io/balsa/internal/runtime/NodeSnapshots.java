@@ -1,0 +1,158 @@
+package io.balsa.internal.runtime;
+
+import io.balsa.codec.SnapshotChunkDecoder;
+import io.balsa.codec.SnapshotOfferDecoder;
+import io.balsa.codec.SnapshotRequestDecoder;
+import io.balsa.core.Raft;
+import io.balsa.internal.request.LoopContext;
+import io.balsa.internal.statemachine.Service;
+import io.balsa.loop.Errands;
+import io.balsa.metrics.FlightEvents;
+import io.balsa.node.Counter;
+import io.balsa.snapshot.SnapshotFetch;
+import io.balsa.snapshot.SnapshotOffers;
+import io.balsa.snapshot.SnapshotSetup;
+import io.balsa.snapshot.SnapshotSource;
+import io.balsa.snapshot.SnapshotTaker;
+import io.balsa.snapshot.UsableSnapshots;
+import io.balsa.spi.SnapshotHead;
+import io.balsa.spi.SnapshotStore;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** Snapshots in the turn of a node: when one is taken, what of the log may go, and who needs one or gives one. Loop thread. */
+final class NodeSnapshots implements SnapshotFetch.Target {
+    /** Election timeouts after which a member that sends a snapshot and falls silent is given up for another. */
+    private static final int PATIENCE = 20;
+    /** A leader waits for so much more log than is due. */
+    private static final int LEADER_PERCENT = 130;
+    /** Others that take turns. */
+    private static final int TURNS = 5;
+
+    private final LoopContext context;
+    private final SnapshotStore store;
+    private final Applier applier;
+    private final LongSupplier ids;
+    private final Errands errands;
+    private final SnapshotTaker taker;
+    private final SnapshotSource source;
+    private final SnapshotOffers offers;
+    private final SnapshotFetch fetch;
+    // One object for all turns, so that a turn allocates nothing.
+    private final Supplier<SnapshotHead> position = this::position;
+    private long purgedBefore = 1;
+
+    NodeSnapshots(LoopContext context, SnapshotSetup setup, Service service, Applier applier, LongSupplier ids) {
+        this.context = context;
+        this.applier = applier;
+        this.ids = ids;
+        store = setup.store();
+        long heartbeatNs = context.raftConfig().heartbeatIntervalNs();
+        errands = new Errands(setup.elsewhere());
+        UsableSnapshots usable = new UsableSnapshots(store, errands);
+        taker = new SnapshotTaker(store, service, errands, setup.config(), usable);
+        source = new SnapshotSource(
+                store, errands, context.links(), usable, setup.config().transferRate(), taker::want);
+        offers = new SnapshotOffers(store, errands, context.links(), source, usable, heartbeatNs);
+        fetch = new SnapshotFetch(
+                new SnapshotFetch.Parts(store, service, errands, context.links()),
+                this,
+                heartbeatNs,
+                PATIENCE * context.raftConfig().electionTimeoutNs());
+    }
+
+    Errands errands() {
+        return errands;
+    }
+
+    /** The next turn takes a snapshot. */
+    void want() {
+        taker.want();
+    }
+
+    /** Last index that the newest snapshot reflects; 0 for none. Any thread. */
+    long newestIndex() {
+        List<SnapshotHead> kept = store.list();
+        return kept.isEmpty() ? 0 : kept.getFirst().index();
+    }
+
+    /** After a turn's commands were applied. @return how much there was to do */
+    int poll() {
+        long nowNs = context.clock().nowNs();
+        int work = errands.poll();
+        taker.onApplied(applier.takeAppliedBytes());
+        if (context.raft().isTermDurable()) {
+            // A snapshot may be durable before the log that it reflects, but never before the term of its last entry
+            // (Rule 1).
+            taker.poll(nowNs, turnPercent(), position);
+        }
+        source.poll(nowNs);
+        fetch.poll(nowNs);
+        offers.poll(context.raft(), nowNs);
+        context.counters().set(Counter.SNAPSHOTS, taker.writtenCount());
+        context.counters().set(Counter.SNAPSHOT_FAILURES, taker.failedCount());
+        purge();
+        return work;
+    }
+
+    /** Nodes write one after the other, so that most of them are undisturbed at any time, and the leader last. */
+    private int turnPercent() {
+        if (context.isLeader()) {
+            return LEADER_PERCENT;
+        }
+        int self = context.raft().envelope().nodeId();
+        return 100 + self % TURNS * (LEADER_PERCENT - 100) / TURNS;
+    }
+
+    private SnapshotHead position() {
+        Raft raft = context.raft();
+        long index = applier.appliedIndex();
+        return raft.headAt(index, applier.clusterTimeMs(), ids.getAsLong());
+    }
+
+    private void purge() {
+        long neededFrom = Math.min(taker.neededFrom(), source.neededFrom());
+        // Snapshots that were fetched, and that the state machine does not have yet, may reach further than the log.
+        if (neededFrom > purgedBefore && neededFrom <= context.raft().commitIndex() + 1) {
+            purgedBefore = neededFrom;
+            context.raft().purgeBefore(neededFrom);
+        }
+    }
+
+    /** What is fetched may end with an entry of this term, and so the term is durable first (Rule 1). */
+    void onOffer(int leader, SnapshotOfferDecoder offer) {
+        Raft raft = context.raft();
+        boolean isOfLeader = offer.term() == raft.term() && raft.isTermDurable() && leader == context.leaderId();
+        if (isOfLeader && raft.admitsSnapshot(offer.index(), offer.indexTerm())) {
+            fetch.onOffer(leader, offer, context.clock().nowNs());
+        }
+    }
+
+    void onRequest(int member, SnapshotRequestDecoder request) {
+        source.onRequest(member, request, context.clock().nowNs());
+    }
+
+    void onChunk(int member, SnapshotChunkDecoder chunk) {
+        fetch.onChunk(member, chunk, context.clock().nowNs());
+    }
+
+    @Override
+    public long appliedIndex() {
+        return applier.appliedIndex();
+    }
+
+    @Override
+    public boolean isWritingSnapshot() {
+        return taker.isWriting();
+    }
+
+    @Override
+    public void install(SnapshotHead head, Runnable state) {
+        context.raft().install(head);
+        state.run();
+        applier.install(head);
+        context.counters().add(Counter.SNAPSHOTS_INSTALLED, 1);
+        new FlightEvents(context.raft().envelope().nodeId()).installed(head.index());
+    }
+}

@@ -1,0 +1,18 @@
+package io.balsa.internal.statemachine;
+
+import io.balsa.message.SessionMessage;
+
+/** Where messages of the state machine to sessions go on this node. Loop thread. */
+public interface Outbox {
+    /** Instead of a number of messages: the session is not open. */
+    long ENDED = SessionMessage.ENDED;
+
+    /** Forgets what is sent. */
+    Outbox NOWHERE = message -> {};
+
+    /** To whoever is here of that session. */
+    void send(SessionMessage message);
+
+    /** Sessions ended, or are those of a snapshot: what was sent to them may have passed by. */
+    default void onSessionsChanged() {}
+}

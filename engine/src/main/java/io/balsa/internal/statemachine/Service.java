@@ -1,0 +1,445 @@
+package io.balsa.internal.statemachine;
+
+import io.balsa.api.Command;
+import io.balsa.api.Effects;
+import io.balsa.api.Reason;
+import io.balsa.api.ResultWriter;
+import io.balsa.api.StateMachine;
+import io.balsa.api.StateSnapshot;
+import io.balsa.api.TimeReset;
+import io.balsa.codec.EntryType;
+import io.balsa.codec.SessionEntryDecoder;
+import io.balsa.config.SessionConfig;
+import io.balsa.frame.SettledCommand;
+import io.balsa.message.SessionMessage;
+import io.balsa.spi.CommandNumber;
+import io.balsa.spi.EntryFrame;
+import io.balsa.spi.SnapshotStore;
+import io.balsa.spi.TimeStamps;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Objects;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The embedder's state machine with its timers and the sessions of its clients: one state, one snapshot. Loop thread, where nothing else is
+ * said.
+ */
+public final class Service implements Effects {
+    private static final long NS_PER_MS = 1_000_000;
+    /** Calls that a client may have open by default. It may be in doubt about all of them, also about those that no leader took. */
+    private static final int USUAL_CALLS = 1 << 20;
+
+    private final StateMachine stateMachine;
+    private final SessionConfig config;
+    private final SessionEntryDecoder change = new SessionEntryDecoder();
+    private final SessionMessage message = new SessionMessage();
+    private Timers timers = new Timers();
+    private Sessions sessions = new Sessions();
+    private long appliedIndex;
+    private long appliedTerm;
+    /** Index of the last entry that was applied. {@link #appliedIndex} may be that of an earlier one. */
+    private long reachedIndex;
+
+    private long nowMs;
+    private long era;
+    private boolean isApplying;
+    private boolean isDiscarded;
+    private long begunWith;
+    private Outbox outbox = Outbox.NOWHERE;
+
+    private Service(StateMachine stateMachine, SessionConfig config) {
+        this.stateMachine = stateMachine;
+        this.config = config;
+    }
+
+    /** As {@link #of(StateMachine, SessionConfig)}, with the defaults. */
+    public static Service of(StateMachine stateMachine) {
+        return of(stateMachine, SessionConfig.DEFAULT);
+    }
+
+    /** Attaches a state machine to what it may do. Once for each state machine. */
+    public static Service of(StateMachine stateMachine, SessionConfig config) {
+        Service service = new Service(stateMachine, config);
+        stateMachine.attach(service);
+        return service;
+    }
+
+    /** Whether this one's state machine was given commands or timers by another node before. @param used what that node had; null for none */
+    public boolean isUsed(@Nullable Service used) {
+        return used != null && used.stateMachine == stateMachine && used.message.index() > 0;
+    }
+
+    /** Where messages to sessions go; nowhere unless told. Before the first entry. */
+    public void sendTo(Outbox where) {
+        outbox = where;
+    }
+
+    /** The state is that of a snapshot, whose head has this {@linkplain TimeStamps time stamp}. */
+    public void onRestored(long stamp) {
+        nowMs = TimeStamps.millis(stamp);
+        era = TimeStamps.era(stamp);
+    }
+
+    /** The cluster's time is that of the next entry: timers that are due fire. */
+    public void reach(long index, long clusterTimeMs) {
+        nowMs = Math.max(nowMs, clusterTimeMs);
+        while (isFiring()) {
+            fire(timers.takeFirst(), index);
+        }
+    }
+
+    /** As {@link #reach}, but only the first of these timers fires. @return whether others are still to fire */
+    public boolean reachOne(long index, long clusterTimeMs) {
+        nowMs = Math.max(nowMs, clusterTimeMs);
+        if (isFiring()) {
+            fire(timers.takeFirst(), index);
+        }
+        return isFiring();
+    }
+
+    /**
+     * Whether only some timers of the next entry have fired. No replica need ever be in the same state, so nobody may see it: no read, and no
+     * snapshot.
+     */
+    public boolean isFiring() {
+        return timers.nextAtMs() <= nowMs;
+    }
+
+    /** Whether the state machine has no state, from {@link #discardState} until a snapshot is in place. No entry may be applied meanwhile. */
+    public boolean isDiscarded() {
+        return isDiscarded;
+    }
+
+    /** Whether the state is that after a whole entry, so that a read or a snapshot may see it. */
+    public boolean isReadable() {
+        return !isDiscarded && !isFiring();
+    }
+
+    private void fire(long timer, long index) {
+        message.at(index);
+        isApplying = true;
+        try {
+            stateMachine.onTimer(timer, index, nowMs);
+        } finally {
+            isApplying = false;
+        }
+    }
+
+    /**
+     * Applies an entry, after {@link #reach} where a timer was due.
+     *
+     * @param entry   of any type
+     * @param command the same for the state machine
+     * @param result  receives what who waits for the entry is told
+     * @return null when a command was applied, now or before: {@link #appliedIndex} tells where; else why it was not
+     */
+    public @Nullable Reason apply(EntryFrame entry, Command command, ResultBuffer result) {
+        long stamp = entry.clusterTimeMs();
+        if (TimeStamps.era(stamp) != era) {
+            enterEra(entry.index(), stamp);
+        }
+        nowMs = Math.max(nowMs, TimeStamps.millis(stamp));
+        if (sessions.reach(sessionTimeMs())) {
+            outbox.onSessionsChanged();
+        }
+        reachedIndex = entry.index();
+        appliedIndex = reachedIndex;
+        appliedTerm = entry.term();
+        if (entry.isOnce()) {
+            return applyOnce(entry, command, result);
+        }
+        if (entry.isCommand()) {
+            apply(command, result);
+        } else if (entry.typeRaw() == EntryType.SESSION.value()) {
+            change(entry, result);
+        } else if (entry.index() == 1) {
+            begunWith = entry.sequence();
+        }
+        return null;
+    }
+
+    /** Rule 33: the first entry of a later era resets the time. Its time is not earlier where the wrong one was never committed. */
+    private void enterEra(long index, long stamp) {
+        era = TimeStamps.era(stamp);
+        timers.onEra();
+        if (TimeStamps.millis(stamp) >= nowMs) {
+            return;
+        }
+        TimeReset reset = new TimeReset(index, nowMs, TimeStamps.millis(stamp), TimeStamps.keepsDeadlines(stamp));
+        nowMs = reset.toMs();
+        timers.onReset(reset);
+        message.at(index);
+        isApplying = true;
+        try {
+            stateMachine.onTimeReset(reset);
+        } finally {
+            isApplying = false;
+        }
+    }
+
+    /** Sessions know only durations, so they go by a time that no reset sets back. */
+    private long sessionTimeMs() {
+        return nowMs + timers.setBackMs();
+    }
+
+    /** Applies a command that belongs to no session. */
+    public void apply(Command command, ResultWriter result) {
+        nowMs = Math.max(nowMs, command.clusterTimeMs());
+        message.at(command.index());
+        isApplying = true;
+        try {
+            stateMachine.apply(command, result);
+        } finally {
+            isApplying = false;
+        }
+    }
+
+    private @Nullable Reason applyOnce(EntryFrame entry, Command command, ResultBuffer result) {
+        Session session = sessions.find(entry.session());
+        if (session == null) {
+            return Reason.FORGOTTEN;
+        }
+        long number = CommandNumber.number(entry.sequence());
+        session.touch(sessionTimeMs());
+        session.release(CommandNumber.lowest(entry.sequence()));
+        if (session.isNew(number)) {
+            apply(command, result);
+            session.keep(number, entry.index(), entry.term(), result);
+            return null;
+        }
+        if (!session.isKept(number)) {
+            // Its caller gave up, and was told that it never will be.
+            return Reason.DEADLINE;
+        }
+        recall(session, number, result);
+        return null;
+    }
+
+    private void recall(Session session, long number, ResultBuffer result) {
+        appliedIndex = session.indexOf(number);
+        appliedTerm = session.termOf(number);
+        session.putResult(number, result.withoutLimit());
+    }
+
+    private void change(EntryFrame entry, ResultBuffer result) {
+        if (entry.length() < SessionEntryDecoder.BLOCK_LENGTH) {
+            return;
+        }
+        change.wrap(
+                entry.buffer(), entry.offset(), SessionEntryDecoder.BLOCK_LENGTH, SessionEntryDecoder.SCHEMA_VERSION);
+        switch (change.change()) {
+            case OPEN -> sessions.open(entry.index(), change.timeoutMs(), sessionTimeMs());
+            case SETTLE -> settle(entry, change.command(), sessions.find(change.session()), result);
+            default -> {}
+        }
+    }
+
+    private static void settle(EntryFrame entry, long number, @Nullable Session session, ResultBuffer answer) {
+        ResultBuffer result = answer.withoutLimit();
+        if (session == null || session.isReleased(number)) {
+            SettledCommand.forgotten(result);
+            return;
+        }
+        if (session.isNew(number)) {
+            session.refuse(number, entry.index(), entry.term());
+        }
+        if (session.isKept(number)) {
+            SettledCommand.applied(result, session.indexOf(number), session.termOf(number));
+            session.putResult(number, result);
+        } else {
+            SettledCommand.never(result);
+        }
+    }
+
+    /** Of the entry that applied the command that {@link #apply} was given last: an earlier one where it came again. */
+    public long appliedIndex() {
+        return appliedIndex;
+    }
+
+    /** Term of that entry. */
+    public long appliedTerm() {
+        return appliedTerm;
+    }
+
+    /** Version of the schema that the cluster's first leader spoke; 0 when an early release began the log, or it no longer says so. */
+    public long begunWith() {
+        return begunWith;
+    }
+
+    /** How many sessions are open. */
+    public int sessions() {
+        return sessions.size();
+    }
+
+    /** How many messages were sent to a session; {@link Outbox#ENDED} when it is not open. */
+    public long messagesTo(long session) {
+        Session known = sessions.find(session);
+        return known == null ? Outbox.ENDED : known.messages();
+    }
+
+    /** Of messages that wait for one client. */
+    public int messageQueueBytes() {
+        return config.messages().queueBytes();
+    }
+
+    /** Leader: whether another session may be opened. */
+    public boolean mayOpen() {
+        return sessions.size() < config.maxOpen();
+    }
+
+    /** Leader: after which time without a command a new session ends. */
+    public long sessionTimeoutMs() {
+        return config.timeoutNs() / NS_PER_MS;
+    }
+
+    /** Leader: whether a command of a session may be appended, as far as the limits of sessions say. */
+    public boolean takes(long session, long sequence) {
+        long number = CommandNumber.number(sequence);
+        long lowest = CommandNumber.lowest(sequence);
+        Session known = sessions.find(session);
+        return number - lowest <= config.maxCommands()
+                && (known == null
+                        || known.resultBytes() <= config.maxResultBytes()
+                        || makesRoom(known, number, lowest));
+    }
+
+    /** Only a command releases earlier results. So a full session takes its oldest open command, one sent again, and one that releases enough. */
+    private boolean makesRoom(Session full, long number, long lowest) {
+        return number == lowest || !full.isNew(number) || full.fitsAfterRelease(lowest, config.maxResultBytes());
+    }
+
+    /**
+     * Leader: whether it can be asked what became of that command. Every replica remembers the answer, so there is none for one that nobody can
+     * have sent.
+     */
+    public boolean maySettle(long session, long number) {
+        Session known = sessions.find(session);
+        // One that is not there has ended, or its first entry is still to be applied.
+        return known == null
+                ? session <= reachedIndex
+                : known.isAmong(Math.max(config.maxCommands(), USUAL_CALLS), number);
+    }
+
+    /** Answers a read. */
+    public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
+        stateMachine.query(query, offset, length, result);
+    }
+
+    /** When the next timer is due, in the cluster's time; {@link Long#MAX_VALUE} for never. */
+    public long nextTimerMs() {
+        return timers.nextAtMs();
+    }
+
+    @Override
+    public void schedule(long timer, long atMs) {
+        requireApplying();
+        timers.schedule(timer, Math.max(atMs, nowMs + 1));
+    }
+
+    @Override
+    public boolean cancel(long timer) {
+        requireApplying();
+        return timers.cancel(timer);
+    }
+
+    @Override
+    public boolean send(long session, DirectBuffer buffer, int offset, int length) {
+        requireApplying();
+        Objects.checkFromIndexSize(offset, length, buffer.capacity());
+        if (length > config.messages().maxLength()) {
+            throw new IllegalArgumentException("a message of " + length
+                    + " bytes is longer than balsa.sessions.max-message-length = "
+                    + config.messages().maxLength());
+        }
+        Session to = sessions.find(session);
+        if (to == null) {
+            return false;
+        }
+        to.messages(to.messages() + 1);
+        outbox.send(message.to(session, to.messages()).payload(buffer, offset, length));
+        return true;
+    }
+
+    /** At any other time the replicas would not do the same. */
+    private void requireApplying() {
+        if (!isApplying) {
+            throw new IllegalStateException(
+                    "timers are set and messages sent only while a command is applied or a timer fires");
+        }
+    }
+
+    /** All of it as it is now; null when the state machine has no snapshots. */
+    public @Nullable Snapshot snapshot() {
+        StateSnapshot state = stateMachine.snapshot();
+        return state == null ? null : new Snapshot(state, sessions.toBytes(), timers.toBytes());
+    }
+
+    /** As {@link StateMachine#canRestoreBeside}. */
+    public boolean canRestoreBeside(long snapshotBytes) {
+        return stateMachine.canRestoreBeside(snapshotBytes);
+    }
+
+    /** Makes room for {@link #restore}, which must follow. */
+    public void discardState() {
+        isDiscarded = true;
+        stateMachine.discardState();
+    }
+
+    /**
+     * Reads a snapshot beside the present state. A thread that may wait.
+     *
+     * @return puts it in place; for the loop
+     */
+    public Runnable restore(SnapshotStore.Content content) throws IOException {
+        Runnable state = stateMachine.restore(content.state());
+        Sessions restoredSessions = Sessions.of(content.sessions());
+        Timers restoredTimers = Timers.of(content.timers());
+        if (restoredSessions == null || restoredTimers == null) {
+            throw new IOException("the snapshot has sessions or timers that this release cannot read");
+        }
+        return () -> {
+            state.run();
+            isDiscarded = false;
+            sessions = restoredSessions;
+            timers = restoredTimers;
+            outbox.onSessionsChanged();
+        };
+    }
+
+    /** The whole state at one moment. Later commands do not change it. */
+    public static final class Snapshot implements AutoCloseable {
+        private final StateSnapshot state;
+        private final byte[] sessions;
+        private final byte[] timers;
+
+        private Snapshot(StateSnapshot state, byte[] sessions, byte[] timers) {
+            this.state = state;
+            this.sessions = sessions;
+            this.timers = timers;
+        }
+
+        /** As {@link StateSnapshot#isWrittenByLoop()}. */
+        public boolean isWrittenByLoop() {
+            return state.isWrittenByLoop();
+        }
+
+        /** Writes the state to {@code out}, which leads to that file, and the rest beside it. A thread that may wait. */
+        public void writeTo(OutputStream out, SnapshotStore.Writing file) throws IOException {
+            state.writeTo(out);
+            out.flush();
+            if (sessions.length > 0) {
+                file.keepSessions(sessions);
+            }
+            if (timers.length > 0) {
+                file.keepTimers(timers);
+            }
+        }
+
+        @Override
+        public void close() {
+            state.close();
+        }
+    }
+}

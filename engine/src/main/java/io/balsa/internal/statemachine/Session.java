@@ -1,0 +1,69 @@
+package io.balsa.internal.statemachine;
+
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** What is remembered of one client. A part of the replicated state. Loop thread. */
+final class Session extends KeptCommands {
+    private static final int HEADER_LENGTH = 3 * Long.BYTES;
+
+    final long id;
+    /** Its key in the queue of {@link Sessions}: never later than {@link #endsAtMs}. Not replicated. */
+    long queuedEndMs;
+
+    private final long timeoutMs;
+    private long activeMs;
+    private long messages;
+
+    Session(long id, long timeoutMs, long nowMs) {
+        this.id = id;
+        this.timeoutMs = timeoutMs;
+        this.activeMs = nowMs;
+    }
+
+    /** The client sent something. */
+    void touch(long nowMs) {
+        activeMs = Math.max(activeMs, nowMs);
+    }
+
+    /** How many messages were sent to it: the number of the newest. */
+    long messages() {
+        return messages;
+    }
+
+    void messages(long sent) {
+        messages = sent;
+    }
+
+    /** When it ends unless the client sends something. */
+    long endsAtMs() {
+        return activeMs + timeoutMs;
+    }
+
+    @Override
+    long length() {
+        return HEADER_LENGTH + super.length();
+    }
+
+    @Override
+    void write(ByteBuffer into) {
+        into.putLong(id).putLong(timeoutMs).putLong(activeMs);
+        super.write(into);
+    }
+
+    /**
+     * Reads what {@link #write} wrote behind the id.
+     *
+     * @throws java.nio.BufferUnderflowException when these bytes are no session; so does an {@link IllegalArgumentException} say
+     */
+    static Session read(long id, ByteBuffer from) {
+        Session session = new Session(id, from.getLong(), from.getLong());
+        session.readCommands(from);
+        return session;
+    }
+
+    /** Only for the cache of the last session. */
+    static boolean is(@Nullable Session session, long id) {
+        return session != null && session.id == id;
+    }
+}

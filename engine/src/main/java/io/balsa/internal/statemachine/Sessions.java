@@ -1,0 +1,152 @@
+package io.balsa.internal.statemachine;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The open sessions, by the index of the entry that opened each. A part of the replicated state. Loop thread. */
+final class Sessions {
+    /** Behind the sessions, in the place of an id: for each session that was sent messages, its id and how many. */
+    private static final long MESSAGES = 0;
+
+    private static final int MESSAGES_LENGTH = 2 * Long.BYTES;
+
+    /** A busy client makes its slots again after each time. */
+    private static final long TRIM_INTERVAL_MS = 60_000;
+
+    private final Long2ObjectHashMap<Session> byId = new Long2ObjectHashMap<>();
+    /**
+     * Every open session, by the time at which it would have ended when it was queued. A command only moves that time on, so it does not touch
+     * the queue: a session that reaches the head and is still alive is queued again.
+     */
+    private final PriorityQueue<Session> byEnd =
+            new PriorityQueue<>(Comparator.comparingLong(session -> session.queuedEndMs));
+
+    private @Nullable Session recent;
+    /** No session ends before, and none has slots to give back. */
+    private long nextLookMs = Long.MAX_VALUE;
+
+    private long trimmedAtMs;
+    private long visits;
+
+    int size() {
+        return byId.size();
+    }
+
+    @Nullable
+    Session find(long id) {
+        if (!Session.is(recent, id)) {
+            recent = byId.get(id);
+        }
+        return recent;
+    }
+
+    void open(long id, long timeoutMs, long nowMs) {
+        add(new Session(id, timeoutMs, nowMs));
+        nextLookMs = Math.min(nextLookMs, nowMs + TRIM_INTERVAL_MS);
+    }
+
+    private void add(Session session) {
+        byId.put(session.id, session);
+        enqueue(session);
+        nextLookMs = Math.min(nextLookMs, session.endsAtMs());
+    }
+
+    private void enqueue(Session session) {
+        session.queuedEndMs = session.endsAtMs();
+        byEnd.add(session);
+    }
+
+    /** Ends the sessions whose time is over. @return whether there were any */
+    boolean reach(long nowMs) {
+        if (nowMs < nextLookMs) {
+            return false;
+        }
+        recent = null;
+        int before = byId.size();
+        while (nextEndMs() <= nowMs && !byEnd.isEmpty()) {
+            Session first = byEnd.remove();
+            visits++;
+            if (first.endsAtMs() <= nowMs) {
+                byId.remove(first.id);
+            } else {
+                enqueue(first);
+            }
+        }
+        if (nowMs - trimmedAtMs >= TRIM_INTERVAL_MS) {
+            trimmedAtMs = nowMs;
+            visits += byId.size();
+            byId.values().forEach(Session::trim);
+        }
+        nextLookMs = Math.min(nextEndMs(), trimmedAtMs + TRIM_INTERVAL_MS);
+        return byId.size() < before;
+    }
+
+    /** No session ends before this time. */
+    private long nextEndMs() {
+        Session first = byEnd.peek();
+        return first == null ? Long.MAX_VALUE : first.queuedEndMs;
+    }
+
+    /** How often {@link #reach} has looked at a session: the measure of its work. */
+    long visits() {
+        return visits;
+    }
+
+    /** All of them as bytes, in the order of their ids; none for none. */
+    byte[] toBytes() {
+        List<Session> open = byId.values().stream()
+                .sorted(Comparator.comparingLong(session -> session.id))
+                .toList();
+        List<Session> sent =
+                open.stream().filter(session -> session.messages() > 0).toList();
+        long length = open.stream().mapToLong(Session::length).sum();
+        long messagesLength = sent.isEmpty() ? 0 : Long.BYTES + (long) sent.size() * MESSAGES_LENGTH;
+        ByteBuffer bytes = buffer(new byte[Math.toIntExact(length + messagesLength)]);
+        open.forEach(session -> session.write(bytes));
+        if (!sent.isEmpty()) {
+            bytes.putLong(MESSAGES);
+            sent.forEach(session -> bytes.putLong(session.id).putLong(session.messages()));
+        }
+        return bytes.array();
+    }
+
+    /** @return null when these bytes are no sessions */
+    static @Nullable Sessions of(byte[] content) {
+        Sessions sessions = new Sessions();
+        ByteBuffer bytes = buffer(content);
+        try {
+            while (bytes.hasRemaining()) {
+                long id = bytes.getLong();
+                if (id == MESSAGES) {
+                    sessions.readMessages(bytes);
+                } else {
+                    sessions.add(Session.read(id, bytes));
+                }
+            }
+        } catch (BufferUnderflowException | IllegalArgumentException damaged) {
+            return null;
+        }
+        return sessions;
+    }
+
+    private void readMessages(ByteBuffer from) {
+        while (from.hasRemaining()) {
+            long id = from.getLong();
+            Session session = find(id);
+            if (session == null) {
+                throw new IllegalArgumentException("messages to session " + id + ", which there is not");
+            }
+            session.messages(from.getLong());
+        }
+    }
+
+    private static ByteBuffer buffer(byte[] content) {
+        return ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
+    }
+}

@@ -1,0 +1,182 @@
+package io.balsa.internal.runtime;
+
+import io.balsa.api.Command;
+import io.balsa.api.Effects;
+import io.balsa.api.ResultWriter;
+import io.balsa.api.StateMachine;
+import io.balsa.api.StateSnapshot;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Adds numbers up: a command is eight bytes, its result the sum so far, and a query asks for the sum. */
+final class Adder implements StateMachine {
+    static final long POISON = -666;
+
+    final List<Long> added = new ArrayList<>();
+    /** Commands that are shorter. */
+    int refused;
+    /** Bytes that make snapshots longer. */
+    int padding;
+    /** Bytes that make the answers to queries longer. */
+    int answerPadding;
+    /** While the machine has too few files, for instance. */
+    boolean failsToRestore;
+
+    int failedRestores;
+    /** Whether it has room for one state only. */
+    boolean discards;
+
+    int discarded;
+    /** Runs within every command, query and timer: what takes the machine its time, for instance. */
+    Runnable labour = () -> {};
+
+    private long sum;
+    private long lastIndex;
+    private @Nullable Effects effects;
+
+    /** The command that adds a number. */
+    static byte[] add(long number) {
+        byte[] command = new byte[Long.BYTES];
+        new UnsafeBuffer(command).putLong(0, number, ByteOrder.LITTLE_ENDIAN);
+        return command;
+    }
+
+    /** The command that has a number added after some time. */
+    static byte[] addLater(long number, long delayMs) {
+        byte[] command = new byte[2 * Long.BYTES];
+        UnsafeBuffer buffer = new UnsafeBuffer(command);
+        buffer.putLong(0, number, ByteOrder.LITTLE_ENDIAN);
+        buffer.putLong(Long.BYTES, delayMs, ByteOrder.LITTLE_ENDIAN);
+        return command;
+    }
+
+    /** The command that adds a number and sends a session so many messages with the sum; 0 for that of the command. */
+    static byte[] addAndTell(long number, long session, long messages) {
+        byte[] command = new byte[3 * Long.BYTES];
+        UnsafeBuffer buffer = new UnsafeBuffer(command);
+        buffer.putLong(0, number, ByteOrder.LITTLE_ENDIAN);
+        buffer.putLong(Long.BYTES, session, ByteOrder.LITTLE_ENDIAN);
+        buffer.putLong(2 * Long.BYTES, messages, ByteOrder.LITTLE_ENDIAN);
+        return command;
+    }
+
+    private void tell(Command command) {
+        long session = command.buffer().getLong(command.offset() + Long.BYTES, ByteOrder.LITTLE_ENDIAN);
+        long messages = command.buffer().getLong(command.offset() + 2 * Long.BYTES, ByteOrder.LITTLE_ENDIAN);
+        UnsafeBuffer message = new UnsafeBuffer(new byte[Long.BYTES]);
+        message.putLong(0, sum, ByteOrder.LITTLE_ENDIAN);
+        for (long i = 0; i < messages; i++) {
+            Objects.requireNonNull(effects).send(session == 0 ? command.session() : session, message, 0, Long.BYTES);
+        }
+    }
+
+    @Override
+    public void attach(Effects given) {
+        effects = given;
+    }
+
+    @Override
+    public void onTimer(long timer, long index, long clusterTimeMs) {
+        labour.run();
+        sum += timer;
+        added.add(timer);
+    }
+
+    long sum() {
+        return sum;
+    }
+
+    @Override
+    public void apply(Command command, ResultWriter result) {
+        labour.run();
+        long number;
+        try {
+            number = command.buffer().getLong(command.offset(), ByteOrder.LITTLE_ENDIAN);
+        } catch (IndexOutOfBoundsException e) {
+            refused++;
+            return;
+        }
+        if (number == POISON) {
+            throw new IllegalArgumentException("poison");
+        }
+        if (command.index() <= lastIndex) {
+            throw new IllegalStateException("index " + command.index() + " after " + lastIndex);
+        }
+        lastIndex = command.index();
+        if (command.length() == 2 * Long.BYTES) {
+            long delayMs = command.buffer().getLong(command.offset() + Long.BYTES, ByteOrder.LITTLE_ENDIAN);
+            Objects.requireNonNull(effects).schedule(number, command.clusterTimeMs() + delayMs);
+            return;
+        }
+        sum += number;
+        added.add(number);
+        result.putLong(sum);
+        if (command.length() == 3 * Long.BYTES) {
+            tell(command);
+        }
+    }
+
+    @Override
+    public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
+        labour.run();
+        if (length > 0 && query.getByte(offset) == 'x') {
+            throw new IllegalArgumentException("cannot answer");
+        }
+        result.putLong(sum);
+        result.putBytes(new UnsafeBuffer(new byte[answerPadding]), 0, answerPadding);
+    }
+
+    @Override
+    public StateSnapshot snapshot() {
+        long sumThen = sum;
+        long indexThen = lastIndex;
+        return out -> {
+            DataOutputStream data = new DataOutputStream(out);
+            data.writeLong(sumThen);
+            data.writeLong(indexThen);
+            data.write(new byte[padding]);
+        };
+    }
+
+    @Override
+    public Runnable restore(InputStream state) throws IOException {
+        if (failsToRestore) {
+            failedRestores++;
+            throw new IOException("too many open files");
+        }
+        DataInputStream data = new DataInputStream(state);
+        long sumThen = data.readLong();
+        long indexThen = data.readLong();
+        return () -> {
+            sum = sumThen;
+            lastIndex = indexThen;
+            added.clear();
+        };
+    }
+
+    @Override
+    public boolean canRestoreBeside(long snapshotBytes) {
+        return !discards;
+    }
+
+    /** A sum that no test expects shows who reads it. */
+    @Override
+    public void discardState() {
+        discarded++;
+        sum = Long.MIN_VALUE;
+    }
+
+    @Override
+    public long stateHash() {
+        return sum;
+    }
+}

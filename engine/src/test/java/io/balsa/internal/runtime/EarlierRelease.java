@@ -1,0 +1,25 @@
+package io.balsa.internal.runtime;
+
+import io.balsa.codec.MessageHeaderEncoder;
+import io.balsa.spi.Transport;
+import java.lang.reflect.Proxy;
+import java.util.function.UnaryOperator;
+import org.agrona.MutableDirectBuffer;
+
+/** Lets a node pass for one of an earlier release: its frames to members name an earlier version of the schema. */
+final class EarlierRelease {
+    private EarlierRelease() {}
+
+    /** For {@link TurnedCluster#aroundTransports}. */
+    static UnaryOperator<Transport> speaking(int version) {
+        return transport -> (Transport) Proxy.newProxyInstance(
+                Transport.class.getClassLoader(), new Class<?>[] {Transport.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("send")) {
+                        new MessageHeaderEncoder()
+                                .wrap((MutableDirectBuffer) arguments[1], (Integer) arguments[2])
+                                .version(version);
+                    }
+                    return method.invoke(transport, arguments);
+                });
+    }
+}

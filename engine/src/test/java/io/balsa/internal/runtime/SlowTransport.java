@@ -1,0 +1,109 @@
+package io.balsa.internal.runtime;
+
+import io.balsa.api.Membership;
+import io.balsa.codec.SnapshotChunkDecoder;
+import io.balsa.frame.ReceivedFrame;
+import io.balsa.spi.Transport;
+import io.balsa.spi.TransportHandler;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.agrona.DirectBuffer;
+
+/** A transport whose incoming links are {@link SlowLink}s. */
+final class SlowTransport implements Transport, TransportHandler {
+    static final int UNLIMITED = 1 << 28;
+
+    int bytesPerTurn = UNLIMITED;
+    /** Of snapshot chunks that were sent to this node. */
+    long chunkBytes;
+
+    /** Every link that a client ever sent over. */
+    final Set<Long> clientLinks = new TreeSet<>();
+
+    private final Transport inner;
+    private final Map<Integer, SlowLink> members = new TreeMap<>();
+    private final Map<Long, SlowLink> clients = new TreeMap<>();
+    private final ReceivedFrame received = new ReceivedFrame();
+
+    SlowTransport(Transport inner) {
+        this.inner = inner;
+    }
+
+    @Override
+    public int poll(TransportHandler handler, int limit) {
+        int work = inner.poll(this, limit);
+        members.values().forEach(link -> link.turn(bytesPerTurn, handler::onPeerFrame, handler::onPeerProgress));
+        clients.forEach((id, link) -> link.turn(
+                bytesPerTurn,
+                (frame, offset, length) -> handler.onClientFrame(id, frame, offset, length),
+                (_, _, _) -> handler.onClientProgress(id)));
+        return work;
+    }
+
+    @Override
+    public void onPeerFrame(DirectBuffer frame, int offset, int length) {
+        received.wrap(frame, offset, length);
+        chunkBytes += received.template() == SnapshotChunkDecoder.TEMPLATE_ID ? length : 0;
+        members.computeIfAbsent(received.sender(), _ -> new SlowLink()).add(frame, offset, length);
+    }
+
+    @Override
+    public void onClientFrame(long clientLink, DirectBuffer frame, int offset, int length) {
+        clientLinks.add(clientLink);
+        clients.computeIfAbsent(clientLink, _ -> new SlowLink()).add(frame, offset, length);
+    }
+
+    @Override
+    public void onClientGone(long clientLink) {
+        clients.remove(clientLink);
+    }
+
+    @Override
+    public void connect(Membership membership) {
+        inner.connect(membership);
+    }
+
+    @Override
+    public boolean send(int nodeId, DirectBuffer frame, int offset, int length) {
+        return inner.send(nodeId, frame, offset, length);
+    }
+
+    @Override
+    public boolean send(
+            int nodeId,
+            DirectBuffer head,
+            int headOffset,
+            int headLength,
+            DirectBuffer body,
+            int bodyOffset,
+            int bodyLength) {
+        return inner.send(nodeId, head, headOffset, headLength, body, bodyOffset, bodyLength);
+    }
+
+    @Override
+    public boolean reply(long clientLink, DirectBuffer frame, int offset, int length) {
+        return inner.reply(clientLink, frame, offset, length);
+    }
+
+    @Override
+    public void disconnect(long clientLink) {
+        inner.disconnect(clientLink);
+    }
+
+    @Override
+    public int flush() {
+        return inner.flush();
+    }
+
+    @Override
+    public int maxFrameLength() {
+        return inner.maxFrameLength();
+    }
+
+    @Override
+    public void close() {
+        inner.close();
+    }
+}

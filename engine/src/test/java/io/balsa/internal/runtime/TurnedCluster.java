@@ -1,0 +1,367 @@
+package io.balsa.internal.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.api.ClockEvent;
+import io.balsa.api.Member;
+import io.balsa.api.Membership;
+import io.balsa.api.Outcome;
+import io.balsa.api.RaftListener;
+import io.balsa.api.RemovedException;
+import io.balsa.api.RoleName;
+import io.balsa.config.LimitsConfig;
+import io.balsa.config.LoopConfig;
+import io.balsa.config.RaftConfig;
+import io.balsa.config.SnapshotConfig;
+import io.balsa.internal.client.CallDesk;
+import io.balsa.internal.client.CallForms;
+import io.balsa.internal.client.ClientLoop;
+import io.balsa.internal.client.ClientSettings;
+import io.balsa.internal.client.ClusterCalls;
+import io.balsa.internal.statemachine.Service;
+import io.balsa.loop.Clocks;
+import io.balsa.node.Counter;
+import io.balsa.offline.OfflineLog;
+import io.balsa.snapshot.SnapshotRestore;
+import io.balsa.snapshot.SnapshotSetup;
+import io.balsa.spi.Journal;
+import io.balsa.spi.NodeIdentity;
+import io.balsa.spi.SnapshotHead;
+import io.balsa.spi.SnapshotStore;
+import io.balsa.spi.Transport;
+import io.balsa.testing.MemoryDisk;
+import io.balsa.testing.MemoryJournal;
+import io.balsa.testing.MemoryNetwork;
+import io.balsa.testing.MemorySnapshotStore;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Whole nodes in one thread: their loops are turned one after the other, and time passes in steps. Same run every time. */
+final class TurnedCluster {
+    private static final long STEP_NS = 1_000_000;
+    private static final int MAX_STEPS = 20_000;
+    private static final long ABSENCE_NS = 1_200_000_000;
+
+    final ManualClock clock = new ManualClock();
+    final MemoryNetwork network = new MemoryNetwork();
+    final Map<Integer, Node> nodes = new TreeMap<>();
+    /** Wraps the transport of each node that starts from now on. */
+    UnaryOperator<Transport> aroundTransports = UnaryOperator.identity();
+
+    /** Makes the listener of each node that starts from now on, by its id. */
+    IntFunction<RaftListener> listeners = id -> new RaftListener() {
+        @Override
+        public void onClock(ClockEvent event, long ms) {
+            clockEvents(id).add(event);
+        }
+    };
+
+    /** By how much the wall clocks of single nodes are ahead, by id. */
+    final Map<Integer, Long> skewMs = new TreeMap<>();
+
+    private final Map<Integer, MemoryDisk> disks = new TreeMap<>();
+    private final Map<Integer, List<ClockEvent>> clockEvents = new TreeMap<>();
+    private final RaftConfig raft;
+    private final LimitsConfig limits;
+    private final int size;
+    private int lives;
+    private long operatorMs = Duration.ofDays(20_000).toMillis();
+    private final Map<Integer, MemorySnapshotStore> stores = new TreeMap<>();
+    private @Nullable SnapshotConfig snapshots;
+
+    /** One node of the cluster in one life. */
+    final class Node {
+        final int id;
+        final Adder adder = new Adder();
+        final MemoryJournal journal;
+        final Transport transport;
+        final NodeLoop loop;
+        final CallForms calls;
+        final ClusterCalls cluster;
+        /** How long its longest turn took so far, by the clock of the cluster. */
+        long longestTurnNs;
+        /** What made it end by itself. */
+        @Nullable
+        RemovedException removal;
+
+        Node(int id, Membership initial) {
+            this.id = id;
+            this.journal = new MemoryJournal(disks.computeIfAbsent(id, unused -> new MemoryDisk()));
+            this.transport = aroundTransports.apply(network.transport(id));
+            Service service = Service.of(adder);
+            this.loop = new NodeLoop(new LoopSetup(
+                    new NodeIdentity("test", 0, id),
+                    initial,
+                    raft,
+                    limits,
+                    journal,
+                    transport,
+                    service,
+                    listeners.apply(id),
+                    skewed(id, clock.clocks(31L * id + 1009L * lives++)),
+                    setup(id, journal, service)));
+            this.calls = loop.desk().forms();
+            this.cluster = new ClusterCalls(calls);
+        }
+
+        CompletableFuture<Outcome> add(long number) {
+            return calls.call(CallForms.SUBMIT, new UnsafeBuffer(Adder.add(number)), 0, Long.BYTES);
+        }
+
+        CompletableFuture<Outcome> submit(byte[] command) {
+            return calls.call(CallForms.SUBMIT, new UnsafeBuffer(command), 0, command.length);
+        }
+
+        CompletableFuture<Outcome> sum() {
+            return calls.call(CallForms.QUERY, new UnsafeBuffer(new byte[0]), 0, 0);
+        }
+
+        boolean isLeader() {
+            return loop.raft().role() == RoleName.LEADER;
+        }
+
+        long count(Counter counter) {
+            return loop.counters().get(counter);
+        }
+
+        void turn() {
+            long beganNs = clock.nowNs();
+            try {
+                loop.turn();
+            } catch (RemovedException e) {
+                removal = e;
+                nodes.remove(id);
+                loop.finish(false);
+            }
+            longestTurnNs = Math.max(longestTurnNs, clock.nowNs() - beganNs);
+            loop.desk().completions().drain();
+        }
+    }
+
+    TurnedCluster(int size) {
+        this(size, TestConfigs.raft(), TestConfigs.limits());
+    }
+
+    TurnedCluster(int size, RaftConfig raft, LimitsConfig limits) {
+        this.size = size;
+        this.raft = raft;
+        this.limits = limits;
+        for (int id = 1; id <= size; id++) {
+            start(id);
+        }
+    }
+
+    /** What a node reported in all its lives, unless {@link #listeners} was replaced. */
+    List<ClockEvent> clockEvents(int id) {
+        return clockEvents.computeIfAbsent(id, unused -> new ArrayList<>());
+    }
+
+    private Clocks skewed(int id, Clocks right) {
+        return new Clocks(right.monotonic(), () -> right.wall().time() + skewMs.getOrDefault(id, 0L), right.random());
+    }
+
+    /** All nodes start anew, with journals that keep notes. */
+    void keepNotes() {
+        for (Node node : List.copyOf(nodes.values())) {
+            kill(node);
+            disks.computeIfAbsent(node.id, unused -> new MemoryDisk()).keepNotes();
+            start(node.id);
+        }
+    }
+
+    /** Nodes that start from now on keep snapshots. */
+    void keepSnapshots(SnapshotConfig config) {
+        snapshots = config;
+    }
+
+    MemorySnapshotStore store(int id) {
+        return stores.computeIfAbsent(id, unused -> new MemorySnapshotStore());
+    }
+
+    private @Nullable SnapshotSetup setup(int id, Journal journal, Service service) {
+        if (snapshots == null) {
+            return null;
+        }
+        long firstIndex = journal.recovered().firstIndex();
+        SnapshotHead restored = SnapshotRestore.newest(store(id), firstIndex, service);
+        return new SnapshotSetup(store(id), restored, snapshots, Runnable::run);
+    }
+
+    Node start(int id) {
+        return start(id, MemoryNetwork.membership(size));
+    }
+
+    /** The next life of a node that does not run begins with nothing. @return what puts back what was there */
+    Runnable takeDirectory(int id) {
+        MemoryDisk disk = disks.remove(id);
+        MemorySnapshotStore store = stores.remove(id);
+        return () -> {
+            disks.put(id, disk);
+            stores.put(id, store == null ? new MemorySnapshotStore() : store);
+        };
+    }
+
+    /** The next life of a node that does not run begins with a new directory, which keeps notes. */
+    void empty(int id) {
+        takeDirectory(id);
+        disks.computeIfAbsent(id, unused -> new MemoryDisk()).keepNotes();
+    }
+
+    /** An empty node that knows nobody but itself, and does not vote before others take it for who it is. */
+    Node join(int id) {
+        disks.computeIfAbsent(id, unused -> new MemoryDisk()).keepNotes();
+        return start(id, new Membership(List.of(), List.of(), List.of(member(id))));
+    }
+
+    /** A remote client, which the test turns. */
+    ClientLoop client(CallDesk desk) {
+        return new ClientLoop(
+                new ClientSettings(
+                        "test",
+                        0,
+                        List.of(MemoryNetwork.address(1), MemoryNetwork.address(2)),
+                        TestConfigs.limits(),
+                        LoopConfig.builder().build(),
+                        new ClientSettings.Times(100 * STEP_NS, 50 * STEP_NS, 200 * STEP_NS)),
+                network.client(),
+                desk,
+                clock::nowNs,
+                4711);
+    }
+
+    static Member member(int id) {
+        return new Member(id, MemoryNetwork.address(id), Member.DEFAULT_PRIORITY);
+    }
+
+    Node start(int id, Membership initial) {
+        Node node = new Node(id, initial);
+        nodes.put(id, node);
+        return node;
+    }
+
+    /** The node is gone at once, as by a crash of its process; what it wrote stays. */
+    void kill(Node node) {
+        nodes.remove(node.id);
+        node.journal.close();
+        node.transport.close();
+    }
+
+    /** An operator goes from machine to machine, and needs a minute for each. Clients do not see all of it pass. */
+    private long wallMs() {
+        clock.advanceNs(ABSENCE_NS);
+        operatorMs += Duration.ofMinutes(1).toMillis();
+        return operatorMs;
+    }
+
+    /** All nodes are gone for good, and others begin with a backup: the newest snapshot of that store. */
+    void restore(MemorySnapshotStore backups) throws IOException {
+        SnapshotHead backup = backups.list().getFirst();
+        List.copyOf(nodes.values()).forEach(this::kill);
+        for (int id = 1; id <= size; id++) {
+            MemoryDisk disk = new MemoryDisk();
+            disks.put(id, disk);
+            stores.put(id, new MemorySnapshotStore());
+            try (SnapshotStore.Content content = backups.open(backup);
+                    MemoryJournal journal = new MemoryJournal(disk, store(id))) {
+                new OfflineLog(journal, this::wallMs).beginWith(backup, content, MemoryNetwork.membership(size));
+            }
+            start(id);
+        }
+    }
+
+    /** The directory of a node that does not run is replaced by a new one with notes, which begins with the newest snapshot of that store. */
+    void restore(int id, MemorySnapshotStore backups, Membership members) throws IOException {
+        SnapshotHead backup = backups.list().getFirst();
+        empty(id);
+        try (SnapshotStore.Content content = backups.open(backup);
+                MemoryJournal journal = open(id)) {
+            new OfflineLog(journal, this::wallMs).beginWith(backup, content, members);
+        }
+    }
+
+    /** All others are gone for good, and this one, which does not run, becomes a cluster of its own. */
+    void recover(int id) throws IOException {
+        List.copyOf(nodes.values()).forEach(this::kill);
+        Membership alone = Membership.of(List.of(member(id)));
+        try (MemoryJournal journal = open(id)) {
+            new OfflineLog(journal, this::wallMs).appendMembers(alone);
+        }
+        start(id, alone);
+    }
+
+    /** The journal of a node that does not run. */
+    MemoryJournal open(int id) {
+        return new MemoryJournal(Objects.requireNonNull(disks.get(id)), store(id));
+    }
+
+    void turn() {
+        List.copyOf(nodes.values()).forEach(Node::turn);
+        clock.advanceNs(STEP_NS);
+    }
+
+    void turns(int count) {
+        for (int i = 0; i < count; i++) {
+            turn();
+        }
+    }
+
+    void until(String what, BooleanSupplier condition) {
+        for (int step = 0; step < MAX_STEPS; step++) {
+            if (condition.getAsBoolean()) {
+                return;
+            }
+            turn();
+        }
+        assertThat(condition.getAsBoolean()).as(what).isTrue();
+    }
+
+    /** Turns until there is one leader that all follow and that committed in its term. */
+    Node leader() {
+        until(
+                "a leader",
+                () -> nodes.values().stream().filter(Node::isLeader).count() == 1
+                        && nodes.values().stream().allMatch(this::isFollowing));
+        return nodes.values().stream().filter(Node::isLeader).findFirst().orElseThrow();
+    }
+
+    /** The first command of a process waits until its session is open. */
+    void openSession(Node node) {
+        assertThat(outcome(node.add(0)).isApplied()).isTrue();
+    }
+
+    Node follower() {
+        Node leader = leader();
+        return nodes.values().stream()
+                .filter(node -> node != leader)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    <T> T outcome(CompletableFuture<T> future) {
+        until("an outcome", future::isDone);
+        return future.join();
+    }
+
+    /** Whoever does not vote need not follow. */
+    private boolean isFollowing(Node node) {
+        if (node.loop.raft().membership().voters().stream().noneMatch(voter -> voter.id() == node.id)) {
+            return true;
+        }
+        Node leader = nodes.get(node.loop.raft().leaderId());
+        return leader != null
+                && leader.isLeader()
+                && leader.loop.raft().term() == node.loop.raft().term()
+                && node.loop.raft().commitIndex() >= leader.loop.raft().readIndex();
+    }
+}

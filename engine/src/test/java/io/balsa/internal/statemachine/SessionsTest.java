@@ -1,0 +1,66 @@
+package io.balsa.internal.statemachine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+class SessionsTest {
+    private static final int MANY = 20_000;
+
+    @Test
+    void sessionsThatEndOneByOneCostLinearWork() {
+        Sessions sessions = new Sessions();
+        for (int id = 1; id <= MANY; id++) {
+            sessions.open(id, MANY, id);
+        }
+        for (int id = 1; id <= MANY; id++) {
+            assertThat(sessions.reach(MANY + id)).isTrue();
+            assertThat(sessions.size()).isEqualTo(MANY - id);
+        }
+        assertThat(sessions.visits()).isEqualTo(MANY);
+    }
+
+    @Test
+    void aBusySessionIsVisitedOnceForEachTimeout() {
+        Sessions sessions = new Sessions();
+        sessions.open(1, 1000, 0);
+        for (long nowMs = 1; nowMs <= 10_000; nowMs++) {
+            assertThat(sessions.reach(nowMs)).isFalse();
+            Objects.requireNonNull(sessions.find(1)).touch(nowMs);
+        }
+        assertThat(sessions.visits()).isEqualTo(10);
+    }
+
+    @Test
+    void eachSessionEndsExactlyAtItsTimeAlsoAfterARestore() {
+        SplittableRandom random = new SplittableRandom(1);
+        Sessions sessions = new Sessions();
+        Map<Long, Long> ends = new HashMap<>();
+        long nowMs = 0;
+        for (long id = 1; id <= 3000; id++) {
+            long reachedMs = nowMs += random.nextInt(100);
+            assertThat(sessions.reach(nowMs)).isEqualTo(ends.values().removeIf(end -> end <= reachedMs));
+            assertThat(sessions.size()).isEqualTo(ends.size());
+            sessions.open(id, timeoutOf(id), nowMs);
+            ends.put(id, nowMs + timeoutOf(id));
+            long other = Math.max(1, id - random.nextInt(60));
+            Session session = sessions.find(other);
+            assertThat(session != null).isEqualTo(ends.containsKey(other));
+            if (session != null) {
+                session.touch(nowMs);
+                ends.put(other, nowMs + timeoutOf(other));
+            }
+            if (id % 500 == 0) {
+                sessions = Objects.requireNonNull(Sessions.of(sessions.toBytes()));
+            }
+        }
+    }
+
+    private static long timeoutOf(long id) {
+        return 1 + id * 7919 % 3000;
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.balsa.internal.statemachine;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.balsa.service;
-
-import org.jspecify.annotations.NullMarked;
