@@ -13,7 +13,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.balsa.codec"
                    id="8112"
-                   version="5"
+                   version="6"
                    semanticVersion="1.0"
                    description="Balsa Raft protocol"
                    byteOrder="littleEndian">
@@ -64,6 +64,8 @@
             <validValue name="ONCE" description="For the state machine, unless the session had a command of that number before">4</validValue>
             <validValue name="SESSION" description="About a client session; payload is the template `SessionEntry`">5</validValue>
             <validValue name="TIME_ERA" description="A NO_OP whose time has an era above 0, which earlier releases would misread: resets the time, or opens a term after a reset">6</validValue>
+            <validValue name="COMMAND_BATCH" description="Many of COMMAND, with consecutive indexes and sequences; payload is the template `BatchHeader` and what follows it">7</validValue>
+            <validValue name="ONCE_BATCH" description="Many of ONCE, with consecutive indexes and numbers, applied all or not at all; payload as for COMMAND_BATCH">8</validValue>
         </enum>
         <enum name="RequestKind" encodingType="uint8">
             <validValue name="SUBMIT" description="Through the log">1</validValue>
@@ -72,11 +74,14 @@
             <validValue name="ONCE" description="SUBMIT of a session: its id, and `io.balsa.spi.CommandNumber` as sequence">4</validValue>
             <validValue name="SESSION" description="Payload is the template `SessionEntry`">5</validValue>
             <validValue name="PROBE" sinceVersion="5" description="No payload. The leader answers it after the commands and queries that came before">6</validValue>
+            <validValue name="SUBMIT_BATCH" sinceVersion="6" description="Payload of an entry COMMAND_BATCH; the sequence is that of its first command">7</validValue>
+            <validValue name="ONCE_BATCH" sinceVersion="6" description="Payload of an entry ONCE_BATCH; the sequence is that of its first command">8</validValue>
         </enum>
         <enum name="ReplyStatus" encodingType="uint8">
             <validValue name="APPLIED">1</validValue>
             <validValue name="NOT_APPENDED">2</validValue>
             <validValue name="UNKNOWN">3</validValue>
+            <validValue name="RESULTS" sinceVersion="6" description="APPLIED for consecutive commands of a batch: the payload is an int32 length and the bytes of each result">4</validValue>
         </enum>
         <enum name="RecordType" encodingType="uint8">
             <validValue name="SEGMENT" description="First of every segment: what all segments before it add up to">1</validValue>
@@ -139,6 +144,7 @@
         <field name="readRound" id="6" type="int64" description="Newest confirmation round of reads; echoed"/>
         <field name="entryCount" id="7" type="int32"/>
         <field name="history" id="40" type="int64" sinceVersion="5"/>
+        <field name="maxBatchLength" id="9" type="int32" sinceVersion="6" description="Longest batch that the leader takes, in bytes; 0: only single commands"/>
         <data name="frames" id="8" type="varDataEncoding" description="entryCount templates `entry`, back to back"/>
     </sbe:message>
 
@@ -154,6 +160,7 @@
         <field name="votesWithheldNs" id="9" type="int64" sinceVersion="3" description="For so long after that append the sender votes only as the leader wishes; 0: not promised"/>
         <field name="history" id="40" type="int64" sinceVersion="5"/>
         <field name="clockMs" id="10" type="int64" sinceVersion="5" description="Wall clock of the sender, since the epoch; 0: not told"/>
+        <field name="storesBatches" id="11" type="BooleanType" sinceVersion="6" description="The sender and its journal take batch entries"/>
     </sbe:message>
 
     <sbe:message name="ReadIndexRequest" id="5" description="ReadIndex (dissertation 6.4), asked by a follower">
@@ -209,10 +216,10 @@
         <field name="leaderId" id="1" type="int32" description="Leader as the sender knows it; 0 when unknown"/>
         <group name="reply" id="2" dimensionType="groupSizeEncoding">
             <field name="correlationId" id="3" type="int64"/>
-            <field name="index" id="4" type="int64" description="Log index of the command; of a query the index it saw"/>
+            <field name="index" id="4" type="int64" description="Log index of the first command that this answers; of a query the index it saw"/>
             <field name="term" id="5" type="int64"/>
             <field name="status" id="6" type="ReplyStatus"/>
-            <field name="reason" id="7" type="uint8" description="Code of io.balsa.api.Reason; 0 when applied"/>
+            <field name="reason" id="7" type="uint8" description="Code of io.balsa.api.Reason. When applied: 0, or 1 where these results continue those of an earlier reply"/>
             <data name="payload" id="8" type="varDataEncoding"/>
         </group>
     </sbe:message>
@@ -232,6 +239,7 @@
         <field name="maxCommandLength" id="5" type="int32" description="bytes"/>
         <field name="electionTimeoutNs" id="11" type="int64" description="As configured: how long followers bear with a silent leader"/>
         <field name="history" id="40" type="int64" sinceVersion="5"/>
+        <field name="maxBatchLength" id="12" type="int32" sinceVersion="6" description="As in AppendEntries; 0 from a node that does not lead"/>
         <group name="member" id="6" dimensionType="groupSizeEncoding">
             <field name="id" id="7" type="int32"/>
             <field name="priority" id="8" type="int32"/>
@@ -318,14 +326,19 @@
     <sbe:message name="Entry" id="20" blockLength="56"
                  description="Wire bytes = journal bytes = applied bytes. Payload follows; the next entry starts 8-byte aligned">
         <field name="frameLength" id="1" type="int32" description="Of the whole entry with padding; a multiple of 8"/>
-        <field name="checksum" id="2" type="int32" description="CRC32C of the bytes from `index` to the end of the frame"/>
-        <field name="index" id="3" type="int64"/>
+        <field name="checksum" id="2" type="int32" description="CRC32C of the bytes from `index` to the end of the frame; of a batch, to the end of its `BatchHeader`"/>
+        <field name="index" id="3" type="int64" description="Of a batch: that of its first command"/>
         <field name="term" id="4" type="int64"/>
         <field name="clusterTimeMs" id="5" type="int64" description="Leader's clock, never falling along the log; the bits from 50 on are the era of `io.balsa.spi.TimeStamps`"/>
         <field name="session" id="6" type="int64"/>
         <field name="sequence" id="7" type="int64"/>
         <field name="payloadLength" id="8" type="int32"/>
         <field name="entryType" id="9" type="EntryType"/>
+    </sbe:message>
+
+    <sbe:message name="BatchHeader" id="26" sinceVersion="6" description="Begins the payload of a batch. For each command an int32 length and its bytes follow, without padding">
+        <field name="checksum" id="1" type="int32" description="CRC32C of the rest of the payload, made by the sender"/>
+        <field name="commandCount" id="2" type="int32" description="From 1; the entry covers as many indexes"/>
     </sbe:message>
 
     <sbe:message name="Configuration" id="21" description="Payload of an entry of type CONFIGURATION. Longer blocks of `member` end with ids of removed members, int32 each; 0: none. One byte more is the generation of the member">

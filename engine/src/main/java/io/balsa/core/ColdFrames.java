@@ -20,6 +20,7 @@ final class ColdFrames {
     private Run following = new Run();
 
     private int runLength;
+    private int runEntries;
     private boolean reading;
 
     /** What one read brought. */
@@ -108,26 +109,33 @@ final class ColdFrames {
     }
 
     /**
-     * Finds the longest run from {@code from}, which is {@link #contains contained}, of at most {@code maxBytes} but at least
+     * Finds the longest run from the entry that covers {@code from}, which is {@link #contains contained}, of at most {@code maxBytes} but at least
      * one entry. {@link #runOffset} and {@link #runLength} tell where.
      *
      * @return its last index
      */
     long run(long from, int maxBytes) {
-        for (; present.nextIndex < from; present.nextIndex++) {
-            present.offset += lengthAt(present.offset);
+        while (entry.wrap(present.frames, present.offset).lastIndex() < from) {
+            present.nextIndex = entry.lastIndex() + 1;
+            present.offset += entry.frameLength();
         }
-        long last = from;
-        runLength = lengthAt(present.offset);
-        while (last < present.lastIndex && runLength + lengthAt(present.offset + runLength) <= maxBytes) {
-            runLength += lengthAt(present.offset + runLength);
-            last++;
-        }
+        long last;
+        runLength = 0;
+        runEntries = 0;
+        do {
+            last = entry.lastIndex();
+            runLength += entry.frameLength();
+            runEntries++;
+        } while (last < present.lastIndex
+                && runLength
+                                + entry.wrap(present.frames, present.offset + runLength)
+                                        .frameLength()
+                        <= maxBytes);
         return last;
     }
 
-    private int lengthAt(int offset) {
-        return entry.wrap(present.frames, offset).frameLength();
+    int runEntries() {
+        return runEntries;
     }
 
     int runOffset() {

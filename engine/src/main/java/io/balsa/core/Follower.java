@@ -14,6 +14,7 @@ final class Follower extends Role {
     private final AppendReplies replies;
     private long verifiedIndex;
     private long leaderCommit;
+    private int maxBatchLength;
 
     Follower(RaftState state, Roles roles) {
         super(state, roles);
@@ -39,6 +40,7 @@ final class Follower extends Role {
 
     private Follower become(int leader) {
         verifiedIndex = 0;
+        maxBatchLength = 0;
         replies.reset();
         state.leaderId(leader);
         if (roles.present() == RoleName.LEADER) {
@@ -86,6 +88,7 @@ final class Follower extends Role {
         state.pledge.give();
         state.resetElectionTimer();
         leaderCommit = append.leaderCommit();
+        maxBatchLength = Math.max(0, append.maxBatchLength());
         if (!HistoryId.isCommitted(state.history.id())) {
             followHistoryOf(append);
         }
@@ -148,6 +151,9 @@ final class Follower extends Role {
     }
 
     private void take(AppendEntriesDecoder append, long prevIndex) {
+        if (state.incoming.hasBatches()) {
+            state.log.onBatches();
+        }
         boolean isTakenWhole = prevIndex == state.log.lastIndex() && state.log.appendAll(state.incoming);
         long lastVerified = isTakenWhole ? state.log.lastIndex() : takeOneByOne(prevIndex);
         // What was purged was committed, so every later leader has it, and need not send it after a snapshot.
@@ -164,7 +170,7 @@ final class Follower extends Role {
         long lastVerified = prevIndex;
         EntryFrame entry = state.incoming.first();
         while (entry != null && take(entry)) {
-            lastVerified++;
+            lastVerified = entry.lastIndex();
             entry = state.incoming.next(entry);
         }
         return lastVerified;
@@ -225,6 +231,11 @@ final class Follower extends Role {
     /** What a leader told last of its commit index, wherever this log ends. */
     long leaderCommit() {
         return leaderCommit;
+    }
+
+    /** Longest batch that the present leader said it takes; 0 for none. */
+    int maxBatchLength() {
+        return maxBatchLength;
     }
 
     /** Last index verified by the present leader. */

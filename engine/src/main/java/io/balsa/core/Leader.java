@@ -6,6 +6,7 @@ import io.balsa.api.RoleName;
 import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.codec.AppendResult;
+import io.balsa.codec.BooleanType;
 import io.balsa.codec.EntryType;
 import io.balsa.incarnation.HistoryId;
 import io.balsa.membership.Quorum;
@@ -61,6 +62,7 @@ final class Leader extends Role {
             state.log.beginHistory(HistoryId.tentative(state.drawName()), state.term());
         }
         progress.reset(state.membership(), state.log.lastIndex(), state.nowNs());
+        replicator.beginLeadership();
         openingIndex = state.configurations.isFromLog() ? appendNoOp() : reconfiguration.append(state.membership());
         journalProgress = state.log.durablePosition();
         journalSeenNs = state.nowNs();
@@ -181,6 +183,8 @@ final class Leader extends Role {
         }
         peer.onHeard(state.nowNs(), reply.readRound());
         peer.version = reply.actingVersion();
+        peer.storesBatches = reply.storesBatchesRaw() == BooleanType.TRUE.value();
+        replicator.considerBatches();
         if (peer.roundTrip().onReply(replyTo, state.nowNs())) {
             lease.renew(peer, reply.votesWithheldNs());
         }
@@ -203,6 +207,11 @@ final class Leader extends Role {
         replicator.replicate();
         reads.onLeft();
         transfer.poll();
+    }
+
+    /** Longest batch that this leader takes; 0 for none. */
+    int maxBatchLength() {
+        return replicator.maxBatchLength();
     }
 
     /** Changes who is a member. */

@@ -7,11 +7,11 @@ import java.nio.ByteOrder;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The newest part of the log in memory: entry frames back to back in one off-heap ring. Entries of a batch lie side by
- * side, so that the wire and the journal take them in one piece. The oldest give way to the newest; whoever still needs
- * them reads the journal.
+ * The newest part of the log in memory: entry frames back to back in one off-heap ring, so that the wire and the journal take many in one
+ * piece. The oldest give way to the newest, and are read from the journal after that.
  *
- * <p>Positions count bytes since the node started and never wrap; a frame never straddles the ring's end.
+ * <p>Each entry has one slot, however many indexes it covers. Slots and positions count from the start of the node and never wrap. A frame
+ * never straddles the ring's end.
  */
 final class LogTail {
     private static final int FRAME_LENGTH_OFFSET = 0;
@@ -19,12 +19,18 @@ final class LogTail {
     private final UnsafeBuffer buffer;
     private final int capacity;
     private final long[] positions;
-    private final int indexMask;
+    private final long[] lastIndexes;
+    private final int slotMask;
+
     private long nextPosition;
+    private long firstSlot;
+    private long nextSlot;
     private long firstIndex;
     private long lastIndex;
+
     private int runOffset;
     private int runLength;
+    private int runEntries;
 
     /**
      * @param capacity   bytes; a power of two
@@ -35,7 +41,8 @@ final class LogTail {
         this.buffer = new UnsafeBuffer(UntouchedMemory.allocate(capacity).order(ByteOrder.LITTLE_ENDIAN));
         this.capacity = capacity;
         this.positions = new long[maxEntries];
-        this.indexMask = maxEntries - 1;
+        this.lastIndexes = new long[maxEntries];
+        this.slotMask = maxEntries - 1;
         this.lastIndex = lastIndex;
         this.firstIndex = lastIndex + 1;
     }
@@ -55,106 +62,121 @@ final class LogTail {
 
     /** Lowest index that stays when a frame of this length is put; what is below gives way. */
     long firstIndexAfter(int frameLength) {
-        return firstIndexAfter(startOf(frameLength) + frameLength, 1);
+        return firstIndexOf(firstSlotAfter(startOf(frameLength) + frameLength, 1));
     }
 
-    /** Lowest index that stays when so many frames are put, the last of which ends at that position. */
-    private long firstIndexAfter(long end, int frames) {
-        long first = Math.max(firstIndex, lastIndex + 1 + frames - positions.length);
-        while (first <= lastIndex && positions[(int) first & indexMask] < end - capacity) {
+    /** Lowest slot that stays when so many frames are put, the last of which ends at that position. */
+    private long firstSlotAfter(long end, int frames) {
+        long first = Math.max(firstSlot, nextSlot + frames - positions.length);
+        while (first < nextSlot && positionOf(first) < end - capacity) {
             first++;
         }
         return first;
     }
 
     /**
-     * Makes room for the frame of the next index, which the caller writes at the returned offset.
+     * Makes room for the next entry, which the caller writes at the returned offset.
      *
+     * @param indexes  how many the entry covers
      * @param keepFrom lowest index that must stay
      */
-    int claim(int frameLength, long keepFrom) {
+    int claim(int frameLength, int indexes, long keepFrom) {
         Check.that(frameLength <= capacity, "the tail holds every entry", frameLength, capacity);
-        long first = firstIndexAfter(frameLength);
-        Check.that(first <= keepFrom, "what is not in the journal stays in the tail", first, keepFrom);
-        firstIndex = first;
         long start = startOf(frameLength);
-        lastIndex++;
-        positions[(int) lastIndex & indexMask] = start;
+        long slot = firstSlotAfter(start + frameLength, 1);
+        long first = firstIndexOf(slot);
+        Check.that(first <= keepFrom, "what is not in the journal stays in the tail", first, keepFrom);
+        firstSlot = slot;
+        firstIndex = first;
+        addSlot(start, lastIndex + indexes);
         nextPosition = start + frameLength;
         return (int) start & (capacity - 1);
     }
 
     /**
-     * Puts the frames of the next indices in one copy, where each would have come to lie by itself.
+     * Puts the next entries in one copy, where each would have come to lie by itself.
      *
      * @param keepFrom lowest index that must stay
      * @return false when they would cross the ring's end or push out what must stay: nothing was put
      */
     boolean putAll(AppendBatch batch, long keepFrom) {
         int at = (int) nextPosition & (capacity - 1);
-        if (batch.length() > capacity - at) {
+        if (batch.length() > capacity - at || batch.count() > positions.length) {
             return false;
         }
-        long first = firstIndexAfter(nextPosition + batch.length(), batch.count());
+        long slot = firstSlotAfter(nextPosition + batch.length(), batch.count());
+        long first = firstIndexOf(slot);
         if (first > keepFrom) {
             return false;
         }
+        firstSlot = slot;
         firstIndex = first;
         for (int number = 0; number < batch.count(); number++) {
-            positions[(int) (lastIndex + 1 + number) & indexMask] = nextPosition + batch.startOf(number);
+            addSlot(nextPosition + batch.startOf(number), batch.lastIndexOf(number));
         }
-        lastIndex += batch.count();
         nextPosition += batch.length();
         batch.copyTo(buffer, at);
         return true;
     }
 
+    private void addSlot(long position, long last) {
+        positions[(int) nextSlot & slotMask] = position;
+        lastIndexes[(int) nextSlot & slotMask] = last;
+        nextSlot++;
+        lastIndex = last;
+    }
+
     /** Forgets everything; the next frame is that of the index after this one. */
     void beginAfter(long index) {
+        firstSlot = nextSlot;
         firstIndex = index + 1;
         lastIndex = index;
     }
 
-    /** Forgets {@code index} and what follows. */
+    /** Forgets the entry that begins at {@code index} and what follows. */
     void truncateFrom(long index) {
         if (index > lastIndex) {
             return;
         }
-        if (index > firstIndex) {
-            nextPosition = endOf(index - 1);
-        } else {
-            firstIndex = index;
+        if (index <= firstIndex) {
+            beginAfter(index - 1);
+            return;
         }
+        long slot = slotOf(index);
+        Check.that(firstIndexOf(slot) == index, "a batch is truncated whole", index, firstIndexOf(slot));
+        nextPosition = endOf(slot - 1);
+        nextSlot = slot;
         lastIndex = index - 1;
     }
 
-    /** Where the frame of an index that is {@link #contains contained} begins. */
+    /** Where the frame that covers a {@link #contains contained} index begins. */
     int offsetOf(long index) {
-        return (int) positions[(int) index & indexMask] & (capacity - 1);
+        return (int) positionOf(slotOf(index)) & (capacity - 1);
     }
 
-    /** Bytes from the beginning of {@code index} to the end of the tail; 0 when the index is beyond it. */
+    /** Bytes from the beginning of the entry that covers {@code index} to the end of the tail; 0 when the index is beyond it. */
     long bytesFrom(long index) {
         if (index > lastIndex || firstIndex > lastIndex) {
             return 0;
         }
-        return nextPosition - positions[(int) Math.max(index, firstIndex) & indexMask];
+        return nextPosition - positionOf(slotOf(Math.max(index, firstIndex)));
     }
 
     /**
-     * Finds the longest run that lies in one piece: from {@code from}, at most to {@code to}, at most {@code maxBytes} but
-     * at least one entry. {@link #runOffset} and {@link #runLength} tell where.
+     * Finds the longest run of whole entries that lies in one piece: from the one that covers {@code from}, at most {@code maxBytes} but at
+     * least one entry. {@link #runOffset} and {@link #runLength} tell where.
      *
      * @return its last index
      */
-    long run(long from, long to, int maxBytes) {
-        long start = positions[(int) from & indexMask];
+    long run(long from, int maxBytes) {
+        long first = slotOf(from);
+        long start = positionOf(first);
         long wrap = (start | (capacity - 1)) + 1;
         long limit = Math.min(wrap, start + maxBytes);
-        long low = from;
-        long high = to;
-        if (endOf(to) > limit) {
-            high = to - 1;
+        long low = first;
+        long high = nextSlot - 1;
+        if (endOf(high) > limit) {
+            high--;
             while (low < high) {
                 long middle = (low + high + 1) >>> 1;
                 if (endOf(middle) <= limit) {
@@ -164,10 +186,12 @@ final class LogTail {
                 }
             }
         }
-        long last = Math.max(from, high);
+        long last = Math.max(first, high);
+
         runOffset = (int) start & (capacity - 1);
         runLength = (int) (endOf(last) - start);
-        return last;
+        runEntries = (int) (last - first + 1);
+        return lastIndexOf(last);
     }
 
     int runOffset() {
@@ -178,12 +202,49 @@ final class LogTail {
         return runLength;
     }
 
+    int runEntries() {
+        return runEntries;
+    }
+
+    /** The entry that covers a {@link #contains contained} index. */
     EntryFrame entryAt(long index, EntryFrame view) {
         return view.wrap(buffer, offsetOf(index));
     }
 
-    private long endOf(long index) {
-        long start = positions[(int) index & indexMask];
+    /** Searches from the end, where nearly all lookups are. */
+    private long slotOf(long index) {
+        long high = nextSlot - 1;
+        // Every entry covers at least one index. Where all cover exactly one, this is the slot.
+        long low = Math.max(firstSlot, high - (lastIndex - index));
+        if (lastIndexOf(low) >= index) {
+            return low;
+        }
+        for (long step = 1; high - low > 1; step *= 2) {
+            long probe = Math.max(high - step, (low + high) >>> 1);
+            if (lastIndexOf(probe) >= index) {
+                high = probe;
+            } else {
+                low = probe;
+            }
+        }
+        return high;
+    }
+
+    /** Of a slot in use, or of the next one. */
+    private long firstIndexOf(long slot) {
+        return slot == firstSlot ? firstIndex : lastIndexOf(slot - 1) + 1;
+    }
+
+    private long lastIndexOf(long slot) {
+        return lastIndexes[(int) slot & slotMask];
+    }
+
+    private long positionOf(long slot) {
+        return positions[(int) slot & slotMask];
+    }
+
+    private long endOf(long slot) {
+        long start = positionOf(slot);
         return start + buffer.getInt(((int) start & (capacity - 1)) + FRAME_LENGTH_OFFSET, ByteOrder.LITTLE_ENDIAN);
     }
 

@@ -23,6 +23,9 @@ final class Progress {
     int priority;
     /** Of the schema, as its last reply said; 0 while it was not heard. */
     int version;
+    /** Whether it said in this leadership that it takes batch entries. */
+    boolean storesBatches;
+
     /** How often it was to lead for its priority, and has not led since. Outlives a leadership. */
     int vainPreferences;
 
@@ -56,6 +59,7 @@ final class Progress {
 
     /** The member takes part from now on: nothing is known of it but that it has {@link #heardAtNs one timeout} to answer. */
     void reset(long lastIndex, long nowNs) {
+        storesBatches = false;
         matchIndex = 0;
         sentCommit = 0;
         sentRound = 0;

@@ -199,8 +199,8 @@ public final class Raft {
     /**
      * Appends one entry that callers wait for, when this node is the leader.
      *
-     * @param payload copied before this returns
-     * @return its index, or {@link #NOT_LEADER}, or {@link #BUSY}: then it certainly was not appended
+     * @param payload copied before this returns. Of a batch: a valid {@link io.balsa.spi.CommandBatch} within {@link #maxBatchLength}
+     * @return its first index, or {@link #NOT_LEADER}, or {@link #BUSY}: then it certainly was not appended
      */
     public long append(EntryType type, DirectBuffer payload, int offset, int length) {
         return takesCommands() ? roles.leader.append(type, payload, offset, length) : NOT_LEADER;
@@ -236,6 +236,21 @@ public final class Raft {
     public void useClocks(LongSupplier wallMs, LongSupplier majorityMs) {
         state.majorityTimeMs = majorityMs;
         state.outbox.reportClock(wallMs);
+    }
+
+    /** As leader this node takes batches of at most so many bytes, once the cluster may write them. It takes none unless told. */
+    public void limitBatches(int maxLength) {
+        state.batchLimit = maxLength;
+    }
+
+    /** The state machine, or its snapshot, has had a batch entry: every member takes them (Rule 37). */
+    public void onBatchApplied() {
+        state.log.onBatches();
+    }
+
+    /** Longest batch that the leader takes, as far as this node knows; 0 while it takes only single commands. */
+    public int maxBatchLength() {
+        return role == roles.leader ? roles.leader.maxBatchLength() : roles.follower.maxBatchLength();
     }
 
     /** Whether this node leads, and is not handing over. */
@@ -363,7 +378,7 @@ public final class Raft {
         return role == roles.leader ? roles.leader.confirmedRound() : -1;
     }
 
-    /** Looks at an entry that is still in memory; false when it is not, or not in the log. */
+    /** Looks at the entry that covers an index; false when it is not in memory, or not in the log. */
     public boolean entryAt(long index, EntryFrame view) {
         return state.log.entryAt(index, view);
     }

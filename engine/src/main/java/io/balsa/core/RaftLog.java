@@ -5,8 +5,10 @@ import io.balsa.config.RaftConfig;
 import io.balsa.frame.AppendBatch;
 import io.balsa.incarnation.History;
 import io.balsa.incarnation.HistoryId;
+import io.balsa.spi.CommandBatch;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
+import io.balsa.spi.JournalException;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.TermRuns;
@@ -41,6 +43,8 @@ final class RaftLog {
     private boolean isPurgeLast;
     /** Something was written since the journal was last told to make all durable. */
     private boolean isFlushOwed;
+
+    private boolean hasBatches;
 
     RaftLog(Journal journal, RaftConfig config, History history) {
         Recovered recovered = journal.recovered();
@@ -157,28 +161,32 @@ final class RaftLog {
         return TimeStamps.era(timeStamp) == 0 ? EntryType.NO_OP : EntryType.TIME_ERA;
     }
 
-    /** Leader: frames one entry at the end of the log. Returns its index. */
+    /** Leader: frames one entry at the end of the log. Returns its first index. */
     long append(EntryType type, long term, DirectBuffer payload, int offset, int length) {
         int frameLength = EntryFrame.frameLength(length);
         requireRoom(frameLength);
         UnsafeBuffer target = tail.buffer();
-        int at = tail.claim(frameLength, writtenIndex + 1);
-        lastIndex++;
-        writer.begin(target, at, type, lastIndex, term, length);
+        boolean isBatch = type == EntryType.COMMAND_BATCH || type == EntryType.ONCE_BATCH;
+        int count = isBatch ? CommandBatch.count(payload, offset) : 1;
+        int at = tail.claim(frameLength, count, writtenIndex + 1);
+        long index = lastIndex + 1;
+        lastIndex += count;
+        hasBatches |= isBatch;
+        writer.begin(target, at, type, index, term, length);
         target.putBytes(at + EntryFrame.HEADER_LENGTH, payload, offset, length);
         writer.finish(target, at, frameLength);
-        terms.append(lastIndex, term);
-        return lastIndex;
+        terms.append(index, term);
+        return index;
     }
 
     /** Follower: takes over a frame that was verified, that has the next index, and that the log {@link #takes}. */
     void appendFrame(EntryFrame frame) {
         int frameLength = frame.frameLength();
-        int at = tail.claim(frameLength, writtenIndex + 1);
-        lastIndex++;
-        Check.that(frame.index() == lastIndex, "the log has no gap", frame.index(), lastIndex);
+        Check.that(frame.index() == lastIndex + 1, "the log has no gap", frame.index(), lastIndex + 1);
+        int at = tail.claim(frameLength, frame.indexCount(), writtenIndex + 1);
+        lastIndex = frame.lastIndex();
         tail.buffer().putBytes(at, frame.buffer(), frame.frameOffset(), frameLength);
-        terms.append(lastIndex, frame.term());
+        terms.append(frame.index(), frame.term());
         reachTime(frame.clusterTimeMs());
     }
 
@@ -192,9 +200,28 @@ final class RaftLog {
             return false;
         }
         terms.append(lastIndex + 1, batch.lastTerm());
-        lastIndex += batch.count();
+        lastIndex = batch.lastIndexOf(batch.count() - 1);
         reachTime(batch.latestTimeMs());
         return true;
+    }
+
+    boolean storesBatches() {
+        return journal.storesBatches();
+    }
+
+    /** Whether a leader of this cluster is known to have written a batch entry (Rule 37). */
+    boolean hasBatches() {
+        return hasBatches;
+    }
+
+    /** @throws JournalException when the journal cannot take what the cluster writes from now on */
+    void onBatches() {
+        if (!journal.storesBatches()) {
+            throw new JournalException("the cluster writes batch entries, and the journal of this node, "
+                    + journal.getClass().getName()
+                    + ", does not store them: use one whose storesBatches() is true, as the other members do");
+        }
+        hasBatches = true;
     }
 
     private void requireRoom(int frameLength) {
@@ -264,7 +291,7 @@ final class RaftLog {
         int written = 0;
         history.poll(durablePosition);
         while (writtenIndex < lastIndex && history.isStored()) {
-            long last = tail.run(writtenIndex + 1, lastIndex, maxExcerptBytes);
+            long last = tail.run(writtenIndex + 1, maxExcerptBytes);
             int length = tail.runLength();
             if (!journal.isReady(length)) {
                 break;
@@ -329,7 +356,7 @@ final class RaftLog {
         journal.read(token, from, writtenIndex, maxBytes);
     }
 
-    /** Looks at an entry in the tail; false when it is not there. */
+    /** Looks at the entry in the tail that covers an index; false when it is not there. */
     boolean entryAt(long index, EntryFrame entry) {
         if (!tail.contains(index)) {
             return false;

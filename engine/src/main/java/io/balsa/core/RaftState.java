@@ -60,6 +60,9 @@ final class RaftState {
     /** The node shuts down, and does not campaign any more. */
     boolean isStopping;
 
+    /** See {@link Raft#limitBatches}. */
+    int batchLimit;
+
     /** See {@link Raft#useClocks}. */
     LongSupplier majorityTimeMs = () -> 0;
 
@@ -87,6 +90,9 @@ final class RaftState {
         lives = new KnownIncarnations(setup.journal());
         own = OwnIncarnation.of(nodeId, setup.journal(), setup.names());
         outbox = new Outbox(setup.transport(), new Envelope(setup.identity(), own, lives, history));
+        if (log.storesBatches()) {
+            outbox.reportBatches();
+        }
         incoming = new AppendBatch(log.tail().buffer());
         commitIndex = log.firstIndex() - 1;
         SnapshotHead restored = setup.restored();

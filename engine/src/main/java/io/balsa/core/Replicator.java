@@ -18,11 +18,33 @@ final class Replicator {
     private final ReadRounds reads;
     private final EntryFrame view = new EntryFrame();
     private long committedAtNs;
+    private boolean haveAllAgreedToBatches;
 
     Replicator(RaftState state, ProgressTracker progress, ReadRounds reads) {
         this.state = state;
         this.progress = progress;
         this.reads = reads;
+    }
+
+    void beginLeadership() {
+        haveAllAgreedToBatches = false;
+        considerBatches();
+    }
+
+    /** Rule 37: the first batch entry is written only once every member has said that it takes them. Senders rely on that for the rest of the term. */
+    void considerBatches() {
+        if (!haveAllAgreedToBatches) {
+            boolean all = state.log.storesBatches();
+            for (Progress peer : progress.all()) {
+                all &= peer.storesBatches;
+            }
+            haveAllAgreedToBatches = all;
+        }
+    }
+
+    /** Longest batch that this leader takes; 0 for none. */
+    int maxBatchLength() {
+        return haveAllAgreedToBatches || state.log.hasBatches() ? state.batchLimit : 0;
     }
 
     /** The commit index rose. */
@@ -41,7 +63,7 @@ final class Replicator {
                 peer.onProbeLost();
             }
             if (!sendWaiting(peer) && (due || hasNews(peer))) {
-                send(peer, peer.prevIndex(), state.log.tail().buffer(), 0, 0);
+                send(peer, peer.prevIndex(), state.log.tail().buffer(), 0, 0, 0);
             }
         }
     }
@@ -77,15 +99,15 @@ final class Replicator {
         ColdFrames cold = peer.cold();
         if (tail.contains(next)) {
             cold.clear();
-            long last = tail.run(next, state.log.lastIndex(), maxBytes());
+            long last = tail.run(next, maxBytes());
             int length = tail.runLength();
-            return send(peer, last, tail.buffer(), tail.runOffset(), length) ? length : 0;
+            return send(peer, last, tail.buffer(), tail.runOffset(), length, tail.runEntries()) ? length : 0;
         }
         if (cold.contains(next)) {
             readAhead(peer);
             long last = cold.run(next, maxBytes());
             int length = cold.runLength();
-            return send(peer, last, cold.buffer(), cold.runOffset(), length) ? length : 0;
+            return send(peer, last, cold.buffer(), cold.runOffset(), length, cold.runEntries()) ? length : 0;
         }
         readCold(peer, next);
         return 0;
@@ -95,11 +117,13 @@ final class Replicator {
         return Math.min(state.config.maxAppendBytes(), state.outbox.maxFramesLength());
     }
 
-    private boolean send(Progress peer, long lastIndex, DirectBuffer frames, int offset, int length) {
+    private boolean send(Progress peer, long lastIndex, DirectBuffer frames, int offset, int length, int entries) {
         if (length > 0 && !peer.takes(length)) {
             return false;
         }
-        long prev = peer.prevIndex();
+        // A conflict may name an edge of the member's log that lies inside a batch of this one. The whole batch is sent
+        // then.
+        long prev = length == 0 ? peer.prevIndex() : view.wrap(frames, offset).index() - 1;
         long round = reads.newestRound();
         state.outbox
                 .append()
@@ -109,7 +133,8 @@ final class Replicator {
                 .prevLogTerm(state.log.termAt(prev))
                 .leaderCommit(state.commitIndex())
                 .readRound(round)
-                .entryCount((int) (lastIndex - prev));
+                .entryCount(entries)
+                .maxBatchLength(maxBatchLength());
         boolean sent = state.outbox.sendAppend(peer.id, frames, offset, length);
         if (sent) {
             peer.onSent(lastIndex, length, state.nowNs());
@@ -148,11 +173,11 @@ final class Replicator {
         }
         // The log may have been purged or truncated while the journal read.
         boolean present = view.index() >= state.log.firstIndex()
-                && view.index() <= state.log.lastIndex()
+                && view.lastIndex() <= state.log.lastIndex()
                 && state.log.termAt(view.index()) == view.term();
-        boolean isNext = firstIndex <= peer.nextIndex() && peer.nextIndex() <= view.index();
+        boolean isNext = firstIndex <= peer.nextIndex() && peer.nextIndex() <= view.lastIndex();
         if (present && (isNext || peer.cold().isContinuedBy(firstIndex))) {
-            peer.cold().keep(firstIndex, view.index(), frames, offset, length);
+            peer.cold().keep(firstIndex, view.lastIndex(), frames, offset, length);
         }
     }
 

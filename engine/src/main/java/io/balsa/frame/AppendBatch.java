@@ -24,6 +24,9 @@ public final class AppendBatch {
     /** Where each entry begins, from the first one's beginning. */
     private int[] starts = new int[USUAL_ENTRIES];
 
+    private long[] lastIndexes = new long[USUAL_ENTRIES];
+
+    private boolean hasBatches;
     private long lastTerm;
     private long latestTimeMs;
     private boolean isUniform;
@@ -65,6 +68,7 @@ public final class AppendBatch {
         count = 0;
         latestTimeMs = 0;
         isUniform = true;
+        hasBatches = false;
         while (at < end) {
             frame.wrap(buffer, at);
             boolean follows = frame.isValid(end - at, checksum)
@@ -78,7 +82,7 @@ public final class AppendBatch {
                 return false;
             }
             note();
-            index++;
+            index = frame.lastIndex();
             term = frame.term();
             at += frame.frameLength();
         }
@@ -89,8 +93,11 @@ public final class AppendBatch {
     private void note() {
         if (count == starts.length) {
             starts = Arrays.copyOf(starts, 2 * count);
+            lastIndexes = Arrays.copyOf(lastIndexes, 2 * count);
         }
         isUniform &= (count == 0 || frame.term() == lastTerm) && frame.type() != EntryType.CONFIGURATION;
+        hasBatches |= frame.isBatch();
+        lastIndexes[count] = frame.lastIndex();
         starts[count++] = frame.frameOffset() - offset;
         lastTerm = frame.term();
         if (TimeStamps.isPlausible(frame.clusterTimeMs())) {
@@ -116,6 +123,16 @@ public final class AppendBatch {
     /** Bytes before an entry. {@code number}: 0 for the first. */
     public int startOf(int number) {
         return starts[number];
+    }
+
+    /** Last index that an entry covers. {@code number}: 0 for the first. */
+    public long lastIndexOf(int number) {
+        return lastIndexes[number];
+    }
+
+    /** Whether any entry is a batch of commands. */
+    public boolean hasBatches() {
+        return hasBatches;
     }
 
     /** Term of the last entry. */

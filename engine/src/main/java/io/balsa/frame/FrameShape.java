@@ -54,8 +54,24 @@ final class FrameShape {
     /** Of each template that has it, {@code history} is the first field of version 5. */
     private static int inVersion(int version, int templateId, int presentLength) {
         int historyAt = historyOffset(templateId);
-        boolean endsEarlier = version < AppendEntriesDecoder.historySinceVersion() && historyAt != NO_HISTORY;
-        return endsEarlier && presentLength != NOT_SPOKEN ? historyAt : presentLength;
+        if (historyAt == NO_HISTORY || presentLength == NOT_SPOKEN) {
+            return presentLength;
+        }
+        if (version < AppendEntriesDecoder.historySinceVersion()) {
+            return historyAt;
+        }
+        return version < AppendEntriesDecoder.maxBatchLengthSinceVersion()
+                ? beforeBatches(templateId, presentLength)
+                : presentLength;
+    }
+
+    private static int beforeBatches(int templateId, int presentLength) {
+        return switch (templateId) {
+            case AppendEntriesDecoder.TEMPLATE_ID -> AppendEntriesDecoder.maxBatchLengthEncodingOffset();
+            case AppendReplyDecoder.TEMPLATE_ID -> AppendReplyDecoder.storesBatchesEncodingOffset();
+            case WelcomeDecoder.TEMPLATE_ID -> WelcomeDecoder.maxBatchLengthEncodingOffset();
+            default -> presentLength;
+        };
     }
 
     /** Where the block of a template has the field {@code history}. Templates without it only answer or follow those with it. */

@@ -34,6 +34,7 @@ public final class Outbox {
     private final ReadmissionEncoder readmission = new ReadmissionEncoder();
     private final ReadmissionReplyEncoder readmissionReply = new ReadmissionReplyEncoder();
     private LongSupplier clockMs = () -> 0;
+    private BooleanType storesBatches = BooleanType.FALSE;
 
     public Outbox(Transport transport, Envelope envelope) {
         this.transport = transport;
@@ -47,6 +48,11 @@ public final class Outbox {
     /** The wall clock that replies report from now on. */
     public void reportClock(LongSupplier wallMs) {
         clockMs = wallMs;
+    }
+
+    /** Replies say from now on that this node takes batch entries. */
+    public void reportBatches() {
+        storesBatches = BooleanType.TRUE;
     }
 
     /** Most bytes of entries that fit one append. */
@@ -122,6 +128,7 @@ public final class Outbox {
                 .rejectedIndex(0)
                 .result(result)
                 .votesWithheldNs(0)
+                .storesBatches(storesBatches)
                 .clockMs(clockMs.getAsLong());
     }
 

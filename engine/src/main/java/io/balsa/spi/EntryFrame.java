@@ -42,6 +42,7 @@ public final class EntryFrame implements Command {
     private long sequence;
     private int payloadLength;
     private short type;
+    private int indexCount;
 
     /** Bytes of the frame of a payload, with header and padding. */
     public static int frameLength(int payloadLength) {
@@ -71,6 +72,11 @@ public final class EntryFrame implements Command {
         word = Words.get(array, at + PAYLOAD_LENGTH);
         payloadLength = (int) word;
         type = (short) (word >>> TYPE_SHIFT & 0xff);
+        indexCount = 1;
+        if (isBatch()) {
+            boolean hasHeader = buffer.capacity() - offset >= HEADER_LENGTH + CommandBatch.HEADER_LENGTH;
+            indexCount = hasHeader ? CommandBatch.count(buffer, offset()) : 0;
+        }
         return this;
     }
 
@@ -85,6 +91,7 @@ public final class EntryFrame implements Command {
         sequence = 0;
         payloadLength = CUT_OFF;
         type = 0;
+        indexCount = 1;
     }
 
     /**
@@ -92,7 +99,18 @@ public final class EntryFrame implements Command {
      * right.
      */
     public boolean isValid(int available, Checksum checksum) {
-        return isFramed(available) && this.checksum == computeChecksum(checksum);
+        return isFramed(available)
+                && this.checksum == checksum.of(buffer, frameOffset + CHECKED_FROM, checkedLength(type, frameLength))
+                && (!isBatch()
+                        || (CommandBatch.hasRightChecksum(buffer, offset(), payloadLength, checksum)
+                                && isPaddedWithZeros()));
+    }
+
+    /** No checksum covers the padding of a batch. */
+    private boolean isPaddedWithZeros() {
+        int padding = frameLength - HEADER_LENGTH - payloadLength;
+        long last = buffer.getLong(frameOffset + frameLength - ALIGNMENT, EntryDecoder.BYTE_ORDER);
+        return Long.numberOfLeadingZeros(last) >= padding * Byte.SIZE;
     }
 
     /** Whether length, padding and payload length are consistent within {@code available} bytes; the checksum is not looked at. */
@@ -103,11 +121,20 @@ public final class EntryFrame implements Command {
         return payloadLength >= 0
                 && payloadLength <= available - HEADER_LENGTH
                 && frameLength <= available
-                && frameLength == frameLength(payloadLength);
+                && frameLength == frameLength(payloadLength)
+                && (!isBatch()
+                        || (indexCount > 0
+                                && indexCount
+                                        <= (payloadLength - CommandBatch.HEADER_LENGTH) / CommandBatch.PREFIX_LENGTH));
     }
 
-    private int computeChecksum(Checksum checksum) {
-        return checksum.of(buffer, frameOffset + CHECKED_FROM, frameLength - CHECKED_FROM);
+    /** The header of a batch has the sender's checksum of the commands, so the entry's need not cover them again. */
+    private static int checkedLength(int type, int frameLength) {
+        return (isBatch(type) ? HEADER_LENGTH + CommandBatch.HEADER_LENGTH : frameLength) - CHECKED_FROM;
+    }
+
+    private static boolean isBatch(int type) {
+        return type == EntryType.COMMAND_BATCH.value() || type == EntryType.ONCE_BATCH.value();
     }
 
     public int frameLength() {
@@ -134,13 +161,29 @@ public final class EntryFrame implements Command {
         return type;
     }
 
+    /** Whether it holds one or more commands that belong to no session. */
     public boolean isCommand() {
-        return type == EntryType.COMMAND.value();
+        return type == EntryType.COMMAND.value() || type == EntryType.COMMAND_BATCH.value();
     }
 
-    /** Whether it is a command that its session's number keeps from being applied twice. */
+    /** Whether it holds one or more commands that their numbers in a session keep from being applied twice. */
     public boolean isOnce() {
-        return type == EntryType.ONCE.value();
+        return type == EntryType.ONCE.value() || type == EntryType.ONCE_BATCH.value();
+    }
+
+    /** Whether the payload is a {@link CommandBatch}. Only a journal that {@link Journal#storesBatches} is given such entries. */
+    public boolean isBatch() {
+        return isBatch(type);
+    }
+
+    /** How many indexes it covers, from {@link #index} on: one for each command of a batch, else one. */
+    public int indexCount() {
+        return indexCount;
+    }
+
+    /** The last index that it covers. */
+    public long lastIndex() {
+        return index + indexCount - 1;
     }
 
     @Override
@@ -229,8 +272,9 @@ public final class EntryFrame implements Command {
 
         /** Seals the frame that {@link #begin} began, once its payload is in place. */
         public void finish(MutableDirectBuffer target, int offset, int frameLength) {
+            int type = target.getByte(offset + EntryDecoder.entryTypeEncodingOffset());
             encoder.wrap(target, offset)
-                    .checksum(checksum.of(target, offset + CHECKED_FROM, frameLength - CHECKED_FROM));
+                    .checksum(checksum.of(target, offset + CHECKED_FROM, checkedLength(type, frameLength)));
         }
 
         /** Writes a whole frame and returns its length. */

@@ -26,6 +26,14 @@ public interface Journal extends AutoCloseable {
     String durability();
 
     /**
+     * Whether this journal takes entries that cover many indexes ({@link EntryFrame#isBatch}). It must step from entry to entry by {@link
+     * EntryFrame#lastIndex}, and never cut one. While the journal of any member says no, the cluster writes one entry for each command. Constant.
+     */
+    default boolean storesBatches() {
+        return false;
+    }
+
+    /**
      * Appends entries: a run of templates {@code Entry}, back to back, consecutive in index, beginning right after the last
      * index of the journal.
      *
@@ -98,7 +106,7 @@ public interface Journal extends AutoCloseable {
 
     /**
      * Asks for entries that are no longer in memory. They are reported by {@link #poll}, at most {@code maxBytes} of them
-     * but at least one, beginning at {@code fromIndex}. The caller checks that they were not truncated meanwhile; of a read
+     * but at least one, from the entry that covers {@code fromIndex} on. The caller checks that they were not truncated meanwhile; of a read
      * whose entries were, nothing may be left, and it is reported with length 0. Every read is reported exactly once. One
      * read per token may be under way.
      *

@@ -23,7 +23,7 @@ class LogTailTest {
 
     private void put(LogTail tail, long index, long term, int payloadLength) {
         int length = EntryFrame.frameLength(payloadLength);
-        int at = tail.claim(length, Long.MAX_VALUE);
+        int at = tail.claim(length, 1, Long.MAX_VALUE);
         writer.origin(0, term, 0);
         writer.write(tail.buffer(), at, EntryType.COMMAND, index, term, new UnsafeBuffer(new byte[payloadLength]));
     }
@@ -87,7 +87,7 @@ class LogTailTest {
 
     /** A run begins where it should, is as long as it can be, and lies in one piece. */
     private void compareRun(LogTail tail, long from, long to, int maxBytes) {
-        long last = tail.run(from, to, maxBytes);
+        long last = tail.run(from, maxBytes);
         int offset = tail.runOffset();
         int length = 0;
         for (long index = from; index <= last; index++) {
@@ -173,7 +173,7 @@ class LogTailTest {
 
     private static void putOneByOne(LogTail tail, AppendBatch batch) {
         for (EntryFrame entry = batch.first(); entry != null; entry = batch.next(entry)) {
-            int at = tail.claim(entry.frameLength(), Long.MAX_VALUE);
+            int at = tail.claim(entry.frameLength(), 1, Long.MAX_VALUE);
             tail.buffer().putBytes(at, entry.buffer(), entry.frameOffset(), entry.frameLength());
         }
     }
@@ -185,7 +185,7 @@ class LogTailTest {
         put(tail, 2, 1, CAPACITY - 56);
         assertThat(tail.contains(1)).isFalse();
         assertThat(tail.entryAt(2, view).frameLength()).isEqualTo(CAPACITY);
-        assertThatThrownBy(() -> tail.claim(CAPACITY + 8, 0)).isInstanceOf(BrokenInvariantException.class);
+        assertThatThrownBy(() -> tail.claim(CAPACITY + 8, 1, 0)).isInstanceOf(BrokenInvariantException.class);
     }
 
     /** What is not in the journal yet must not be pushed out. */
@@ -195,7 +195,7 @@ class LogTailTest {
         for (long index = 1; index <= ENTRIES; index++) {
             put(tail, index, 1, 0);
         }
-        assertThatThrownBy(() -> tail.claim(64, 1)).isInstanceOf(BrokenInvariantException.class);
-        assertThat(tail.claim(64, 2)).isNotNegative();
+        assertThatThrownBy(() -> tail.claim(64, 1, 1)).isInstanceOf(BrokenInvariantException.class);
+        assertThat(tail.claim(64, 1, 2)).isNotNegative();
     }
 }

@@ -97,6 +97,11 @@ public final class MemoryJournal implements Journal {
     }
 
     @Override
+    public boolean storesBatches() {
+        return true;
+    }
+
+    @Override
     public String durability() {
         return "memory";
     }
@@ -109,7 +114,7 @@ public final class MemoryJournal implements Journal {
                     "entries begin at " + firstIndex + ", the journal ends at " + disk.lastIndex());
         }
         List<byte[]> entries = split(frames, offset, length);
-        if (entries.size() != lastIndex - firstIndex + 1) {
+        if (frame.lastIndex() != lastIndex) {
             throw new IllegalArgumentException(entries.size() + " frames for " + firstIndex + " to " + lastIndex);
         }
         return disk.write(new MemoryDisk.Entries(firstIndex, entries), length);
@@ -183,7 +188,7 @@ public final class MemoryJournal implements Journal {
             throw new IllegalArgumentException("read of " + fromIndex + " to " + toIndex + ", the journal holds "
                     + disk.firstIndex() + " to " + disk.lastIndex());
         }
-        reads.add(new Read(token, fromIndex, disk.copy(fromIndex, toIndex, maxBytes)));
+        reads.add(new Read(token, disk.copy(fromIndex, toIndex, maxBytes)));
     }
 
     @Override
@@ -253,12 +258,12 @@ public final class MemoryJournal implements Journal {
 
     private final class Read {
         private final long token;
-        private final long firstIndex;
+
         private final List<byte[]> entries;
 
-        Read(long token, long firstIndex, List<byte[]> entries) {
+        Read(long token, List<byte[]> entries) {
             this.token = token;
-            this.firstIndex = firstIndex;
+
             this.entries = entries;
         }
 
@@ -271,7 +276,9 @@ public final class MemoryJournal implements Journal {
                 at += entry.length;
             }
             delivered.wrap(bytes);
-            events.onRead(token, firstIndex, firstIndex + entries.size() - 1, delivered, 0, bytes.length);
+            long first = frame.wrap(delivered, 0).index();
+            long last = frame.wrap(new UnsafeBuffer(entries.getLast()), 0).lastIndex();
+            events.onRead(token, first, last, delivered, 0, bytes.length);
         }
     }
 }

@@ -40,7 +40,9 @@ final class MemoryLog {
 
     /** The newest configuration before that index stays: it is in force there. */
     void purgeBefore(long index) {
-        long first = Math.clamp(index, firstIndex, lastIndex() + 1);
+        long first = index > lastIndex()
+                ? lastIndex() + 1
+                : frames.isEmpty() ? firstIndex : view(at(index)).index();
         frames.subList(0, at(first)).clear();
         firstIndex = first;
         runs.purgeBefore(first - 1);
@@ -66,7 +68,21 @@ final class MemoryLog {
     }
 
     private int at(long index) {
-        return (int) (index - firstIndex);
+        int low = 0;
+        int high = frames.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (view(middle).lastIndex() < index) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    private EntryFrame view(int at) {
+        return frame.wrap(new UnsafeBuffer(frames.get(at)), 0);
     }
 
     List<byte[]> entries() {
@@ -78,7 +94,7 @@ final class MemoryLog {
     }
 
     long lastIndex() {
-        return firstIndex + frames.size() - 1;
+        return frames.isEmpty() ? firstIndex - 1 : view(frames.size() - 1).lastIndex();
     }
 
     /** What a life finds that has that incarnation, term, vote and position. */
@@ -99,8 +115,8 @@ final class MemoryLog {
     List<byte[]> copy(long fromIndex, long toIndex, int maxBytes) {
         List<byte[]> copy = new ArrayList<>();
         int bytes = 0;
-        for (long index = fromIndex; index <= toIndex; index++) {
-            byte[] entry = frames.get(at(index));
+        for (int at = at(fromIndex); at < frames.size() && view(at).index() <= toIndex; at++) {
+            byte[] entry = frames.get(at);
             bytes += entry.length;
             if (!copy.isEmpty() && bytes > maxBytes) {
                 break;

@@ -22,6 +22,7 @@ final class ColdRead {
     private final EntriesRecordDecoder entries = new EntriesRecordDecoder();
     private final EntryFrame frame = new EntryFrame();
     private int length;
+    private long firstIndex;
     private long nextIndex;
     private boolean full;
     private @Nullable JournalException failure;
@@ -35,6 +36,7 @@ final class ColdRead {
         this.fromIndex = request.fromIndex();
         this.toIndex = Math.min(request.toIndex(), index.lastIndexFrom(mark));
         this.maxBytes = request.maxBytes();
+        this.firstIndex = fromIndex;
         this.nextIndex = fromIndex;
     }
 
@@ -75,9 +77,10 @@ final class ColdRead {
         }
         int end = record.bodyOffset() + record.bodyLength();
         int from = record.bodyOffset() + block;
-        while (frame.wrap(buffer, from).index() < nextIndex) {
+        while (frame.wrap(buffer, from).lastIndex() < nextIndex) {
             from += frame.frameLength();
         }
+        firstIndex = Math.min(firstIndex, frame.index());
         full = end - from > maxBytes - length;
         if (full && length > 0) {
             return;
@@ -95,7 +98,7 @@ final class ColdRead {
         int at = from;
         do {
             at += frame.frameLength();
-            nextIndex = frame.index() + 1;
+            nextIndex = frame.lastIndex() + 1;
         } while (at < end && nextIndex <= toIndex && at + frame.wrap(buffer, at).frameLength() - from <= maxBytes);
         return at;
     }
@@ -126,6 +129,6 @@ final class ColdRead {
             throw failure;
         }
         view.wrap(frames, 0, length);
-        events.onRead(token, fromIndex, nextIndex - 1, view, 0, length);
+        events.onRead(token, firstIndex, nextIndex - 1, view, 0, length);
     }
 }

@@ -85,12 +85,12 @@ final class LogState {
     }
 
     private void addOne() {
-        lastIndex = frame.index();
+        lastIndex = frame.lastIndex();
         if (forgottenTerm > term && frame.term() > term) {
             vote(Math.max(forgottenTerm, frame.term()), 0);
         }
         reachTime(frame.clusterTimeMs());
-        runs.append(lastIndex, frame.term());
+        runs.append(frame.index(), frame.term());
         if (frame.type() == EntryType.CONFIGURATION) {
             byte[] payload = new byte[frame.length()];
             frame.buffer().getBytes(frame.offset(), payload);

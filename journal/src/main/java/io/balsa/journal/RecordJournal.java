@@ -176,7 +176,7 @@ public final class RecordJournal implements Journal {
             int most = maxFramesLength;
             while (to < end && to + frame.wrap(frames, to).frameLength() - from <= most) {
                 to += frame.frameLength();
-                next++;
+                next = frame.lastIndex() + 1;
                 most = Math.min(most, USUAL_FRAMES_LENGTH);
             }
             if (to == from) {
@@ -187,6 +187,11 @@ public final class RecordJournal implements Journal {
             from = to;
         }
         return position;
+    }
+
+    @Override
+    public boolean storesBatches() {
+        return true;
     }
 
     @Override

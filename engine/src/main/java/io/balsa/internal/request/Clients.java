@@ -30,6 +30,7 @@ public final class Clients {
     private final OtherClusterReplies strangers;
     private int toldLeader;
     private long toldTerm;
+    private int toldBatchLength;
     private int owed;
     private long triedNs;
 
@@ -95,7 +96,8 @@ public final class Clients {
     public void sayWelcome() {
         int leader = leaderToName();
         long term = context.raft().term();
-        if (leader != 0 && (leader != toldLeader || term != toldTerm)) {
+        if (leader != 0 && (leader != toldLeader || term != toldTerm || maxBatchLength() != toldBatchLength)) {
+            toldBatchLength = maxBatchLength();
             toldLeader = leader;
             toldTerm = term;
             clients.values().forEach(this::owe);
@@ -105,6 +107,10 @@ public final class Clients {
             triedNs = context.clock().nowNs();
             sayWelcomeToOwed();
         }
+    }
+
+    private int maxBatchLength() {
+        return context.isLeader() ? context.raft().maxBatchLength() : 0;
     }
 
     /** A client takes as long to make a link as an election takes. So a leader that hands over sends it to the successor at once. */
@@ -171,6 +177,7 @@ public final class Clients {
                 .term(context.raft().term())
                 .maxCommandLength(context.limits().maxCommandLength())
                 .electionTimeoutNs(context.raftConfig().electionTimeoutNs())
+                .maxBatchLength(maxBatchLength())
                 .memberCount(members.size());
         for (Member member : members) {
             group.next()

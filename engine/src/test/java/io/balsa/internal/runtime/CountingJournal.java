@@ -16,6 +16,11 @@ public final class CountingJournal implements Journal {
     }
 
     @Override
+    public boolean storesBatches() {
+        return true;
+    }
+
+    @Override
     public String durability() {
         return "none";
     }
