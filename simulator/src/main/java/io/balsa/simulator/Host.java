@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The machine that a node runs on: it has a clock and a disk for ever, and a process now and then, which it turns. */
@@ -46,6 +45,9 @@ final class Host implements Caller {
     final SimSnapshots snapshots;
     final DiskPace pace;
     final VirtualClock clock;
+
+    /** What the journal of its next process says. */
+    boolean storesBatches = true;
 
     private final Node node;
     private final Simulation simulation;
@@ -167,7 +169,8 @@ final class Host implements Caller {
                 options.limits(),
                 options.journal(),
                 snapshotsOf(options),
-                options.sessions());
+                options.sessions(),
+                storesBatches);
     }
 
     /** Unasked, only for a state machine under test that has snapshots: a node whose machine has none would log that at every start. */
@@ -278,11 +281,7 @@ final class Host implements Caller {
         if (!isUp || present == null) {
             return false;
         }
-        UnsafeBuffer payload = new UnsafeBuffer(operation.payload());
-        int length = payload.capacity();
-        SimClient client = operation.client();
-        boolean isTaken =
-                present.calls().call(simulation.kindOf(operation), payload, 0, length, operation.id(), client);
+        boolean isTaken = operation.placeIn(present.calls(), simulation.kindOf(operation));
         wake();
         return isTaken;
     }

@@ -16,7 +16,13 @@ public interface NodeObserver {
     /** A life could not begin: its disk did not allow it. {@link Node#failure} says why. */
     default void onRefused(Node node) {}
 
-    /** An entry was written to the journal, not yet durable. The frame is valid only during the call. */
+    /** A batch entry was written to the journal; {@link #onAppend} follows for each of its commands. The frame is valid only during the call. */
+    default void onBatch(Node node, EntryFrame batch) {}
+
+    /**
+     * An entry was written to the journal, not yet durable. Called once for each index: a command of a batch comes as an entry of its own. The
+     * frame is valid only during the call.
+     */
     default void onAppend(Node node, EntryFrame entry, long position) {}
 
     /** Entries from an index on were removed from the journal. */

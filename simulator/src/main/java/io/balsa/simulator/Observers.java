@@ -1,6 +1,7 @@
 package io.balsa.simulator;
 
 import io.balsa.api.Command;
+import io.balsa.simulator.frame.SingleEntries;
 import io.balsa.simulator.machine.JournalObserver;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
@@ -17,6 +18,7 @@ final class Observers {
     private final List<StepObserver> ofBusySteps = new ArrayList<>();
     private final List<NodeObserver> ofNodes = new ArrayList<>();
     private final EntryFrame entry = new EntryFrame();
+    private final SingleEntries singles = new SingleEntries();
     /** What a node did before anybody was told that it begins; null when none is about to. */
     private @Nullable List<Runnable> early;
 
@@ -125,9 +127,16 @@ final class Observers {
             }
             for (int at = offset; at < offset + length; at += entry.frameLength()) {
                 entry.wrap(frames, at);
-                for (int i = 0; i < ofNodes.size(); i++) {
-                    ofNodes.get(i).onAppend(node, entry, position);
+                if (entry.isBatch()) {
+                    ofNodes.forEach(observer -> observer.onBatch(node, entry));
                 }
+                singles.forEach(entry, single -> onEntry(single, position));
+            }
+        }
+
+        private void onEntry(EntryFrame single, long position) {
+            for (int i = 0; i < ofNodes.size(); i++) {
+                ofNodes.get(i).onAppend(node, single, position);
             }
         }
 

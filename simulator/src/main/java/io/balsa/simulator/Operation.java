@@ -1,6 +1,8 @@
 package io.balsa.simulator;
 
 import io.balsa.api.Outcome;
+import io.balsa.internal.client.CallForms;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,7 @@ public final class Operation {
     private final long sequence;
     private final Kind kind;
     private final byte[] payload;
+    private final long timeoutNs;
     private final int nodeId;
     private final long invokedNs;
     private long endedNs = Long.MAX_VALUE;
@@ -34,12 +37,25 @@ public final class Operation {
         this.sequence = request.sequence();
         this.kind = request.kind();
         this.payload = request.payload();
+        this.timeoutNs = request.timeoutNs();
         this.nodeId = nodeId;
         this.invokedNs = invokedNs;
     }
 
-    /** What a client asks for. */
-    record Request(Kind kind, long sequence, byte[] payload) {}
+    /** What a client asks for. {@code timeoutNs}: 0 for the configured timeout. */
+    record Request(Kind kind, long sequence, byte[] payload, long timeoutNs) {}
+
+    long timeoutNs() {
+        return timeoutNs;
+    }
+
+    /** Hands it to the engine as a call of that kind. @return false when there is no room */
+    boolean placeIn(CallForms calls, int callKind) {
+        UnsafeBuffer bytes = new UnsafeBuffer(payload);
+        return timeoutNs == 0
+                ? calls.call(callKind, bytes, 0, payload.length, id, client)
+                : calls.call(callKind, bytes, 0, payload.length, timeoutNs, id, client);
+    }
 
     /** From 1, in the order of invocation over all clients. */
     public long id() {

@@ -13,7 +13,6 @@ import io.balsa.simulator.machine.Event;
 import io.balsa.simulator.machine.EventQueue;
 import io.balsa.simulator.machine.SimClientTransport;
 import io.balsa.simulator.machine.VirtualClock;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,10 +68,8 @@ final class RemoteProcess implements Caller {
 
     @Override
     public boolean call(Operation operation) {
-        UnsafeBuffer payload = new UnsafeBuffer(operation.payload());
-        int kind = simulation.kindOf(operation);
         wake();
-        return desk.forms().call(kind, payload, 0, payload.capacity(), operation.id(), operation.client());
+        return operation.placeIn(desk.forms(), simulation.kindOf(operation));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.balsa.simulator;
 import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -60,13 +61,21 @@ public final class SimClient implements OutcomeHandler {
         return propose(lastSequence + 1, command);
     }
 
+    /** As {@link #propose(byte[])}, with a timeout in place of the configured one. */
+    public Operation propose(byte[] command, Duration timeout) {
+        if (!timeout.isPositive()) {
+            throw new IllegalArgumentException("a timeout must be positive, not " + timeout);
+        }
+        return call(new Operation.Request(Operation.Kind.COMMAND, ++lastSequence, command, timeout.toNanos()));
+    }
+
     /**
      * Submits a command with a sequence number of the author's choice, which stands in stories and in {@link Operation#sequence}
      * and nowhere else: a session numbers its commands by itself.
      */
     public Operation propose(long sequence, byte[] command) {
         lastSequence = Math.max(lastSequence, sequence);
-        return call(new Operation.Request(Operation.Kind.COMMAND, sequence, command));
+        return call(new Operation.Request(Operation.Kind.COMMAND, sequence, command, 0));
     }
 
     /**
@@ -74,12 +83,12 @@ public final class SimClient implements OutcomeHandler {
      * engine it is another command: both may be applied.
      */
     public Operation retry(Operation earlier) {
-        return call(new Operation.Request(earlier.kind(), earlier.sequence(), earlier.payload()));
+        return call(new Operation.Request(earlier.kind(), earlier.sequence(), earlier.payload(), earlier.timeoutNs()));
     }
 
     /** Asks for a linearizable read. */
     public Operation query(byte[] query) {
-        return call(new Operation.Request(Operation.Kind.QUERY, ++lastSequence, query));
+        return call(new Operation.Request(Operation.Kind.QUERY, ++lastSequence, query, 0));
     }
 
     /** Stops waiting. What was asked for may happen all the same. */

@@ -12,6 +12,7 @@ import java.util.List;
 /** What a test does to a node's disk, whether the node is up or down. */
 public final class Storage {
     private final EventQueue time;
+    private final Host host;
     private final SimStore store;
     private final SimSnapshots snapshots;
     private final DiskFaults faults;
@@ -19,6 +20,7 @@ public final class Storage {
 
     Storage(EventQueue time, Host host) {
         this.time = time;
+        this.host = host;
         this.store = host.store;
         this.snapshots = host.snapshots;
         this.faults = host.faults;
@@ -30,6 +32,24 @@ public final class Storage {
     /** Files that begin from now on are that long; at least twice the longest record. */
     public void segmentBytes(int bytes) {
         store.segmentSize(bytes);
+    }
+
+    /**
+     * What its journal answers to {@link io.balsa.spi.Journal#storesBatches}; true unless set. While one member says false, as a node of an
+     * earlier release does, the cluster writes one entry for each command.
+     *
+     * @throws IllegalStateException when its node is up
+     */
+    public void storesBatches(boolean stores) {
+        if (host.isUp()) {
+            throw new IllegalStateException("node " + host.nodeId() + " is up; stop it before you change its journal");
+        }
+        host.storesBatches = stores;
+    }
+
+    /** Whether its journal takes batch entries. */
+    public boolean storesBatches() {
+        return host.storesBatches;
     }
 
     /** Whether nothing is on it: its node has not written yet, or was wiped. */

@@ -48,7 +48,7 @@ class RemoteClientTest {
         EventQueue time = new EventQueue();
         RemoteProcess process = new RemoteProcess(simulation, -2, time, new Chance(chance));
         Objects.requireNonNull(time.take()).happen();
-        Operation.Request request = new Operation.Request(Operation.Kind.COMMAND, 1, Registers.write(1, 1));
+        Operation.Request request = new Operation.Request(Operation.Kind.COMMAND, 1, Registers.write(1, 1), 0);
         assertThat(process.call(new Operation(1, client, request, 0, 0))).isTrue();
         return !process.hasCallsInTheRing();
     }

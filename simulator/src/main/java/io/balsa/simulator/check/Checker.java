@@ -37,6 +37,10 @@ abstract class Checker {
     /** A life ended; nothing happened to the disk yet. */
     void onEnd(NodeView node) {}
 
+    /** A batch entry is written; {@link #onAppend} follows for each of its commands. */
+    void onBatch(NodeView node, EntryFrame batch) {}
+
+    /** Once for each index. */
     void onAppend(NodeView node, EntryFrame entry) {}
 
     void onTruncate(NodeView node, long fromIndex) {}

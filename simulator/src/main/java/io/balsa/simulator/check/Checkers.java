@@ -60,6 +60,7 @@ public final class Checkers implements StepObserver, NodeObserver {
 
     private final ClusterView cluster;
     private final List<Checker> checkers;
+    private final List<Checker> ofBatches;
     private final List<Checker> ofAppends;
     private final List<Checker> ofApplies;
     private final List<Checker> ofTurns;
@@ -100,6 +101,7 @@ public final class Checkers implements StepObserver, NodeObserver {
         cluster = new ClusterView(simulation::where);
         simulation.nodes().forEach(cluster::add);
         checkers = make(cluster).filter(checker -> wanted.test(checker.name())).toList();
+        ofBatches = those("onBatch");
         ofAppends = those("onAppend");
         ofApplies = those("onApply");
         ofTurns = those("onTurn");
@@ -154,6 +156,15 @@ public final class Checkers implements StepObserver, NodeObserver {
         for (int i = 0; i < checkers.size(); i++) {
             checkers.get(i).onEnd(cluster.node(node.id()));
         }
+    }
+
+    @Override
+    public void onBatch(Node node, EntryFrame batch) {
+        NodeView view = cluster.node(node.id());
+        for (int i = 0; i < ofBatches.size(); i++) {
+            ofBatches.get(i).onBatch(view, batch);
+        }
+        cluster.beginBatch(batch);
     }
 
     @Override

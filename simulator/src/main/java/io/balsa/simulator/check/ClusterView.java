@@ -20,6 +20,7 @@ final class ClusterView {
     private final Leaderships leaderships = new Leaderships();
     private final Acknowledgements acknowledgements = new Acknowledgements();
     private final Supplier<String> where;
+    private Ledger.@Nullable Batch openBatch;
 
     /** {@code where}: seed, step and time, for messages. */
     ClusterView(Supplier<String> where) {
@@ -82,9 +83,22 @@ final class ClusterView {
         node.restart();
     }
 
+    /** The commands of this batch are appended next. */
+    void beginBatch(EntryFrame batch) {
+        openBatch = new Ledger.Batch(batch.index(), batch.lastIndex(), ledger.hashOf(batch), batch.frameLength());
+    }
+
+    /** The batch of the entry that is being appended; null when it has none. */
+    Ledger.@Nullable Batch openBatch() {
+        return openBatch;
+    }
+
     void appended(NodeView node, EntryFrame entry, long position) {
         if (ledger.find(entry.index(), entry.term()) == null) {
-            ledger.add(entry, node.journal().written().log().termAt(entry.index() - 1));
+            ledger.add(entry, node.journal().written().log().termAt(entry.index() - 1), openBatch);
+        }
+        if (openBatch != null && openBatch.lastIndex() == entry.index()) {
+            openBatch = null;
         }
         node.journal().append(entry.term(), entry.index(), position);
     }

@@ -16,25 +16,35 @@ final class Ledger {
     /** Of the bytes as they are, whatever the checksum among them says. */
     private record Hashes(int frame, int payload) {}
 
-    /** An entry, and the term of the one before it. */
+    /** A batch entry: the indexes that it covers, and the hash and length of its frame. */
+    record Batch(long firstIndex, long lastIndex, int frame, int length) {}
+
+    /** An entry, or one command of a batch, and the term of the one before it. */
     static final class Entry {
         private final @Nullable Entry before;
         final long term;
         final long previousTerm;
         final int frame;
+        /** Bytes of log; those of a batch count at its first index. */
         final int length;
+
+        final @Nullable Batch batch;
+        final boolean isOnce;
         final boolean isCommand;
         final boolean isConfiguration;
         final int payload;
         final long session;
         final long sequence;
 
-        Entry(@Nullable Entry before, EntryFrame frame, long previousTerm, Hashes hashes) {
+        Entry(@Nullable Entry before, EntryFrame frame, long previousTerm, Hashes hashes, @Nullable Batch batch) {
             this.before = before;
             this.term = frame.term();
             this.previousTerm = previousTerm;
             this.frame = hashes.frame();
-            this.length = frame.frameLength();
+            this.length =
+                    batch == null ? frame.frameLength() : batch.firstIndex() == frame.index() ? batch.length() : 0;
+            this.batch = batch;
+            this.isOnce = frame.isOnce();
             this.isCommand = frame.isCommand();
             this.isConfiguration = SentFrame.isConfiguration(frame);
             this.payload = hashes.payload();
@@ -53,6 +63,19 @@ final class Ledger {
         return entry;
     }
 
+    /** The batch that covers an index; null when there is none. */
+    @Nullable
+    Batch batchAt(long index, long term) {
+        Entry entry = find(index, term);
+        return entry == null ? null : entry.batch;
+    }
+
+    /** Whether a frame, which may be a batch, is the one that is known. */
+    boolean isSame(Entry known, EntryFrame frame) {
+        Batch batch = frame.isBatch() ? known.batch : null;
+        return hashOf(frame) == (batch == null ? known.frame : batch.frame());
+    }
+
     /** What {@link Entry#frame} is for a frame like that. */
     int hashOf(EntryFrame frame) {
         return hashOf(frame.buffer(), frame.frameOffset(), frame.frameLength());
@@ -63,12 +86,12 @@ final class Ledger {
         return checksums.of(buffer, offset, length);
     }
 
-    void add(EntryFrame frame, long previousTerm) {
+    void add(EntryFrame frame, long previousTerm, @Nullable Batch batch) {
         int index = Math.toIntExact(frame.index());
         if (index >= newest.length) {
             newest = Arrays.copyOf(newest, Math.max(2 * newest.length, index + 1));
         }
         int payload = hashOf(frame.buffer(), frame.offset(), frame.length());
-        newest[index] = new Entry(newest[index], frame, previousTerm, new Hashes(hashOf(frame), payload));
+        newest[index] = new Entry(newest[index], frame, previousTerm, new Hashes(hashOf(frame), payload), batch);
     }
 }

@@ -25,7 +25,7 @@ final class UniqueEntry extends Checker {
 
     private void requireUnique(NodeView node, EntryFrame present) {
         Ledger.Entry known = cluster.ledger().find(present.index(), present.term());
-        boolean isSame = known == null || known.frame == cluster.ledger().hashOf(present);
+        boolean isSame = known == null || cluster.ledger().isSame(known, present);
         require(isSame, node, "has another entry at index %d of term %d", present.index(), present.term());
     }
 }

@@ -199,13 +199,18 @@ public final class SentFrame {
         return append.leaderCommit();
     }
 
+    /** A batch counts as one. */
     public int entryCount() {
         return append.entryCount();
     }
 
-    /** Index of the last entry; {@link #prevLogIndex} when there is none. */
+    /** Last index that the entries cover; {@link #prevLogIndex} when there is none. */
     public long lastEntryIndex() {
-        return append.prevLogIndex() + append.entryCount();
+        long last = append.prevLogIndex();
+        for (EntryFrame entry : entries()) {
+            last += entry.indexCount();
+        }
+        return last;
     }
 
     /** Bytes of all entries. */
@@ -213,7 +218,7 @@ public final class SentFrame {
         return append.framesLength();
     }
 
-    /** The entries one after the other. The same object shows them all. */
+    /** The entries one after the other, batches as they are. The same object shows them all. */
     public Iterable<EntryFrame> entries() {
         int first = append.limit() + AppendEntriesDecoder.framesHeaderLength();
         return entries.wrap(append.buffer(), first, append.entryCount());
@@ -275,7 +280,7 @@ public final class SentFrame {
         boolean isApplied = false;
         if (kind == Kind.REPLIES) {
             for (RepliesDecoder.ReplyDecoder reply : replies.sbeRewind().reply()) {
-                isApplied |= reply.status() == ReplyStatus.APPLIED;
+                isApplied |= reply.status() == ReplyStatus.APPLIED || reply.status() == ReplyStatus.RESULTS;
                 reply.skipPayload();
             }
         }

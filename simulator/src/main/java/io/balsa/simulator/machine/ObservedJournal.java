@@ -15,9 +15,12 @@ final class ObservedJournal implements Journal {
 
     private final Journal journal;
     private final JournalObserver observer;
+    private final boolean storesBatches;
     private final Reports reports = new Reports();
 
-    ObservedJournal(Journal journal, JournalObserver observer) {
+    /** {@code storesBatches}: false to act as a journal of an earlier release. */
+    ObservedJournal(Journal journal, JournalObserver observer, boolean storesBatches) {
+        this.storesBatches = storesBatches;
         this.journal = journal;
         this.observer = observer;
     }
@@ -45,6 +48,11 @@ final class ObservedJournal implements Journal {
     @Override
     public String durability() {
         return journal.durability();
+    }
+
+    @Override
+    public boolean storesBatches() {
+        return storesBatches && journal.storesBatches();
     }
 
     @Override

@@ -47,7 +47,8 @@ public final class Process {
             LimitsConfig limits,
             JournalConfig journal,
             @Nullable SnapshotConfig snapshots,
-            SessionConfig sessions) {}
+            SessionConfig sessions,
+            boolean storesBatches) {}
 
     /** Who is told what happens. {@code wake}: there may be something to do. */
     public record Listeners(StateMachine stateMachine, RaftListener listener, JournalObserver journal, Runnable wake) {}
@@ -78,7 +79,7 @@ public final class Process {
                     settings.members(),
                     settings.raft(),
                     settings.limits(),
-                    new ObservedJournal(journal, listeners.journal()),
+                    new ObservedJournal(journal, listeners.journal(), settings.storesBatches()),
                     transport,
                     service,
                     listeners.listener(),

@@ -6,7 +6,7 @@ package io.balsa.simulator.nemesis;
  * that the cluster does not have: what remains of a plan after actions were removed is a plan.
  */
 public sealed interface Action
-        permits LifeAction, MemberAction, ClockAction, LinkAction, DiskAction, MessageAction, DemandAction {
+        permits LifeAction, MemberAction, ClockAction, LinkAction, DiskAction, MessageAction, LoadAction, DemandAction {
     /** Does it. @return false when there was nothing to do */
     boolean perform(Stage stage);
 

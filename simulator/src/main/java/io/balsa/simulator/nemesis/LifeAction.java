@@ -76,6 +76,17 @@ public sealed interface LifeAction extends Action {
         }
     }
 
+    /** The process ends in good order. From its next start on, its journal stores batches. */
+    record Upgrade(int node) implements LifeAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.ifThere(node, old -> {
+                old.stop();
+                old.storage().storesBatches(true);
+            });
+        }
+    }
+
     /** The process stands still, as in a long collection of garbage. */
     record Pause(int node, long ms) implements LifeAction {
         @Override

@@ -27,6 +27,7 @@ public final class Nemesis {
     private static final int MISTYPED_ADDRESSES = 1 << 20;
     private static final int NARROW_LINKS = 1 << 24;
     private static final int CLOCKS = 1 << 27;
+    private static final int BATCHES = 1 << 28;
     private static final long MIN_GAP_MS = 100;
     private static final long MAX_GAP_MS = 6_000;
     /** Of the plans with a minority, those in which something stays wrong before all is healed. */
@@ -62,6 +63,7 @@ public final class Nemesis {
         plan = withProvisioningMistake(plan, new Chance(seed).branch(PROVISIONING));
         boolean hasSessions = plan.parameters().get(Parameter.SESSIONS) != 0;
         plan = hasSessions ? withShortSessions(plan, new Chance(seed).branch(EXPIRY)) : plan;
+        plan = new BatchTrouble(new Chance(seed).branch(BATCHES), plan).draw();
         plan = plan.and(NarrowLinks.draw(new Chance(seed).branch(NARROW_LINKS), plan));
         return new ClockTrouble(new Chance(seed).branch(CLOCKS), plan).draw();
     }

@@ -88,7 +88,9 @@ public enum Parameter {
      */
     PROVISIONING(0, 0, 4),
     /** 1: the state machine discards its state before it reads another member's snapshot. */
-    DISCARDS_STATE(0, 0, 1);
+    DISCARDS_STATE(0, 0, 1),
+    /** So many nodes, from node 1 on, have a journal that stores no batches until they are upgraded. */
+    OLD_NODES(0, 0, 7);
 
     /** Drawn apart from all others: what else a seed gives does not depend on them. */
     static final Set<Parameter> OF_SNAPSHOTS =
@@ -106,6 +108,7 @@ public enum Parameter {
         APART.add(BOOTSTRAP_WAIT_TIMES);
         APART.add(PROVISIONING);
         APART.add(DISCARDS_STATE);
+        APART.add(OLD_NODES);
     }
 
     private static final double SIMPLE = 0.4;

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What actions act on: a simulated cluster, and what must be remembered of them so that it can be healed. */
@@ -32,6 +33,7 @@ public final class Stage {
     private final Set<Integer> readmitted = new TreeSet<>();
 
     private final Operator operator;
+    Predicate<LoadAction.Burst> bursts = burst -> false;
     private boolean isStanding;
     private long standsSinceNs;
 
@@ -102,6 +104,22 @@ public final class Stage {
         node.storage().segmentBytes(parameters.segmentBytes());
         node.tick(Duration.ofNanos(parameters.us(Parameter.TICK_US)));
         return node.start(plan.nodeOptions(parameters));
+    }
+
+    /** Who performs bursts; it returns whether it could. */
+    public void onBurst(Predicate<LoadAction.Burst> performer) {
+        bursts = performer;
+    }
+
+    /** Before the first step: the nodes that the plan wants old start again, with journals that store no batches. */
+    public void startOldNodes() {
+        for (Node node : simulation.nodes()) {
+            if (node.id() <= plan.get(Parameter.OLD_NODES)) {
+                node.crash();
+                node.storage().storesBatches(false);
+                start(node);
+            }
+        }
     }
 
     /** From now on work with snapshots takes as long as the plan says. */

@@ -4,6 +4,7 @@ import io.balsa.simulator.Operation;
 import io.balsa.simulator.Registers;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.history.Oracle;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +36,13 @@ final class Call {
      * What is wanted.
      *
      * @param length bytes of the command or query; more when it takes more
+     * @param timeoutMs of a command; 0 for the configured one
      */
-    record Wish(Kind kind, int key, int length) {}
+    record Wish(Kind kind, int key, int length, long timeoutMs) {
+        Wish(Kind kind, int key, int length) {
+            this(kind, key, length, 0);
+        }
+    }
 
     private final SimClient client;
     private final Wish wish;
@@ -79,6 +85,8 @@ final class Call {
             operation = client.retry(earlier);
         } else if (wish.kind() == Kind.READ) {
             operation = client.query(payload);
+        } else if (wish.timeoutMs() > 0) {
+            operation = client.propose(payload, Duration.ofMillis(wish.timeoutMs()));
         } else {
             operation = client.propose(payload);
         }

@@ -35,6 +35,7 @@ final class Load {
     private final Parameters parameters;
     private final Chance chance;
     private final List<SimClient> clients = new ArrayList<>();
+    private List<SimClient> others = List.of();
     private boolean isOver;
 
     Load(Simulation simulation, Judge judge, Parameters parameters, Chance chance) {
@@ -61,6 +62,16 @@ final class Load {
     /** A call that still has no outcome; null for none. */
     @Nullable
     Operation open() {
+        Operation open = openOf(clients);
+        return open == null ? openOf(others) : open;
+    }
+
+    /** The calls of these clients, a list that may grow, count for {@link #open} too. */
+    void include(List<SimClient> more) {
+        others = more;
+    }
+
+    private static @Nullable Operation openOf(List<SimClient> clients) {
         for (SimClient client : clients) {
             if (!client.open().isEmpty()) {
                 return client.open().getFirst();

@@ -21,6 +21,7 @@ import java.util.function.Consumer;
  */
 public final class Run {
     private static final int LOAD = 3;
+    private static final int BURSTS = 4;
 
     private final Plan plan;
     private final Jury jury;
@@ -78,6 +79,11 @@ public final class Run {
         return new Run(plan, Jury.EVERYBODY, tell, onBegin).play();
     }
 
+    /** Plays a plan; {@code onBegin} is as for {@link #told}. */
+    static Result watched(Plan plan, Consumer<Simulation> onBegin) {
+        return new Run(plan, Jury.EVERYBODY, simulation -> {}, onBegin).play();
+    }
+
     private Result play() {
         try (Simulation simulation =
                 new Simulation(plan.seed(), plan.parameters().options())) {
@@ -109,7 +115,11 @@ public final class Run {
         simulation.observe(tally);
         Load load = new Load(simulation, judge, parameters, new Chance(plan.seed()).branch(LOAD));
         load.begin();
+        Bursts bursts = new Bursts(simulation, judge, plan, new Chance(plan.seed()).branch(BURSTS));
+        load.include(bursts.clients());
         Stage stage = new Stage(simulation, parameters);
+        stage.onBurst(burst -> bursts.perform(burst, stage));
+        stage.startOldNodes();
         stage.slowSnapshots();
         for (Plan.Timed timed : plan.actions()) {
             simulation.at(timed.atMs() * Stage.MS, () -> perform(stage, timed.action()));

@@ -1,6 +1,7 @@
 package io.balsa.simulator.trace;
 
 import io.balsa.simulator.frame.SentFrame;
+import io.balsa.spi.EntryFrame;
 import java.util.StringJoiner;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -55,9 +56,14 @@ public final class MessageJson {
                 .end();
     }
 
+    /** One for each index: the specification has no batches. */
     private String termsOfEntries() {
         StringJoiner terms = new StringJoiner(",", "[", "]");
-        frame.entries().forEach(entry -> terms.add(Long.toString(entry.term())));
+        for (EntryFrame entry : frame.entries()) {
+            for (int i = 0; i < entry.indexCount(); i++) {
+                terms.add(Long.toString(entry.term()));
+            }
+        }
         return terms.toString();
     }
 

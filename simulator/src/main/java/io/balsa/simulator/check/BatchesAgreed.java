@@ -1,0 +1,28 @@
+package io.balsa.simulator.check;
+
+import io.balsa.api.Member;
+import io.balsa.simulator.Node;
+import io.balsa.spi.EntryFrame;
+
+/** 35: the first batch entry of a cluster is written only when the journal of every member stores batches. */
+final class BatchesAgreed extends Checker {
+    private boolean hasBatches;
+
+    BatchesAgreed(ClusterView cluster) {
+        super(cluster);
+    }
+
+    @Override
+    void onBatch(NodeView writer, EntryFrame batch) {
+        Node node = writer.node();
+        if (hasBatches || node == null) {
+            return;
+        }
+        hasBatches = true;
+        for (Member member : node.membership().all()) {
+            Node peer = cluster.has(member.id()) ? cluster.node(member.id()).node() : null;
+            boolean stores = peer == null || peer.storage().storesBatches();
+            require(stores, writer, "writes a batch at %d, which node %d cannot store", batch.index(), member.id());
+        }
+    }
+}
