@@ -56,7 +56,8 @@ public final class Main {
 
     private static Path path(String text) {
         try {
-            return HomePaths.expand(text);
+            // Processes of compare --earlier get absolute paths, and run on an engine that may not have HomePaths.
+            return Path.of(text).isAbsolute() ? Path.of(text) : HomePaths.expand(text);
         } catch (IllegalArgumentException e) {
             throw new CommandLine.TypeConversionException(e.getMessage());
         }

@@ -21,9 +21,8 @@ public abstract class PeerOptions extends MeasureOptions {
             names = "--peer",
             defaultValue = "balsa",
             paramLabel = "PEER",
-            description =
-                    "balsa, aeron, jraft, ratis or microraft; with a process for each node balsa or aeron (default:"
-                            + " balsa).")
+            description = "balsa, aeron, floor, jraft, ratis or microraft; with a process for each node balsa or aeron"
+                    + " (default: balsa).")
     private String peer = "";
 
     @Option(

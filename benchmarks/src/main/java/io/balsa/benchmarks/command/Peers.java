@@ -4,6 +4,7 @@ import io.balsa.benchmarks.peer.Choice;
 import io.balsa.benchmarks.peer.Peer;
 import io.balsa.benchmarks.peer.aeron.AeronClusterPeer;
 import io.balsa.benchmarks.peer.balsa.BalsaPeer;
+import io.balsa.benchmarks.peer.floor.FloorPeer;
 import io.balsa.benchmarks.peer.jraft.JRaftPeer;
 import io.balsa.benchmarks.peer.microraft.MicroRaftPeer;
 import io.balsa.benchmarks.peer.ratis.RatisPeer;
@@ -11,8 +12,13 @@ import java.util.List;
 
 /** The systems that can be measured. */
 public final class Peers {
-    private static final List<Peer> ALL =
-            List.of(new BalsaPeer(), new AeronClusterPeer(), new JRaftPeer(), new RatisPeer(), new MicroRaftPeer());
+    private static final List<Peer> ALL = List.of(
+            new BalsaPeer(),
+            new AeronClusterPeer(),
+            new FloorPeer(),
+            new JRaftPeer(),
+            new RatisPeer(),
+            new MicroRaftPeer());
 
     private Peers() {}
 

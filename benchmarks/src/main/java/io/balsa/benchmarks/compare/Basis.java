@@ -29,18 +29,27 @@ record Basis(String text) {
                         .orElse("") + ", JDK "
                 + Runtime.version() + ", " + System.getProperty("os.name") + " " + System.getProperty("os.version")
                 + (options.isQuick() ? ", quick" : "")
+                + (options.windows().isEmpty() ? "" : ", windows " + options.windows())
+                + (options.current().settings().isEmpty()
+                        ? ""
+                        : ", " + options.current().settings())
                 + (options.fills() ? "" : ", page cache not filled"));
     }
 
     /** A number that another build does not have; "unpacked" where it does not run from its archive. */
     private static String build() throws IOException {
+        Path source = codeSource();
+        return Files.isDirectory(source) ? "unpacked" : checksum(source);
+    }
+
+    /** The jar or the directory that the benchmarks were loaded from. */
+    static Path codeSource() {
         try {
-            Path archive = Path.of(Basis.class
+            return Path.of(Basis.class
                     .getProtectionDomain()
                     .getCodeSource()
                     .getLocation()
                     .toURI());
-            return Files.isDirectory(archive) ? "unpacked" : checksum(archive);
         } catch (URISyntaxException e) {
             throw new IllegalStateException("this program does not lie in a file", e);
         }

@@ -83,7 +83,7 @@ final class CellTables {
     }
 
     static String number(double value) {
-        return String.format(Locale.ROOT, value < 100 ? "%.1f" : "%,.0f", value);
+        return String.format(Locale.ROOT, value < 1 ? "%.2f" : value < 100 ? "%.1f" : "%,.0f", value);
     }
 
     private void line(String line) {

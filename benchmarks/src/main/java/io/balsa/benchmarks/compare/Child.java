@@ -26,9 +26,9 @@ final class Child {
      * @param log gets what the process prints
      * @return its exit code; -1 when it took longer than that and was killed
      */
-    static int run(Build build, List<String> arguments, Path log, int seconds)
+    static int run(String classPath, List<String> arguments, Path log, int seconds)
             throws IOException, InterruptedException {
-        List<String> command = JavaCommand.of(build.classPath(), flags(), arguments);
+        List<String> command = JavaCommand.of(classPath, flags(), arguments);
         Files.createDirectories(log.toAbsolutePath().getParent());
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)

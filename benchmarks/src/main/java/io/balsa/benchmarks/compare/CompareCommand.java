@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
         description =
                 "Measures peers side by side and writes a report: for each row, peer and mode a process of its own,"
                         + " the repetitions last, so that peers take turns; modes that are far behind another of their"
-                        + " peer in all that is judged are run once. It says at the start how long it will take."
+                        + " peer in all that is compared are run once. It says at the start how long it will take."
                         + " Everything runs on this machine, one process at a time; leave it alone meanwhile.")
 public final class CompareCommand extends MeasureCommand {
     @Mixin
@@ -32,8 +32,8 @@ public final class CompareCommand extends MeasureCommand {
         int failed = new Comparison(options, out).run();
         Results results = Results.read(options.directory());
         Report.write(results, options.directory());
-        out.print(GoalTable.markdown(Goals.of(results)));
-        Optional<Build> earlier = options.earlier();
+        out.print(SummaryTable.markdown(results));
+        Optional<Build> earlier = options.baseline();
         if (earlier.isPresent()) {
             String table =
                     EarlierTable.markdown(results, Results.read(earlier.get().in(options.directory())));

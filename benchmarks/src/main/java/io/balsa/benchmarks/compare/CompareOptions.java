@@ -2,6 +2,7 @@ package io.balsa.benchmarks.compare;
 
 import io.balsa.benchmarks.command.MeasureOptions;
 import io.balsa.benchmarks.command.Peers;
+import io.balsa.benchmarks.load.Pace;
 import io.balsa.benchmarks.peer.Peer;
 import io.balsa.config.Spelling;
 import java.io.IOException;
@@ -16,8 +17,9 @@ import picocli.CommandLine.Option;
 /** What {@code ./balsa bench compare} is told. Filled in by picocli, then only read. */
 final class CompareOptions extends MeasureOptions {
     private static final int QUICK_REPETITIONS = 3;
-    private static final int QUICK_MODES = 1;
-    private static final int QUICK_WARMUP_S = 3;
+
+    private static final int QUICK_PEERS = 3;
+    private static final int QUICK_WARMUP_S = 2;
     private static final int QUICK_SECONDS = 2;
     private static final int QUICK_FILL_S = 45;
     private static final int FILL_S = 600;
@@ -26,45 +28,55 @@ final class CompareOptions extends MeasureOptions {
     @Option(
             names = "--quick",
             description =
-                    "In less than ten minutes: balsa and aeron in their most telling mode, 256 bytes, windows 1 and"
-                            + " 256, both durabilities, " + QUICK_REPETITIONS + " repetitions.")
+                    "In about ten minutes: balsa, aeron and floor in their fastest modes, remote and page-cache; 256"
+                            + " bytes at windows 1 to 4096, 32 bytes at 256 and 4096, and 200 clients; "
+                            + QUICK_REPETITIONS + " repetitions, and no bench floor.")
     private boolean quick;
 
     @Option(
             names = "--peers",
             split = ",",
             paramLabel = "PEER",
-            description =
-                    "Only these of balsa, aeron, jraft, ratis and microraft, in that order (default: all; quick: balsa,"
-                            + " aeron).")
+            description = "Only these of balsa, aeron, floor, jraft, ratis and microraft, in that order (default: all;"
+                    + " quick: the first three).")
     private List<String> peers = List.of();
 
     @Option(
             names = "--rows",
             split = ",",
             paramLabel = "ROW",
-            description = "Only these (default: all; quick: the first two): remote-page-cache, remote-fsync,"
-                + " embedded-page-cache, embedded-fsync, processes-page-cache, processes-fsync (where the client"
-                + " stands, and the durability), knee (at rising rates, for the knee and p99.9 at half of it),"
-                + " failover-kill, failover-close, failover-stop, failover-partition and failover-stalled-disk (these"
-                + " two as root only, and left out for others), start, replay, catch-up, slow-follower, memory, idle,"
-                + " soak (bench failover and bench rows say what these are), size-32, size-1024, size-4096, size-65536"
-                + " (bytes of a command).")
+            description =
+                    "Only these (default: all; quick: the first three): remote-page-cache, size-32, clients-200 (each"
+                        + " with one command in flight), remote-fsync, embedded-page-cache, embedded-fsync,"
+                        + " processes-page-cache, processes-fsync (where the client stands, and the durability), knee"
+                        + " (at rising rates), failover-kill, failover-close, failover-stop, failover-partition and"
+                        + " failover-stalled-disk (these two as root only, and left out for others), start, replay,"
+                        + " catch-up, slow-follower, memory, idle, soak (bench failover and bench rows say what these"
+                        + " are), size-1024, size-4096, size-65536 (bytes of a command).")
     private List<String> rows = List.of();
+
+    @Option(
+            names = "--windows",
+            split = ",",
+            paramLabel = "COMMANDS",
+            description = "These windows in every row that has windows (default: those of the row).")
+    private List<Integer> windows = List.of();
 
     @Option(
             names = "--reps",
             paramLabel = "N",
             description = "Repetitions of each cell, of which the report has the median (default: " + REPETITIONS
-                    + "; quick: " + QUICK_REPETITIONS + "); at most 2 of loads of which nothing is demanded, and 1 of"
-                    + " what is no load, which has its own within.")
+                    + "; quick: " + QUICK_REPETITIONS
+                    + "); at most 2 of embedded-fsync, processes and sizes above 256, and 1 of what is no"
+                    + " load, which has its own within.")
     private @Nullable Integer repetitions;
 
     @Option(
             names = "--modes",
             paramLabel = "N",
-            description = "Only so many modes of each peer, the most telling first (default: all; quick: " + QUICK_MODES
-                    + ").")
+            description =
+                    "Only so many modes of each peer, the most telling first (default: all; quick: those that may be"
+                            + " its fastest).")
     private @Nullable Integer modes;
 
     @Option(
@@ -81,11 +93,26 @@ final class CompareOptions extends MeasureOptions {
     @Option(
             names = "--earlier",
             paramLabel = "JAR",
-            description = "The balsa-benchmarks.jar of an earlier commit. Its Balsa takes turns with this one, and"
-                    + " earlier.md says for each cell of load how many times better this one is (default: none).")
+            description =
+                    "The balsa-benchmarks.jar of an earlier commit. Its nodes and client are the baseline: they take"
+                        + " turns with these under this build's load generator, and earlier.md says for each cell of"
+                        + " load how many times better this build is (default: none).")
     private @Nullable Path earlierJar;
 
-    private @Nullable Build earlier;
+    @Option(
+            names = "--set",
+            paramLabel = "SETTINGS",
+            description = "Further settings of this build's Balsa, in HOCON (default: none).")
+    private String settings = "";
+
+    @Option(
+            names = "--baseline-set",
+            paramLabel = "SETTINGS",
+            description = "Further settings of the baseline. Without --earlier the baseline is this build, so that two"
+                    + " settings take turns (default: none).")
+    private @Nullable String baselineSettings;
+
+    private @Nullable Build baseline;
 
     @Option(
             names = "--no-fill",
@@ -104,6 +131,16 @@ final class CompareOptions extends MeasureOptions {
     /** Whether the page cache is filled before each process. */
     boolean fills() {
         return !noFill && !rough;
+    }
+
+    /** Whether {@code bench floor} runs before and after the rows. */
+    boolean measuresMachine() {
+        return !quick || rough;
+    }
+
+    /** Those that replace the windows of the rows; empty for none. */
+    List<Integer> windows() {
+        return windows;
     }
 
     boolean isQuick() {
@@ -156,12 +193,13 @@ final class CompareOptions extends MeasureOptions {
         // Before anything is made of what was typed.
         peers();
         rows();
-        earlier = earlierJar == null ? null : buildOf(earlierJar);
+        windows.forEach(Pace::closed);
+        baseline = earlierJar == null && baselineSettings == null ? null : baselineOf(earlierJar);
     }
 
-    private static Build buildOf(Path jar) {
-        try (JarFile isJar = new JarFile(jar.toFile())) {
-            return Build.earlier(jar);
+    private Build baselineOf(@Nullable Path jar) {
+        try (JarFile isJar = jar == null ? null : new JarFile(jar.toFile())) {
+            return Build.baseline(jar, baselineSettings == null ? "" : baselineSettings);
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     "--earlier: " + jar + " is no jar that can be read; name benchmarks/target/balsa-benchmarks.jar"
@@ -170,28 +208,40 @@ final class CompareOptions extends MeasureOptions {
         }
     }
 
-    /** The build that takes turns with this one. After {@link #check}. */
-    Optional<Build> earlier() {
-        return Optional.ofNullable(earlier);
+    /** This build with its settings. */
+    Build current() {
+        return Build.current(settings);
+    }
+
+    /** What takes turns with this build. After {@link #check}. */
+    Optional<Build> baseline() {
+        return Optional.ofNullable(baseline);
     }
 
     /** @throws IllegalArgumentException when one of the names is unknown */
     List<Peer> peers() {
         if (peers.isEmpty()) {
-            return quick ? Peers.all().subList(0, 2) : Peers.all();
+            return quick ? Peers.all().subList(0, QUICK_PEERS) : Peers.all();
         }
         return peers.stream().map(Peers::of).toList();
     }
 
     /** In which that peer is run; the most telling come first. */
     List<String> modes(Peer peer) {
-        List<String> known = peer.modes();
-        int most = modes != null ? modes : quick ? QUICK_MODES : known.size();
-        return known.subList(0, Math.min(most, known.size()));
+        if (modes != null) {
+            return peer.modes().stream().limit(modes).toList();
+        }
+        return quick ? peer.fastestModes() : peer.modes();
     }
 
     /** @throws IllegalArgumentException when one of the names is unknown */
     List<Row> rows() {
+        return selectedRows().stream()
+                .map(row -> row instanceof LoadRow load && !windows.isEmpty() ? load.withWindows(windows) : row)
+                .toList();
+    }
+
+    private List<Row> selectedRows() {
         List<Row> known = Matrix.rows(quick);
         for (String id : rows) {
             if (known.stream().noneMatch(row -> row.id().equals(id))) {

@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.compare;
 
+import io.balsa.benchmarks.machine.Directories;
 import io.balsa.benchmarks.peer.Peer;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -50,12 +51,13 @@ final class Comparison {
         }
     }
 
-    /** The earlier build runs next to this one, before and after it by turns. */
+    /** The baseline runs next to this build, before and after it by turns. */
     private List<Job> jobsOf(Row row, Peer peer, String mode, int repetition) {
-        List<Job> jobs = new ArrayList<>(List.of(new Job(row, peer, mode, repetition)));
-        if (peer.name().equals(Results.OURS)) {
-            options.earlier().ifPresent(build -> jobs.add(new Job(row, peer, mode, repetition, build)));
+        if (!peer.name().equals(Results.OURS)) {
+            return List.of(new Job(row, peer, mode, repetition));
         }
+        List<Job> jobs = new ArrayList<>(List.of(new Job(row, peer, mode, repetition, options.current())));
+        options.baseline().ifPresent(build -> jobs.add(new Job(row, peer, mode, repetition, build)));
         return repetition % 2 == 0 ? jobs.reversed() : jobs;
     }
 
@@ -69,7 +71,7 @@ final class Comparison {
         List<Job> left = jobs.stream()
                 .filter(job -> !Files.exists(job.report(options.directory())))
                 .toList();
-        Estimate estimate = new Estimate(left, this::expectedS);
+        Estimate estimate = new Estimate(left, this::expectedS, options.measuresMachine());
         say("%s%n", estimate.plan(jobs, left));
         if (left.isEmpty()) {
             return 0;
@@ -84,7 +86,7 @@ final class Comparison {
             for (Job job : left) {
                 say("[%d/%d] %s  (about %s left)%n", jobs.indexOf(job) + 1, jobs.size(), job.title(), estimate.left());
                 if (isOutclassed(job)) {
-                    say("        left out: another mode of this peer was far better wherever both were judged%n");
+                    say("        left out: another mode of this peer was far better wherever both were measured%n");
                     estimate.leftOut(job);
                     continue;
                 }
@@ -119,7 +121,14 @@ final class Comparison {
     private boolean run(Job job) throws IOException, InterruptedException {
         Path log = job.log(options.directory());
         List<String> arguments = job.arguments(options.directory(), options.warmupS(), options.seconds());
-        int exit = Child.run(job.build(), arguments, log, PATIENCE_S + PATIENCE_FACTOR * expectedS(job));
+        Path scratch = Directories.temporary("classes");
+        int exit;
+        try {
+            exit = Child.run(
+                    job.build().classPath(scratch), arguments, log, PATIENCE_S + PATIENCE_FACTOR * expectedS(job));
+        } finally {
+            Directories.delete(scratch);
+        }
         if (exit == 0) {
             return true;
         }
@@ -132,6 +141,9 @@ final class Comparison {
     }
 
     private void floor(String when) throws IOException, InterruptedException {
+        if (!options.measuresMachine()) {
+            return;
+        }
         Path report = Floors.file(options.directory(), when);
         say("floors %s%n", when);
         List<String> arguments = new ArrayList<>(List.of("floor", "--report", report.toString()));
@@ -139,7 +151,7 @@ final class Comparison {
             arguments.add("--rough");
         }
         Path log = options.directory().resolve("floor-" + when + ".log");
-        if (Child.run(Build.THIS, arguments, log, PATIENCE_S) != 0) {
+        if (Child.run(System.getProperty("java.class.path"), arguments, log, PATIENCE_S) != 0) {
             say("        failed: %s%n", log);
         }
     }

@@ -2,12 +2,12 @@ package io.balsa.benchmarks.compare;
 
 import java.util.Locale;
 
-/** The cells of load in Markdown, of this build beside an earlier one in the same mode. */
+/** The cells of load in Markdown, of this build beside the baseline in the same mode. */
 final class EarlierTable {
     private final Results now;
     private final Results earlier;
     private final StringBuilder text = new StringBuilder("""
-        | row | mode | measured | this build | earlier build | times better | in single turns |
+        | row | mode | measured | this build | baseline | times better | in single turns |
         |---|---|---|---|---|---|---|
         """);
 

@@ -10,12 +10,14 @@ final class Estimate {
     private static final int HOUR_S = 3600;
 
     private final ToIntFunction<Job> expectedS;
+    private final int floorS;
     private double leftS;
     private double expectedSoFarS;
     private double tookS;
 
-    /** {@code left}: jobs that are to be run. */
-    Estimate(List<Job> left, ToIntFunction<Job> expectedS) {
+    /** {@code left}: jobs that are to be run. {@code measuresMachine}: whether {@code bench floor} runs before and after them. */
+    Estimate(List<Job> left, ToIntFunction<Job> expectedS, boolean measuresMachine) {
+        this.floorS = measuresMachine ? FLOOR_S : 0;
         this.expectedS = expectedS;
         this.leftS = left.stream().mapToInt(expectedS).sum();
     }
@@ -34,7 +36,7 @@ final class Estimate {
     /** The time that is left, in words. */
     String left() {
         double pace = expectedSoFarS == 0 ? 1 : tookS / expectedSoFarS;
-        return words(leftS * pace + FLOOR_S);
+        return words(leftS * pace + floorS);
     }
 
     /** What is ahead. {@code jobs}: those too that were run already. */
@@ -49,7 +51,7 @@ final class Estimate {
         // What is left out because another mode is far better makes it less, hosts that are busy make it more.
         return "about %s: %s of about %d s (%s, each measured %s%s)%s"
                 .formatted(
-                        words(leftS + 2 * FLOOR_S),
+                        words(leftS + 2 * floorS),
                         count(jobs.size(), "run"),
                         averageS,
                         count(cells, "cell"),

@@ -38,14 +38,4 @@ record Floors(Map<String, FloorReport> byMoment) {
         }
         return new Floors(byMoment);
     }
-
-    /** The lowest median of Aeron's round trip, in microseconds; 0 when it was not measured. */
-    double aeronRoundTripUs() {
-        return byMoment.values().stream()
-                .flatMapToDouble(report -> FloorReport.AERON_ROUND_TRIPS.stream()
-                        .mapToDouble(name -> report.p50Us().getOrDefault(name, 0.0)))
-                .filter(us -> us > 0)
-                .min()
-                .orElse(0);
-    }
 }

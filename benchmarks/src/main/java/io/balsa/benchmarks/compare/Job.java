@@ -27,7 +27,7 @@ record Job(Row row, Peer peer, String mode, int repetition, Build build) {
 
     /** As it is told to who waits. */
     String title() {
-        String whose = build.equals(Build.THIS) ? "" : " of the earlier build";
+        String whose = build.isBaseline() ? " of the baseline" : "";
         return row.id() + "  " + peer.name() + " " + mode + whose + "  repetition " + repetition;
     }
 
@@ -55,7 +55,10 @@ record Job(Row row, Peer peer, String mode, int repetition, Build build) {
         List<String> arguments = new ArrayList<>(row.arguments());
         arguments.addAll(List.of("--peer", peer.name(), "--mode", mode));
         arguments.addAll(List.of("--warmup", Integer.toString(warmupS), "--seconds", Integer.toString(seconds)));
-        arguments.addAll(List.of("--report", report(directory).toString()));
+        if (!build.settings().isEmpty()) {
+            arguments.addAll(List.of("--set", build.settings()));
+        }
+        arguments.addAll(List.of("--report", report(directory).toAbsolutePath().toString()));
         return arguments;
     }
 }

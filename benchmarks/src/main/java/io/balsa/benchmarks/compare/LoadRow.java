@@ -5,6 +5,7 @@ import io.balsa.benchmarks.peer.Peer;
 import io.balsa.benchmarks.peer.Place;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
@@ -16,7 +17,7 @@ import java.util.stream.Collectors;
  * @param fsync     whether every answer waits for a sync of a majority
  * @param payload   bytes of a command
  * @param processes whether each node has a process of its own
- * @param isOpen    whether the paces are rates; else they are windows
+ * @param kind      what the paces are
  * @param paces     in order
  */
 record LoadRow(
@@ -26,22 +27,41 @@ record LoadRow(
         boolean fsync,
         int payload,
         boolean processes,
-        boolean isOpen,
+        Kind kind,
         List<Integer> paces)
         implements Row {
-    private static final int START_AND_END_S = 12;
+    private static final int START_AND_END_S = 6;
     private static final int SETTLE_S = 1;
-    private static final int MOST_WHERE_NOTHING_IS_DEMANDED = 2;
+    private static final int MOST_REPETITIONS_OF_OTHER_ROWS = 2;
+
+    /** What a pace is, named as the option of {@code bench load}. */
+    enum Kind {
+        WINDOW,
+        RATE,
+        CLIENTS
+    }
+
+    boolean isOpen() {
+        return kind == Kind.RATE;
+    }
+
+    /** The same at other windows, if this is a row of windows. */
+    LoadRow withWindows(List<Integer> windows) {
+        return kind == Kind.WINDOW ? new LoadRow(id, title, place, fsync, payload, processes, kind, windows) : this;
+    }
 
     @Override
     public boolean isFor(Peer peer) {
         boolean runs = !processes || peer instanceof DistributedPeer;
-        return runs && peer.supports(place) && peer.supportsFsync(fsync);
+        boolean connects = kind != Kind.CLIENTS || peer.supportsManyClients();
+        return runs && connects && peer.supports(place) && peer.supportsFsync(fsync);
     }
 
     @Override
     public List<String> modes(Peer peer, List<String> some) {
-        return some;
+        return some.stream()
+                .filter(mode -> kind != Kind.CLIENTS || !peer.isClientVariant(mode))
+                .toList();
     }
 
     /** The row that shows which modes of a peer are worth a run in this one. */
@@ -52,9 +72,9 @@ record LoadRow(
         return fsync ? Matrix.REMOTE_FSYNC : Matrix.REMOTE_PAGE_CACHE;
     }
 
-    /** Whether each mode is run here: of what something is demanded, the best mode may be one that is best at nothing else. */
+    /** Whether each mode is run here: in a main row the best mode may be one that is best at nothing else. */
     boolean showsModes() {
-        return Matrix.isJudged(id);
+        return Matrix.isMain(id);
     }
 
     @Override
@@ -65,20 +85,20 @@ record LoadRow(
         if (processes) {
             arguments.add("--processes");
         }
-        arguments.add(isOpen ? "--rate" : "--window");
+        arguments.add("--" + kind.name().toLowerCase(Locale.ROOT));
         arguments.add(paces.stream().map(Object::toString).collect(Collectors.joining(",")));
         return arguments;
     }
 
     @Override
     public int repetitions(int asked) {
-        return Matrix.isJudged(id) ? asked : Math.min(asked, MOST_WHERE_NOTHING_IS_DEMANDED);
+        return Matrix.isMain(id) ? asked : Math.min(asked, MOST_REPETITIONS_OF_OTHER_ROWS);
     }
 
     /** Windows are warmed up together and rates one by one, both until the JVM compiles no more, which is about as long again. */
     @Override
     public int expectedS(Peer peer, int warmupS, int seconds) {
-        int warmUps = isOpen ? paces.size() : 1;
+        int warmUps = isOpen() ? paces.size() : 1;
         return START_AND_END_S + warmupS + warmUps * warmupS + paces.size() * (seconds + SETTLE_S);
     }
 }

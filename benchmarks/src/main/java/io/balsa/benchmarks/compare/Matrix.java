@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.compare;
 
+import io.balsa.benchmarks.compare.LoadRow.Kind;
 import io.balsa.benchmarks.peer.Place;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,14 +11,22 @@ final class Matrix {
     static final String REMOTE_PAGE_CACHE = "remote-page-cache";
     static final String REMOTE_FSYNC = "remote-fsync";
     static final String EMBEDDED_PAGE_CACHE = "embedded-page-cache";
+    static final String SMALL_COMMANDS = "size-32";
+    static final String MANY_CLIENTS = "clients-200";
     static final String KNEE = "knee";
     static final String FAILOVER = "failover-kill";
 
     /** Bytes of a command where sizes are not what is compared. */
     static final int USUAL_PAYLOAD = 256;
 
-    /** Of which something is demanded. */
-    private static final Set<String> JUDGED = Set.of(REMOTE_PAGE_CACHE, REMOTE_FSYNC, EMBEDDED_PAGE_CACHE, KNEE);
+    /** The main rows, which get every repetition and every mode. */
+    private static final Set<String> MAIN =
+            Set.of(REMOTE_PAGE_CACHE, SMALL_COMMANDS, MANY_CLIENTS, REMOTE_FSYNC, EMBEDDED_PAGE_CACHE, KNEE);
+
+    private static final Set<String> QUICK = Set.of(REMOTE_PAGE_CACHE, SMALL_COMMANDS, MANY_CLIENTS);
+    private static final int SMALL_PAYLOAD = 32;
+    private static final int CLIENTS = 200;
+    private static final List<Integer> LARGE_WINDOWS = List.of(256, 4096);
 
     private static final List<Integer> WINDOWS = List.of(1, 16, 256, 4096);
     private static final List<Integer> TWO_WINDOWS = List.of(1, 256);
@@ -44,9 +53,8 @@ final class Matrix {
         return matrix.rows;
     }
 
-    /** Whether something is demanded of that row, for which medians of all repetitions are needed. */
-    static boolean isJudged(String id) {
-        return JUDGED.contains(id);
+    static boolean isMain(String id) {
+        return MAIN.contains(id);
     }
 
     /** Whether only root can run that row. */
@@ -54,42 +62,41 @@ final class Matrix {
         return FOR_ROOT.contains(id);
     }
 
-    /** The highest rate of the row with rates, in commands per second. */
-    static int highestRate() {
-        return RATES.getLast();
-    }
-
-    /** The two that answer soon. */
+    /** The rows of a quick comparison. */
     static List<Row> quick() {
-        return rows(true).stream()
-                .filter(row -> row.id().equals(REMOTE_PAGE_CACHE) || row.id().equals(REMOTE_FSYNC))
-                .toList();
+        return rows(true).stream().filter(row -> QUICK.contains(row.id())).toList();
     }
 
     private void loads() {
         List<Integer> windows = isQuick ? TWO_WINDOWS : WINDOWS;
-        closed(REMOTE_PAGE_CACHE, "remote client, page-cache", Place.REMOTE, false, windows);
+        remote(REMOTE_PAGE_CACHE, USUAL_PAYLOAD, Kind.WINDOW, WINDOWS);
+        remote(SMALL_COMMANDS, SMALL_PAYLOAD, Kind.WINDOW, isQuick ? LARGE_WINDOWS : WINDOWS);
+        remote(MANY_CLIENTS, USUAL_PAYLOAD, Kind.CLIENTS, List.of(CLIENTS));
         closed(REMOTE_FSYNC, "remote client, fsync", Place.REMOTE, true, windows);
         closed(EMBEDDED_PAGE_CACHE, "in the leader's process, page-cache", Place.EMBEDDED, false, windows);
         closed("embedded-fsync", "in the leader's process, fsync", Place.EMBEDDED, true, windows);
         String knee = "remote client, page-cache, at a rate";
-        rows.add(new LoadRow(KNEE, knee, Place.REMOTE, false, USUAL_PAYLOAD, false, true, RATES));
+        rows.add(new LoadRow(KNEE, knee, Place.REMOTE, false, USUAL_PAYLOAD, false, Kind.RATE, RATES));
         processes("processes-page-cache", "a process for each node, page-cache", false, windows);
         processes("processes-fsync", "a process for each node, fsync", true, windows);
     }
 
+    private void remote(String id, int payload, Kind kind, List<Integer> paces) {
+        String title = (kind == Kind.CLIENTS ? "remote clients" : "remote client") + ", page-cache";
+        rows.add(new LoadRow(id, title, Place.REMOTE, false, payload, false, kind, paces));
+    }
+
     private void closed(String id, String title, Place place, boolean fsync, List<Integer> windows) {
-        rows.add(new LoadRow(id, title, place, fsync, USUAL_PAYLOAD, false, false, windows));
+        rows.add(new LoadRow(id, title, place, fsync, USUAL_PAYLOAD, false, Kind.WINDOW, windows));
     }
 
     private void processes(String id, String title, boolean fsync, List<Integer> windows) {
-        rows.add(new LoadRow(id, title, Place.REMOTE, fsync, USUAL_PAYLOAD, true, false, windows));
+        rows.add(new LoadRow(id, title, Place.REMOTE, fsync, USUAL_PAYLOAD, true, Kind.WINDOW, windows));
     }
 
     private void sizes() {
-        for (int payload : new int[] {32, 1024, 4096, 65536}) {
-            String title = "remote client, page-cache, " + payload + " bytes";
-            rows.add(new LoadRow("size-" + payload, title, Place.REMOTE, false, payload, false, false, TWO_WINDOWS));
+        for (int payload : new int[] {1024, 4096, 65536}) {
+            remote("size-" + payload, payload, Kind.WINDOW, TWO_WINDOWS);
         }
     }
 

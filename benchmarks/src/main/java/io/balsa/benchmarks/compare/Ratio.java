@@ -2,7 +2,6 @@ package io.balsa.benchmarks.compare;
 
 import io.balsa.benchmarks.command.Spread;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 
@@ -14,8 +13,6 @@ import java.util.Objects;
  * @param most      likewise
  */
 record Ratio(double ofMedians, double least, double most) {
-    /** Of who did not do it at all. */
-    static final Ratio NONE = new Ratio(0, 0, 0);
 
     /** Values by repetition. Where no repetition has both, medians are those of all, and the range is that of all pairs. */
     static Ratio of(Map<Integer, Double> over, Map<Integer, Double> under) {
@@ -31,9 +28,5 @@ record Ratio(double ofMedians, double least, double most) {
         double ofMedians = Spread.of(shared.stream().map(over::get).toList()).median()
                 / Spread.of(shared.stream().map(under::get).toList()).median();
         return new Ratio(ofMedians, range.least(), range.most());
-    }
-
-    String text() {
-        return String.format(Locale.ROOT, "%.1f× (%.1f–%.1f)", ofMedians, least, most);
     }
 }

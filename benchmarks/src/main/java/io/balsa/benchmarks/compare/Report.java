@@ -23,7 +23,7 @@ final class Report {
         table{border-collapse:collapse;margin:1em 0;font-size:13px}td,th{border:1px solid #ccc;padding:.25em .6em;text-align:right}
         td:first-child,th:first-child{text-align:left}th{background:#f3f3f3}.best{font-weight:600}.note{color:#666}td .note{white-space:nowrap;display:block}
         svg{max-width:100%;height:auto}svg text{font:12px system-ui,sans-serif;fill:#333}.grid{stroke:#ddd}
-        .missed{color:#c1121f}.bar{fill:#0b6e4f}.bar.other{fill:#9aa5b1}
+        .bar{fill:#0b6e4f}.bar.other{fill:#9aa5b1}
         </style></head><body><h1>Balsa beside its peers</h1>
         """;
 
@@ -38,7 +38,7 @@ final class Report {
     static void write(Results results, Path directory) throws IOException {
         Files.createDirectories(directory);
         Files.writeString(directory.resolve("report.html"), new Report(results).page());
-        Files.writeString(directory.resolve("table.md"), GoalTable.markdown(Goals.of(results)));
+        Files.writeString(directory.resolve("table.md"), SummaryTable.markdown(results));
         Files.writeString(directory.resolve("cells.md"), new CellTables(results).text());
     }
 
@@ -50,7 +50,7 @@ final class Report {
             + " survives the end of a process, not a power cut. Processor time is that of all nodes and the client,"
             + " with compilation and collections. Raw histograms (.hdr), samples (.json) and logs lie beside this"
             + " page, by row.</p>");
-        html.append(GoalTable.html(Goals.of(results)));
+
         machine();
         floors();
         results.loadRows().forEach(this::row);
@@ -124,7 +124,7 @@ final class Report {
         for (String pace : results.paces(row.id())) {
             if (pace.equals("window-1")) {
                 html.append("<h3>latency by percentile, window 1</h3>").append(curves(row, pace));
-            } else if (pace.startsWith("window")) {
+            } else if (!row.isOpen()) {
                 html.append("<h3>commands per second, " + pace.replace('-', ' ') + "</h3>")
                         .append(bars(row, pace));
             }
@@ -153,9 +153,9 @@ final class Report {
     }
 
     private void table(LoadRow row, String pace) {
-        html.append(
-                "<table><tr><th>system and mode</th><th>commands/s</th><th>p50 µs</th><th>p99 µs</th><th>p99.9 µs</th>"
-                        + "<th>processor µs/command</th><th>bytes allocated per command</th><th>runs</th></tr>");
+        html.append("<table><tr><th>system and mode</th><th>commands/s</th><th>p50 µs</th><th>p99 µs</th><th>p99.9"
+                + " µs</th><th>processor µs/command</th><th>of the busiest thread</th><th>bytes allocated per"
+                + " command</th><th>runs</th></tr>");
         for (String peer : results.peers(row.id())) {
             Optional<Cell> best = results.best(row.id(), peer, pace, Metric.of(pace));
             for (Cell cell : results.cells(row.id(), peer, pace)) {
@@ -173,6 +173,9 @@ final class Report {
     }
 
     private static String spread(Spread spread) {
+        if (Double.isNaN(spread.median())) {
+            return "–";
+        }
         String median = CellTables.number(spread.median());
         return spread.least() == spread.most()
                 ? median

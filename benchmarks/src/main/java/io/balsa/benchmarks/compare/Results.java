@@ -105,11 +105,6 @@ record Results(
                 .toList();
     }
 
-    /** Whether runs of that peer failed in that row. */
-    boolean hasFailed(String row, String peer) {
-        return failures.keySet().stream().anyMatch(run -> run.startsWith(row + " " + peer + "-"));
-    }
-
     /** Everybody who was measured, with what each was told. */
     Set<Subject> subjects() {
         Set<Subject> subjects = new LinkedHashSet<>();
@@ -129,17 +124,6 @@ record Results(
         ofRow.stream().filter(OURS::equals).forEach(names::add);
         names.addAll(ofRow);
         return List.copyOf(names);
-    }
-
-    /** Names of the modes in which that peer was run in that row of load. */
-    List<String> modes(String row, String peer) {
-        return loads.getOrDefault(row, List.of()).stream()
-                .map(one -> one.report().subject())
-                .filter(subject -> subject.peer().equals(peer))
-                .map(Subject::mode)
-                .distinct()
-                .sorted()
-                .toList();
     }
 
     /** The paces that were measured in that row, in order. */

@@ -1,6 +1,5 @@
 package io.balsa.benchmarks.floor;
 
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -12,9 +11,7 @@ import java.util.Map;
  */
 public record FloorReport(Map<String, Double> p50Us, Map<String, Double> p99Us, Map<String, Double> perSec) {
     /** Through Balsa's transport, which turns its driver itself. */
-    public static final String AERON_ROUND_TRIP = "Aeron round trip, 256 bytes";
+    static final String AERON_ROUND_TRIP = "Aeron round trip, 256 bytes";
     /** Without anything of Balsa's. */
     static final String PLAIN_ROUND_TRIP = "Aeron round trip with its own invokers, 256 bytes";
-    /** The lower of these is what ratios rest on. */
-    public static final List<String> AERON_ROUND_TRIPS = List.of(AERON_ROUND_TRIP, PLAIN_ROUND_TRIP);
 }

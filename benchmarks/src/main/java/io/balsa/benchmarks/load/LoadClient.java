@@ -1,8 +1,10 @@
 package io.balsa.benchmarks.load;
 
 import io.balsa.benchmarks.peer.Cluster;
+import io.balsa.benchmarks.peer.ManyClients;
 import io.balsa.benchmarks.peer.Place;
 import io.balsa.benchmarks.peer.Session;
+import io.balsa.benchmarks.peer.Spec;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
@@ -22,6 +24,13 @@ public final class LoadClient implements AutoCloseable {
         Recording recording = new Recording();
         Session session = cluster.connect(place, recording);
         return new LoadClient(session, new Sender(cluster, session, recording, payload));
+    }
+
+    /** Connects so many remote clients, which one thread drives. */
+    static LoadClient connectMany(Cluster cluster, Spec spec, int count) throws Exception {
+        Recording recording = new Recording();
+        Session many = ManyClients.connect(cluster, spec, count, recording);
+        return new LoadClient(many, new Sender(cluster, many, recording, spec.payload()));
     }
 
     /**

@@ -6,6 +6,7 @@ import io.balsa.benchmarks.process.ProcessCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** What {@code ./balsa bench load} is told. Filled in by picocli, then only read. */
@@ -38,6 +39,13 @@ final class LoadOptions extends PeerOptions {
             description = "Open loops: commands per second, each due at its time, one run each (default: none).")
     private List<Long> rates = List.of();
 
+    @Option(
+            names = "--clients",
+            paramLabel = "N",
+            description = "Instead of --window and --rate: a closed loop of so many remote clients, each with its own"
+                    + " session and one command in flight; for balsa, aeron and floor (default: one client).")
+    private @Nullable Integer clients;
+
     @Override
     public void check() {
         super.check();
@@ -51,10 +59,29 @@ final class LoadOptions extends PeerOptions {
                 throw new IllegalArgumentException("with --processes the client is remote");
             }
         }
+        if (clients != null) {
+            checkClients();
+        }
         paces();
     }
 
-    /** Each pace runs for a second before it is measured in any case. */
+    private void checkClients() {
+        if (!peer().supportsManyClients()) {
+            throw new IllegalArgumentException(
+                    peer().name() + " is measured with one client only; leave out --clients");
+        }
+        if (place != Place.REMOTE || processes || !windows.isEmpty() || !rates.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "--clients cannot be combined with --window, --rate, --processes or --place embedded");
+        }
+    }
+
+    /** How many clients are connected. */
+    int clients() {
+        return clients == null ? 1 : clients;
+    }
+
+    /** Each pace runs for a moment before it is measured in any case. */
     @Override
     protected int leastWarmupS() {
         return 0;
@@ -78,11 +105,15 @@ final class LoadOptions extends PeerOptions {
 
     @Override
     protected String scene() {
-        return place.word() + " client, " + (processes ? "a process for each node" : "three nodes in one process");
+        String who = clients == null ? place.word() + " client, " : clients + " remote clients, ";
+        return who + (processes ? "a process for each node" : "three nodes in one process");
     }
 
     /** Closed loops first. */
     List<Pace> paces() {
+        if (clients != null) {
+            return List.of(Pace.clients(clients));
+        }
         List<Pace> paces = new ArrayList<>();
         if (windows.isEmpty() && rates.isEmpty()) {
             return List.of(Pace.closed(1), Pace.closed(16), Pace.closed(256), Pace.closed(4096));

@@ -20,7 +20,10 @@ import java.util.function.Consumer;
 final class LoadRun {
     private static final long SECOND_NS = 1_000_000_000;
     /** Before each measurement, at its own pace. */
-    private static final long SETTLE_NS = SECOND_NS;
+    private static final long SETTLE_NS = SECOND_NS / 4;
+
+    /** Windows take turns this often while they warm up, so that the compilers see the branches of all before they optimize. */
+    private static final long SLICE_NS = SECOND_NS / 8;
 
     /** At a time, until what was written before lies on the disk. */
     private static final long MEANWHILE_NS = SECOND_NS / 50;
@@ -61,10 +64,11 @@ final class LoadRun {
     private void runOnce(Consumer<Measured> onMeasured) throws Exception {
         Path directory = Directories.temporary(options.peer().name());
         try {
-            try (Cluster cluster = start(options.spec(directory))) {
+            Spec spec = options.spec(directory);
+            try (Cluster cluster = start(spec)) {
                 AtExit atExit = AtExit.add("close the nodes", cluster::close);
                 try {
-                    measure(cluster, onMeasured);
+                    measure(cluster, spec, onMeasured);
                 } finally {
                     atExit.forget();
                 }
@@ -80,8 +84,8 @@ final class LoadRun {
                 : options.peer().start(spec);
     }
 
-    private void measure(Cluster cluster, Consumer<Measured> onMeasured) throws Exception {
-        try (LoadClient client = LoadClient.connect(cluster, options.place(), options.payload())) {
+    private void measure(Cluster cluster, Spec spec, Consumer<Measured> onMeasured) throws Exception {
+        try (LoadClient client = connect(cluster, spec)) {
             warmUp(client);
             for (Pace pace : options.paces()) {
                 boolean mayFail = pace.isOpen() && pace != options.paces().getFirst();
@@ -99,9 +103,20 @@ final class LoadRun {
         }
     }
 
+    private LoadClient connect(Cluster cluster, Spec spec) throws Exception {
+        return options.clients() == 1
+                ? LoadClient.connect(cluster, options.place(), options.payload())
+                : LoadClient.connectMany(cluster, spec, options.clients());
+    }
+
     private Measured measure(LoadClient client, Pace pace) throws IOException, InterruptedException {
-        awaitWriteBack(client, pace);
-        isWarm = settle(client, List.of(pace), pace.isOpen()) && (pace.isOpen() || isWarm);
+        // A large window would write faster than the disk takes it.
+        awaitWriteBack(client, pace.isOpen() ? pace : Pace.closed(1));
+        if (pace.isOpen()) {
+            isWarm = awaitCompiled(client, List.of(pace));
+        } else {
+            client.run(pace, SETTLE_NS);
+        }
         Measured measured = client.run(pace, options.seconds() * SECOND_NS);
         return isWarm ? measured : measured.cold();
     }
@@ -140,30 +155,34 @@ final class LoadRun {
      */
     private void warmUp(LoadClient client) throws IOException, InterruptedException {
         List<Pace> paces = options.paces().getFirst().isOpen() ? options.paces().subList(0, 1) : options.paces();
-        runAll(client, paces, options.warmupS() * SECOND_NS / paces.size());
-        isWarm = settle(client, paces, true);
+        runAll(client, paces, options.warmupS() * SECOND_NS);
+        isWarm = awaitCompiled(client, paces);
     }
 
     /**
-     * If wanted for as long as this JVM compiles: that takes its time from what is measured, and systems differ in how long it does.
+     * Goes on for as long as this JVM compiles: that takes its time from what is measured, and systems differ in how long it does.
      *
-     * @return whether it compiles no more, as far as that was asked
+     * @return whether it compiles no more
      */
-    private boolean settle(LoadClient client, List<Pace> paces, boolean whileCompiling)
-            throws IOException, InterruptedException {
+    private boolean awaitCompiled(LoadClient client, List<Pace> paces) throws IOException, InterruptedException {
         long beganNs = System.nanoTime();
         Compilation compilation = new Compilation();
         boolean isBusy;
         do {
-            runAll(client, paces, SETTLE_NS);
-            isBusy = whileCompiling && compilation.isBusy();
+            runAll(client, paces, SECOND_NS);
+            isBusy = compilation.isBusy();
         } while (isBusy && System.nanoTime() - beganNs < MOST_WARMUPS * options.warmupS() * SECOND_NS);
         return !isBusy;
     }
 
+    /** For about that long in all. */
     private static void runAll(LoadClient client, List<Pace> paces, long ns) throws IOException, InterruptedException {
-        for (Pace pace : paces) {
-            client.run(pace, ns);
+        long sliceNs = paces.size() == 1 ? ns : SLICE_NS;
+        long beganNs = System.nanoTime();
+        while (System.nanoTime() - beganNs < ns - sliceNs / 2) {
+            for (Pace pace : paces) {
+                client.run(pace, sliceNs);
+            }
         }
     }
 

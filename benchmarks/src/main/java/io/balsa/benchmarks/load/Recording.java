@@ -23,6 +23,11 @@ final class Recording implements Replies {
 
     private static final int SIGNIFICANT_DIGITS = 3;
 
+    /** Where latencies are sampled, one command of each group of 16 is timed. */
+    private static final int SAMPLED_GROUP_SHIFT = 4;
+
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+
     private final long[] dueNs = new long[MOST_UNDER_WAY];
     private final Recorder recorder = new Recorder(MOST_NS, SIGNIFICANT_DIGITS);
     private final Histogram sendersOwn = new Histogram(MOST_NS, SIGNIFICANT_DIGITS);
@@ -35,18 +40,30 @@ final class Recording implements Replies {
     private volatile @Nullable Thread sleeping;
     private volatile @Nullable String failure;
     private volatile @Nullable String wrongAnswer;
+    private volatile int groupShift;
     private volatile long firstMeasured = Long.MAX_VALUE;
     private volatile long endMeasured = Long.MAX_VALUE;
 
-    /** A command is about to be sent that should have been sent at {@code atNs}. */
+    /** Whether the latency of that command is recorded. The position in its group varies, so as not to fall in step with batches. */
+    boolean isTimed(long token) {
+        int shift = groupShift;
+        long position = ((token >>> shift) * GOLDEN_RATIO) >>> (Long.SIZE - SAMPLED_GROUP_SHIFT);
+        return ((token ^ position) & ((1 << shift) - 1)) == 0;
+    }
+
+    /** A command that {@link #isTimed} is about to be sent, and should have been sent at {@code atNs}. */
     void due(long token, long atNs) {
-        dueNs[(int) token & MOST_UNDER_WAY - 1] = atNs;
+        dueNs[slot(token)] = atNs;
+    }
+
+    private int slot(long token) {
+        return (int) (token >>> groupShift) & (MOST_UNDER_WAY - 1);
     }
 
     @Override
     public void onReply(long token) {
-        boolean isMeasured = token >= firstMeasured && token < endMeasured;
-        long dueAtNs = dueNs[(int) token & MOST_UNDER_WAY - 1];
+        boolean isMeasured = isTimed(token) && token >= firstMeasured && token < endMeasured;
+        long dueAtNs = isMeasured ? dueNs[slot(token)] : 0;
         Thread present = Thread.currentThread();
         if (present == sender) {
             if (isMeasured) {
@@ -107,8 +124,9 @@ final class Recording implements Replies {
         wrongAnswer = what;
     }
 
-    /** From that command on latencies count. */
-    void measureFrom(long token) {
+    /** From that command on latencies count: all of them, or a sample. No command may be in flight. */
+    void measureFrom(long token, boolean isSampled) {
+        groupShift = isSampled ? SAMPLED_GROUP_SHIFT : 0;
         recorder.reset();
         bringersOwn.reset();
         sendersOwn.reset();

@@ -26,6 +26,9 @@ public final class Sender {
     /** Of the time of an open loop: who is later than that at its end has not kept the rate. */
     private static final long HOPELESS_SHARE = 4;
 
+    /** From this window on, two clock reads and a histogram update for each command would be a large part of what is measured. */
+    private static final int SAMPLED_FROM_WINDOW = 128;
+
     private final OperatingSystemMXBean system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
     private final Cluster cluster;
     private final Session session;
@@ -36,7 +39,6 @@ public final class Sender {
     private long sent;
     // Of the next command of a closed loop: refused at first, it was due all the same.
     private boolean wasRefused;
-    private long refusedAtNs;
 
     /** {@code cluster}: whose processor time counts, beside that of this process. */
     Sender(Cluster cluster, Session session, Recording recording, int payload) {
@@ -63,7 +65,7 @@ public final class Sender {
     Measured run(Pace pace, long ns) throws IOException, InterruptedException {
         long firstToken = sent;
         wasRefused = false;
-        recording.measureFrom(firstToken);
+        recording.measureFrom(firstToken, !pace.isOpen() && pace.window() >= SAMPLED_FROM_WINDOW);
         OptionalLong allocatedBefore = cluster.allocatedBytes();
         BusiestThread busiest = new BusiestThread();
         long cpuBeforeNs = cpuNs();
@@ -103,9 +105,10 @@ public final class Sender {
     }
 
     private boolean sendNext() {
-        long dueNs = wasRefused ? refusedAtNs : System.nanoTime();
-        wasRefused = !send(dueNs);
-        refusedAtNs = dueNs;
+        if (!wasRefused && recording.isTimed(sent)) {
+            recording.due(sent, System.nanoTime());
+        }
+        wasRefused = !send();
         return !wasRefused;
     }
 
@@ -147,7 +150,8 @@ public final class Sender {
         for (long n = sent - firstToken; n < commands && sent - recording.answered() < pace.window(); n++) {
             long dueNs = beginNs + pace.dueNs(n);
             long nowNs = System.nanoTime();
-            if (dueNs - nowNs > 0 || nowNs - endNs >= 0 || !send(dueNs)) {
+            recording.due(sent, dueNs);
+            if (dueNs - nowNs > 0 || nowNs - endNs >= 0 || !send()) {
                 break;
             }
             worked = true;
@@ -160,9 +164,8 @@ public final class Sender {
         return system.getProcessCpuTime() + cluster.cpuNs();
     }
 
-    private boolean send(long dueNs) {
+    private boolean send() {
         command.putLong(0, sent, ByteOrder.LITTLE_ENDIAN);
-        recording.due(sent, dueNs);
         if (!session.offer(command, command.capacity())) {
             return false;
         }

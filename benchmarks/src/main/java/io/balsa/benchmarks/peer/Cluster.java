@@ -12,6 +12,11 @@ public interface Cluster extends AutoCloseable {
      */
     Session connect(Place place, Replies replies) throws Exception;
 
+    /** Adds so many remote clients to {@code many}, and waits until all can send. See {@link Peer#supportsManyClients}. */
+    default void connectMany(int count, ManyClients many) throws Exception {
+        throw new UnsupportedOperationException("this peer is measured with one client only");
+    }
+
     /** Commands that each node's state machine applied, in the order of the nodes. */
     long[] applied() throws IOException, InterruptedException;
 

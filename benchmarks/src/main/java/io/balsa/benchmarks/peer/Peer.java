@@ -21,6 +21,21 @@ public interface Peer {
         return true;
     }
 
+    /** Whether its clusters have {@link Cluster#connectMany}. */
+    default boolean supportsManyClients() {
+        return false;
+    }
+
+    /** The modes that may be the best in a closed loop, for a quick comparison. */
+    default List<String> fastestModes() {
+        return modes().subList(0, 1);
+    }
+
+    /** Whether a mode differs from an earlier one only in how a single client runs, which means nothing with many clients. */
+    default boolean isClientVariant(String mode) {
+        return false;
+    }
+
     /** What it is told that differs from its defaults, for reports. */
     String settings(Spec spec);
 

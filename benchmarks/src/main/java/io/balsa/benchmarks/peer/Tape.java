@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.peer;
 
 import java.nio.ByteOrder;
+import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.DirectBuffer;
 
 /**
@@ -11,26 +12,27 @@ public final class Tape {
     private static final long PRIME = 0x100000001b3L;
 
     private long hash;
-    private volatile long applied;
+
+    /** Written with release semantics: a volatile write would cost each command a fence on each node. */
+    private final AtomicLong applied = new AtomicLong();
 
     /** Applies the command that lies there. @return its token, which is the answer */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
     public long apply(DirectBuffer buffer, int offset) {
         long token = buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN);
         hash = (hash ^ token) * PRIME;
-        applied++;
+        applied.setRelease(applied.getPlain() + 1);
         return token;
     }
 
     /** Goes on from where another one was. */
     public void rewind(long toApplied, long toHash) {
         hash = toHash;
-        applied = toApplied;
+        applied.set(toApplied);
     }
 
     /** How many were applied. */
     public long applied() {
-        return applied;
+        return applied.get();
     }
 
     /** The same on all nodes that applied the same commands in the same order. Read after {@link #applied}. */

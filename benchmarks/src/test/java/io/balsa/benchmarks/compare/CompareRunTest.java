@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.benchmarks.command.Peers;
 import io.balsa.benchmarks.peer.Peer;
+import java.io.File;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import org.junit.jupiter.api.Test;
@@ -66,7 +68,7 @@ class CompareRunTest {
                         "before",
                         "resumed",
                         "after");
-        assertThat(directory.resolve("table.md")).content().contains("| row | against |");
+        assertThat(directory.resolve("table.md")).content().contains("| load | microraft, commands/s |");
 
         assertThat(run("--seconds 2 --peers balsa --rows idle")).isEqualTo(2);
         assertThat(out.toString()).contains("was measured otherwise", "measurements of 1 s", "give another --out");
@@ -77,16 +79,65 @@ class CompareRunTest {
         Path jar = directory.resolve("earlier.jar");
         new JarOutputStream(Files.newOutputStream(jar), new Manifest()).close();
         CompareOptions options = CommandLine.populateCommand(
-                new CompareOptions(), "--quick", "--reps=2", "--rows=remote-fsync", "--earlier=" + jar);
+                new CompareOptions(), "--quick", "--reps=2", "--rows=clients-200", "--earlier=" + jar);
         options.check();
 
         List<Job> jobs = new Comparison(options, new PrintWriter(out)).jobs();
         assertThat(jobs)
-                .extracting(job -> job.build().classPath().equals(jar.toString())
-                        ? "earlier"
-                        : job.peer().name())
-                .containsExactly("balsa", "earlier", "aeron", "aeron", "earlier", "balsa");
+                .extracting(job ->
+                        jar.equals(job.build().jar()) ? "earlier" : job.peer().name())
+                .containsExactly("balsa", "earlier", "aeron", "floor", "aeron", "floor", "earlier", "balsa");
         assertThat(jobs).extracting(job -> job.report(directory)).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void anEarlierEngineRunsUnderTheBenchmarksOfThisBuild() throws Exception {
+        Path jar = directory.resolve("this.jar");
+        try (JarOutputStream entries = new JarOutputStream(Files.newOutputStream(jar))) {
+            entries.putNextEntry(new JarEntry("io/balsa/RaftNode.class"));
+            entries.putNextEntry(new JarEntry("io/balsa/benchmarks/Main.class"));
+        }
+        Path copy = directory.resolve("copy");
+        Path scratch = directory.resolve("scratch");
+
+        Build.copyBenchmarks(jar, copy);
+
+        assertThat(copy.resolve("io/balsa/benchmarks/Main.class")).exists();
+        assertThat(copy.resolve("io/balsa/RaftNode.class")).doesNotExist();
+        assertThat(Build.baseline(jar, "").classPath(scratch)).isEqualTo(scratch + File.pathSeparator + jar);
+        assertThat(scratch.resolve("io/balsa/benchmarks/load/Sender.class")).exists();
+    }
+
+    @Test
+    void twoSettingsTakeTurnsAtTheWindowsThatAreAskedFor() {
+        List<Job> jobs = jobs(
+                "--quick --reps 1 --peers balsa --rows remote-fsync --windows 1,4096 --set a=1 --baseline-set a=2");
+
+        assertThat(jobs)
+                .extracting(job -> String.join(" ", job.arguments(directory, 1, 1)))
+                .satisfiesExactly(
+                        arguments -> assertThat(arguments).contains("--window 1,4096", "--set a=1"),
+                        arguments -> assertThat(arguments).contains("--window 1,4096", "--set a=2"));
+        assertThat(jobs).extracting(job -> job.report(directory)).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aQuickComparisonHasSmallCommandsManyClientsAndBothFastModesOfAeronCluster() {
+        List<Job> jobs = jobs("--quick --reps 1");
+
+        assertThat(jobs)
+                .extracting(job -> String.join(" ", job.row().arguments()))
+                .anyMatch(arguments -> arguments.endsWith("--payload 32 --window 256,4096"))
+                .anyMatch(arguments -> arguments.endsWith("--payload 256 --clients 200"));
+        assertThat(jobs)
+                .extracting(Job::mode)
+                .containsOnly("low-latency", "shared-yield", "shared-yield-invoker", "mapped");
+    }
+
+    private List<Job> jobs(String arguments) {
+        CompareOptions options = CommandLine.populateCommand(new CompareOptions(), arguments.split(" "));
+        options.check();
+        return new Comparison(options, new PrintWriter(out)).jobs();
     }
 
     @Test
@@ -117,7 +168,7 @@ class CompareRunTest {
             }
         }
         assertThat(jobs).hasSizeLessThan(5 * rows.size());
-        assertThat(new Estimate(jobs, job -> 60).plan(jobs, jobs))
+        assertThat(new Estimate(jobs, job -> 60, true).plan(jobs, jobs))
                 .contains(jobs.size() + " runs of about 60 s (" + rows.size() + " cells, each measured up to 5 times)");
     }
 

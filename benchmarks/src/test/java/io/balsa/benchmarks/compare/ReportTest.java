@@ -6,7 +6,6 @@ import io.balsa.benchmarks.command.FindingsReport;
 import io.balsa.benchmarks.command.ReportFiles;
 import io.balsa.benchmarks.command.Spread;
 import io.balsa.benchmarks.command.Subject;
-import io.balsa.benchmarks.floor.FloorReport;
 import io.balsa.benchmarks.load.LoadReport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -106,13 +105,13 @@ class ReportTest {
                 ran(Matrix.KNEE, peer, "usual", repetition, pace("rate-10", 20, 10), pace("rate-20", 20, 20));
             }
         }
-        assertThat(line("p99.9 at half the knee")).contains("10 commands/s");
+        assertThat(results().cells(Matrix.KNEE, "balsa", "rate-20").getFirst().isValid())
+                .isTrue();
 
         ran(Matrix.KNEE, "balsa", "usual", 3, pace("rate-10", 20, 9.5, false));
         Cell cell = results().cells(Matrix.KNEE, "balsa", "rate-20").getFirst();
         assertThat(cell.runs()).hasSize(2);
         assertThat(cell.isValid()).isFalse();
-        assertThat(line("p99.9 at half the knee")).doesNotContain("10 commands/s");
     }
 
     @Test
@@ -157,12 +156,20 @@ class ReportTest {
         return Results.read(directory);
     }
 
-    private String line(String beginning) throws IOException {
-        return GoalTable.markdown(Goals.of(results()))
-                .lines()
-                .filter(line -> line.startsWith("| " + beginning))
-                .findFirst()
-                .orElseThrow();
+    @Test
+    void theSummaryHasALineForEachCellAndEachPeerInItsBestMode() throws IOException {
+        ran(Matrix.SMALL_COMMANDS, "balsa", "low-latency", 1, pace("window-4096", 20, 3_000_000));
+        ran(Matrix.SMALL_COMMANDS, "aeron", "slow", 1, pace("window-4096", 90, 800_000));
+        ran(Matrix.SMALL_COMMANDS, "aeron", "fast", 1, pace("window-4096", 80, 900_000));
+        ran(Matrix.SMALL_COMMANDS, "floor", "mapped", 1, pace("window-4096", 10, 4_000_000));
+        ran(Matrix.MANY_CLIENTS, "balsa", "low-latency", 1, pace("clients-200", 2000, 90_000));
+
+        assertThat(SummaryTable.markdown(results()).lines())
+                .contains(
+                        "| remote client, page-cache, 32 bytes, window 4096 | 3,000,000 | 900,000 | 4,000,000 | 20;"
+                                + " 80; 10 | 1.50; 1.50; 1.50 | low-latency; fast; mapped |",
+                        "| remote clients, page-cache, 256 bytes, clients 200 | 90,000 | – | – | 2,000; –; – | 1.50;"
+                                + " –; – | low-latency; –; – |");
     }
 
     @Test
@@ -199,79 +206,6 @@ class ReportTest {
     }
 
     @Test
-    void everyDemandHasALineThatSaysWhatWasFoundMissedOrNotRun() throws IOException {
-        ran("balsa", "low-latency", 1, 20, 300_000);
-        ran("balsa", "low-latency", 10, 20, 300_000);
-        ran("aeron", "shared-yield", 1, 140, 50_000);
-        ran("aeron", "shared-yield", 10, 100, 150_000);
-        ran("jraft", "blocking-apply", 1, 90, 3000);
-        assertThat(Goals.of(results())).hasSize(10);
-        assertThat(line("remote client, 256 bytes, page cache, window 1"))
-                .contains("p50: 6.0× (5.0–7.0) (goal)", "p99: 6.0×", "| 3× lower | 6× |");
-        assertThat(line("remote client, 256 bytes, page cache, throughput"))
-                .contains("window 16: not run; window 256: 3.0× (2.0–6.0); window 4096: not run");
-        assertThat(line("remote client, 256 bytes, fsync")).contains("window 1: not run");
-        assertThat(line("every cell"))
-                .contains("jraft: least 4.5× (4.5–4.5) in remote-page-cache window 1; 1 of 2 cells below 5× **MISSED**")
-                .contains("ratis: not run");
-        assertThat(line("processor time")).contains("window 1: 1.0× (1.0–1.0) **MISSED**");
-        assertThat(line("allocation")).contains("0.50 bytes (0.50–0.50) |");
-        assertThat(line("failover")).contains("| not run |");
-    }
-
-    @Test
-    void embeddedCellsAreHeldAgainstTheFloorAndTheBestOfAll() throws IOException {
-        ReportFiles.write(
-                directory.resolve("floor-before.json"),
-                new FloorReport(Map.of(FloorReport.AERON_ROUND_TRIP, 5.0), Map.of(), Map.of()));
-        ran(Matrix.EMBEDDED_PAGE_CACHE, "balsa", "low-latency", 1, pace("window-1", 20, 0), pace("window-16", 1, 900));
-        ran("aeron", "shared-yield", 1, 100, 300);
-        assertThat(line("in the leader's process, window 1")).contains("| 4.0× (4.0–4.0) |", "at most 6×");
-        assertThat(line("in the leader's process, 256 bytes")).contains("| 0.9× (0.9–0.9) **MISSED** |");
-    }
-
-    @Test
-    void halfTheKneeIsThatOfTheSlower() throws IOException {
-        ran(
-                Matrix.KNEE,
-                "balsa",
-                "low-latency",
-                1,
-                pace("rate-10000", 10, 10_000),
-                pace("rate-20000", 20, 20_000),
-                pace("rate-40000", 40, 40_000));
-        ran(
-                Matrix.KNEE,
-                "aeron",
-                "shared-yield",
-                1,
-                pace("rate-10000", 50, 10_000),
-                pace("rate-20000", 80, 20_000),
-                pace("rate-40000", 9000, 30_000, false));
-        assertThat(line("p99.9")).contains("10000 commands/s: 5.0× (5.0–5.0) |");
-    }
-
-    @Test
-    void aKneeThatWasNotReachedIsMarked() throws IOException {
-        String highest = "rate-" + Matrix.highestRate();
-        String half = "rate-" + Matrix.highestRate() / 2;
-        ran(Matrix.KNEE, "balsa", "low-latency", 1, pace(half, 20, 1), pace(highest, 40, 1));
-        ran(Matrix.KNEE, "aeron", "shared-yield", 1, pace(half, 80, 1), pace(highest, 90, 1));
-        assertThat(line("p99.9")).contains("(half the highest rate: the knee lies beyond): 4.0× (4.0–4.0) |");
-    }
-
-    @Test
-    void failoverIsHeldAgainstTheTimeout() throws IOException {
-        failedOver("balsa", 1, 540);
-        failedOver("balsa", 2, 530);
-        failedOver("aeron", 1, 9000);
-        assertThat(line("failover")).contains("| p50 535 ms, of all 520 to 640, timeout 500 ms |");
-        failedOver("balsa", 3, 700);
-        failedOver("balsa", 4, 800);
-        assertThat(line("failover")).contains("p50 620 ms, of all 520 to 900, timeout 500 ms **MISSED**");
-    }
-
-    @Test
     void thePageShowsEverythingAndNeedsNothingElse() throws IOException {
         ran("balsa", "low-latency", 1, 20, 300_000);
         ran("aeron", "shared-yield", 1, 100, 50_000);
@@ -281,17 +215,12 @@ class ReportTest {
         String page = Files.readString(directory.resolve("report.html"));
         assertThat(page)
                 .contains("<polyline", "<rect", "aeron shared-yield", "as &lt;told&gt;", "kernel", "window 256")
-                .contains(
-                        "What is demanded",
-                        "MISSED",
-                        "failover, the leader killed",
-                        "9,000",
-                        "bytes allocated per command")
+                .contains("failover, the leader killed", "9,000", "bytes allocated per command")
                 .contains("<th>balsa</th><th>aeron</th>")
                 .doesNotContain("http://", "https://", "NaN", "Infinity");
         assertThat(Files.readString(directory.resolve("cells.md"))).contains("window 1, p50");
         try (Stream<String> lines = Files.lines(directory.resolve("table.md"))) {
-            assertThat(lines.filter(line -> line.startsWith("|"))).hasSize(12);
+            assertThat(lines.filter(line -> line.startsWith("|"))).hasSize(4);
         }
     }
 
@@ -302,14 +231,6 @@ class ReportTest {
         Report.write(results(), directory);
         assertThat(Files.readString(directory.resolve("report.html")))
                 .contains("Runs that failed", "<td>remote-page-cache jraft-blocking-apply-2</td><td>2</td>");
-    }
-
-    @Test
-    void aRateThatOnlyTheOtherKeepsIsLostToIt() throws IOException {
-        ran(Matrix.KNEE, "balsa", "low-latency", 1, pace("rate-10000", 0, 5000, false));
-        ran(Matrix.KNEE, "ratis", "grpc", 1, pace("rate-10000", 90, 10_000));
-        assertThat(line("every cell"))
-                .contains("ratis: least 0.0× (0.0–0.0) in knee rate 10000; 1 of 1 cells below 5×");
     }
 
     @Test
@@ -328,14 +249,6 @@ class ReportTest {
         assertThat(results().isContender(Matrix.KNEE, "aeron", "shared-yield")).isTrue();
         assertThat(results().isContender(Matrix.KNEE, "aeron", "shared-backoff"))
                 .isFalse();
-    }
-
-    @Test
-    void theModesThatWereRunAreNamedWhereTheBestOfThemIsMeant() throws IOException {
-        ran("balsa", "low-latency", 1, 20, 1000);
-        ran("aeron", "shared-yield", 1, 100, 300);
-        ran("aeron", "dedicated", 1, 100, 300);
-        assertThat(line("processor time")).contains("Aeron Cluster's most frugal mode of 2 (dedicated, shared-yield)");
     }
 
     @Test
@@ -367,7 +280,8 @@ class ReportTest {
         ran("balsa", "quick", 1, 20, 1000);
         ran(ROW, "balsa", "frugal", 1, frugal("window-1", 30, 900));
         ran("aeron", "shared-yield", 1, 100, 300);
-        assertThat(line("processor time")).contains("window 1: 1.0× (1.0–1.0) **MISSED**");
+        assertThat(new CellTables(results()).text())
+                .contains("window 1, processor µs/command | 3.0 (3.0–3.0) | 3.0 (3.0–3.0), **1.0×**");
     }
 
     private static LoadReport.PaceReport frugal(String word, double p50Us, double throughput) {
@@ -376,8 +290,8 @@ class ReportTest {
     }
 
     @Test
-    void withoutResultsThereIsAPageThatSaysSo() throws IOException {
+    void withoutResultsThereIsStillAPage() throws IOException {
         Report.write(results(), directory);
-        assertThat(Files.readString(directory.resolve("report.html"))).contains("Machine", "not run");
+        assertThat(Files.readString(directory.resolve("report.html"))).contains("Machine");
     }
 }

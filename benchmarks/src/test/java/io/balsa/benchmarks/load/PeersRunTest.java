@@ -37,10 +37,38 @@ class PeersRunTest {
         requireAnswers("balsa", "low-latency", "remote", "page-cache");
     }
 
+    /** The run fails unless every node applied every command in the same order. The window is more than a tail holds. */
+    @Test
+    void theFloorAnswersEveryCommand() {
+        int exit = load("--peer floor --warmup 0 --seconds 1 --payload 1000 --window 4096".split(" "));
+
+        assertThat(err.toString()).isEmpty();
+        assertThat(exit).isZero();
+        assertThat(out.toString()).contains("window-4096");
+    }
+
+    @Test
+    void manyClientsOfBalsaAreAnswered() {
+        manyClientsAreAnswered("balsa");
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @CsvSource({"aeron", "floor"})
+    void manyClientsAreAnswered(String peer) {
+        int exit = load(("--warmup 0 --seconds 1 --clients 12 --peer " + peer).split(" "));
+
+        assertThat(err.toString()).isEmpty();
+        assertThat(exit).isZero();
+        assertThat(out.toString()).contains("12 remote clients", "clients-12");
+    }
+
     @Tag("thorough")
     @ParameterizedTest
     @CsvSource({
         "balsa, balanced, embedded, fsync",
+        "floor, channel, remote, fsync",
+        "floor, mapped, remote, fsync",
         "aeron, shared-yield-invoker, embedded, fsync",
         "aeron, shared-backoff, remote, fsync",
         "aeron, shared-yield, embedded, page-cache",
@@ -134,6 +162,11 @@ class PeersRunTest {
                 List.of("--peer", "microraft", "--place", "embedded", "--durability", "fsync"),
                 List.of("--processes", "--peer", "ratis"),
                 List.of("--processes", "--place", "embedded"),
+                List.of("--clients", "0"),
+                List.of("--clients", "200", "--window", "1"),
+                List.of("--clients", "200", "--peer", "ratis"),
+                List.of("--peer", "floor", "--payload", "1000000"),
+                List.of("--peer", "floor", "--set", "a=1"),
                 List.of("--window", "0"),
                 List.of("--rate", "0"))) {
             err.getBuffer().setLength(0);

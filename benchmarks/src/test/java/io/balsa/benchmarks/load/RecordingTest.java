@@ -14,7 +14,7 @@ class RecordingTest {
     /** Which thread brings an answer is the peer's business, and changes with the leader. */
     @Test
     void answersCountOnWhicheverThreadsTheyCome() throws Exception {
-        recording.measureFrom(0);
+        recording.measureFrom(0, false);
         List<Thread> bringers = new ArrayList<>();
         for (int n = 0; n < 3; n++) {
             int first = n * EACH;
@@ -26,14 +26,31 @@ class RecordingTest {
         }
         assertThat(recording.answered()).isEqualTo(4L * EACH);
         assertThat(recording.latencies().getTotalCount()).isEqualTo(4L * EACH);
-        recording.measureFrom(4L * EACH);
+        recording.measureFrom(4L * EACH, false);
         assertThat(recording.latencies().getTotalCount()).isZero();
         assertThat(recording.answered()).isEqualTo(4L * EACH);
     }
 
     @Test
+    void aSampleTimesOneCommandInSixteenAtEveryPositionOfABatch() {
+        recording.measureFrom(0, true);
+        int[] timedAtPosition = new int[256];
+        for (int token = 0; token < 256 * 256; token++) {
+            if (recording.isTimed(token)) {
+                timedAtPosition[token % 256]++;
+                recording.due(token, System.nanoTime());
+            }
+            recording.onReply(token);
+        }
+
+        assertThat(recording.answered()).isEqualTo(256 * 256);
+        assertThat(recording.latencies().getTotalCount()).isEqualTo(256 * 16);
+        assertThat(timedAtPosition).doesNotContain(0);
+    }
+
+    @Test
     void anAnswerWakesASenderThatSleeps() throws Exception {
-        recording.measureFrom(0);
+        recording.measureFrom(0, false);
         Thread bringer = Thread.ofPlatform().start(() -> {
             while (recording.answered() == 0) {
                 bring(0);

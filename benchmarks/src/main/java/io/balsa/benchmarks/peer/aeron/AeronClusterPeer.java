@@ -40,6 +40,22 @@ public final class AeronClusterPeer implements DistributedPeer {
         return true;
     }
 
+    /** Which of the two is ahead depends on the window and on the machine. */
+    @Override
+    public List<String> fastestModes() {
+        return List.of(AeronMode.SHARED_YIELD.word(), AeronMode.SHARED_YIELD_INVOKER.word());
+    }
+
+    @Override
+    public boolean isClientVariant(String mode) {
+        return AeronMode.of(mode).isClientTurned();
+    }
+
+    @Override
+    public boolean supportsManyClients() {
+        return true;
+    }
+
     @Override
     public Cluster start(Spec spec) throws Exception {
         return AeronNodes.start(spec);

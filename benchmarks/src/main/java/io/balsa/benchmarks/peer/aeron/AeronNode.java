@@ -6,6 +6,7 @@ import io.aeron.cluster.ClusteredMediaDriver;
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
+import io.balsa.benchmarks.peer.ManyClients;
 import io.balsa.benchmarks.peer.Node;
 import io.balsa.benchmarks.peer.Spec;
 import io.balsa.benchmarks.peer.Tape;
@@ -137,6 +138,7 @@ final class AeronNode implements Node {
                 .archiveContext(local())
                 .ingressChannel("aeron:udp")
                 .isIpcIngressAllowed(true)
+                .maxConcurrentSessions(ManyClients.MAX_CLIENTS)
                 .logChannel("aeron:udp?term-length=64m|mtu=" + mode.mtu())
                 .idleStrategySupplier(mode.idle())
                 .errorHandler(errors);

@@ -1,7 +1,11 @@
 package io.balsa.benchmarks.peer.aeron;
 
+import io.aeron.Aeron;
+import io.aeron.cluster.client.AeronCluster;
 import io.balsa.benchmarks.machine.Directories;
+import io.balsa.benchmarks.peer.ClientDriver;
 import io.balsa.benchmarks.peer.Cluster;
+import io.balsa.benchmarks.peer.ManyClients;
 import io.balsa.benchmarks.peer.Members;
 import io.balsa.benchmarks.peer.Place;
 import io.balsa.benchmarks.peer.Replies;
@@ -13,6 +17,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 
 /** Three nodes of Aeron Cluster. */
@@ -52,11 +58,38 @@ final class AeronNodes implements Cluster {
         if (place == Place.REMOTE) {
             return AeronSession.remote(mode, ports, replies);
         }
-        AeronNode leader = nodes.stream()
+        return AeronSession.embedded(mode, leader().driverDirectory(), replies);
+    }
+
+    private AeronNode leader() {
+        return nodes.stream()
                 .filter(AeronNode::isLeader)
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("the leader is gone"));
-        return AeronSession.embedded(mode, leader.driverDirectory(), replies);
+    }
+
+    /** Each session has its own ingress publication and egress port. All share one Aeron client, as Aeron recommends for a process. */
+    @Override
+    public void connectMany(int count, ManyClients many) {
+        Aeron aeron = many.own(many.driver().connect());
+        many.onEachPoll(aeron.conductorAgentInvoker()::invoke);
+        // A message may be an eighth of a term.
+        int termLength = Math.max(ClientDriver.TERM_LENGTH, 16 * BitUtil.findNextPositivePowerOfTwo(spec.payload()));
+        int leader = nodes.indexOf(leader());
+        AeronCluster.Context context = new AeronCluster.Context()
+                .aeron(aeron)
+                .ownsAeronClient(false)
+                .messageTimeoutNs(TimeUnit.MINUTES.toNanos(1))
+                .ingressChannel("aeron:udp?term-length=" + termLength + "|mtu="
+                        + AeronMode.of(spec.mode()).mtu())
+                .ingressEndpoints(leader + "=" + ports.address(leader, AeronPorts.Use.INGRESS))
+                .egressChannel(ports.anyPortOfClient() + "|term-length=" + ClientDriver.TERM_LENGTH);
+        List<SharedAeronSession> sessions = new ArrayList<>();
+        for (int client = 0; client < count; client++) {
+            sessions.add(many.add(replies -> new SharedAeronSession(context.clone(), replies)));
+            many.poll();
+        }
+        many.awaitConnected(() -> sessions.stream().allMatch(SharedAeronSession::isConnected));
     }
 
     @Override

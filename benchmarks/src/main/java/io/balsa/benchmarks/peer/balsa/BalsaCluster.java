@@ -12,6 +12,7 @@ import io.balsa.benchmarks.engine.ClusterSettings;
 import io.balsa.benchmarks.engine.EngineThreads;
 import io.balsa.benchmarks.machine.Ports;
 import io.balsa.benchmarks.peer.Cluster;
+import io.balsa.benchmarks.peer.ManyClients;
 import io.balsa.benchmarks.peer.Place;
 import io.balsa.benchmarks.peer.Replies;
 import io.balsa.benchmarks.peer.Session;
@@ -21,20 +22,33 @@ import io.balsa.benchmarks.peer.Waiting;
 import io.balsa.config.LoopConfig;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.transport.aeron.AeronClientTransport;
+import io.balsa.transport.aeron.AeronConfig;
 import io.balsa.transport.aeron.AeronTransport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
+import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Three nodes of Balsa. */
 final class BalsaCluster implements Cluster {
+    private static final int SMALL_COMMAND = 1024;
+    private static final int FEW_CALLS = 64;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(2);
+
+    /** Hundreds of clients that connect at once to a cold JVM take longer than the default allows, and would start over for ever. */
+    private static final Duration LINK_TIMEOUT = Duration.ofSeconds(20);
+
+    /** As the sessions of Aeron Cluster. */
+    private static final Duration KEEP_ALIVE = Duration.ofSeconds(1);
+
     private final Spec spec;
     private final List<Integer> ports;
     private final List<RaftNode> nodes = new ArrayList<>();
@@ -84,6 +98,27 @@ final class BalsaCluster implements Cluster {
             return BalsaSession.embedded(leader(), profile(spec), replies);
         }
         return remote(spec, ports.stream().map(port -> "127.0.0.1:" + port).toList(), replies);
+    }
+
+    @Override
+    public void connectMany(int count, ManyClients many) {
+        AeronConfig transport = AeronConfig.of("balsa.transport.driver { mode = external, directory = \"%s\" }"
+                .formatted(many.driver().directory()));
+        List<String> addresses = List.of("127.0.0.1:" + ports.get(nodes.indexOf(leader())));
+        // The default queues are for thousands of commands in flight, and would take gigabytes here.
+        int maxCommandLength = BitUtil.findNextPositivePowerOfTwo(Math.max(spec.payload(), SMALL_COMMAND));
+
+        for (int client = 0; client < count; client++) {
+            RaftClient.Builder builder = RaftClient.builder(addresses)
+                    .cluster(ClusterSettings.CLUSTER_NAME)
+                    .transport(() -> AeronClientTransport.open(transport))
+                    .maxCommandLength(maxCommandLength)
+                    .queueBytes(FEW_CALLS * maxCommandLength)
+                    .maxPendingCalls(FEW_CALLS)
+                    .linkTimeouts(LINK_TIMEOUT, KEEP_ALIVE, LINK_TIMEOUT);
+            BalsaSession session = many.add(replies -> BalsaSession.polled(builder, replies));
+            many.awaitConnected(session.query(CONNECT_TIMEOUT)::isDone);
+        }
     }
 
     static Session remote(Spec spec, List<String> addresses, Replies replies) {

@@ -36,6 +36,11 @@ public final class BalsaPeer implements DistributedPeer {
     }
 
     @Override
+    public boolean supportsManyClients() {
+        return true;
+    }
+
+    @Override
     public Cluster start(Spec spec) throws Exception {
         return BalsaCluster.start(spec);
     }

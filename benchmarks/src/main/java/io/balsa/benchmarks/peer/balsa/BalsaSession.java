@@ -2,13 +2,16 @@ package io.balsa.benchmarks.peer.balsa;
 
 import io.balsa.RaftClient;
 import io.balsa.RaftNode;
+import io.balsa.api.Outcome;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.benchmarks.peer.Replies;
 import io.balsa.benchmarks.peer.Session;
 import io.balsa.config.LoopConfig;
 import java.nio.ByteOrder;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,11 +51,21 @@ final class BalsaSession implements Session {
     /** Elsewhere. Where a processor is spent on low latency, the caller turns the client's loop, as Aeron's callers do. */
     static BalsaSession remote(RaftClient.Builder builder, LoopConfig.Profile profile, Replies replies) {
         if (profile == LoopConfig.Profile.LOW_LATENCY) {
-            RaftClient client = builder.polled().start();
-            return new BalsaSession(client, client, client::close, false, replies);
+            return polled(builder, replies);
         }
         RaftClient client = builder.profile(profile).start();
         return new BalsaSession(client, null, client::close, true, replies);
+    }
+
+    /** A remote client without a thread of its own. */
+    static BalsaSession polled(RaftClient.Builder builder, Replies replies) {
+        RaftClient client = builder.polled().start();
+        return new BalsaSession(client, client, client::close, false, replies);
+    }
+
+    /** Sends a query. Its answer shows that the client is connected to the leader. */
+    CompletableFuture<Outcome> query(Duration timeout) {
+        return cluster.query(new UnsafeBuffer(new byte[1]), 0, 1, timeout);
     }
 
     @Override
