@@ -4,6 +4,7 @@ import static io.balsa.internal.client.CallForms.QUERY;
 import static io.balsa.internal.client.CallForms.SUBMIT;
 
 import io.balsa.api.ClusterOutcome;
+import io.balsa.api.CommandClaim;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.MessageListener;
 import io.balsa.api.Outcome;
@@ -87,6 +88,34 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
             long correlationId,
             OutcomeHandler handler) {
         return forms.call(SUBMIT, command, offset, length, timeout.toNanos(), correlationId, handler);
+    }
+
+    @Override
+    public boolean submitAll(
+            DirectBuffer commands, int offset, int length, long firstCorrelationId, OutcomeHandler handler) {
+        return forms.callAll(SUBMIT, commands, offset, length, forms.defaultTimeoutNs(), firstCorrelationId, handler);
+    }
+
+    @Override
+    public boolean submitAll(
+            DirectBuffer commands,
+            int offset,
+            int length,
+            Duration timeout,
+            long firstCorrelationId,
+            OutcomeHandler handler) {
+        return forms.callAll(SUBMIT, commands, offset, length, timeout.toNanos(), firstCorrelationId, handler);
+    }
+
+    @Override
+    public boolean tryClaim(int length, long correlationId, OutcomeHandler handler, CommandClaim claim) {
+        return forms.claim(SUBMIT, length, forms.defaultTimeoutNs(), correlationId, handler, claim);
+    }
+
+    @Override
+    public boolean tryClaim(
+            int length, Duration timeout, long correlationId, OutcomeHandler handler, CommandClaim claim) {
+        return forms.claim(SUBMIT, length, timeout.toNanos(), correlationId, handler, claim);
     }
 
     @Override

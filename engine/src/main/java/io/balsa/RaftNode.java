@@ -4,6 +4,7 @@ import static io.balsa.internal.client.CallForms.QUERY;
 import static io.balsa.internal.client.CallForms.SUBMIT;
 
 import io.balsa.api.ClusterOutcome;
+import io.balsa.api.CommandClaim;
 import io.balsa.api.Freshness;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
@@ -109,6 +110,43 @@ public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
             long correlationId,
             OutcomeHandler handler) {
         return threads.calls().call(SUBMIT, command, offset, length, timeout.toNanos(), correlationId, handler);
+    }
+
+    @Override
+    public boolean submitAll(
+            DirectBuffer commands, int offset, int length, long firstCorrelationId, OutcomeHandler handler) {
+        return threads.calls()
+                .callAll(
+                        SUBMIT,
+                        commands,
+                        offset,
+                        length,
+                        threads.calls().defaultTimeoutNs(),
+                        firstCorrelationId,
+                        handler);
+    }
+
+    @Override
+    public boolean submitAll(
+            DirectBuffer commands,
+            int offset,
+            int length,
+            Duration timeout,
+            long firstCorrelationId,
+            OutcomeHandler handler) {
+        return threads.calls()
+                .callAll(SUBMIT, commands, offset, length, timeout.toNanos(), firstCorrelationId, handler);
+    }
+
+    @Override
+    public boolean tryClaim(int length, long correlationId, OutcomeHandler handler, CommandClaim claim) {
+        return threads.calls().claim(SUBMIT, length, threads.calls().defaultTimeoutNs(), correlationId, handler, claim);
+    }
+
+    @Override
+    public boolean tryClaim(
+            int length, Duration timeout, long correlationId, OutcomeHandler handler, CommandClaim claim) {
+        return threads.calls().claim(SUBMIT, length, timeout.toNanos(), correlationId, handler, claim);
     }
 
     @Override

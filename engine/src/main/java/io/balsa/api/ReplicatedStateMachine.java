@@ -19,6 +19,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>The timeout of a call counts from the call on. When it is over, the reason of the outcome is {@link Reason#DEADLINE} or, if
  * nobody could be asked, {@link Reason#NO_LEADER}.
+ * Commands whose timeouts end within a millisecond of each other may share the latest.
  *
  * <p>A node takes commands and queries of {@code balsa.limits.max-command-length} bytes, and waits
  * {@code balsa.limits.submit-timeout} for a call that names no timeout. A client has {@code RaftClient.Builder.maxCommandLength}
@@ -70,6 +71,50 @@ public interface ReplicatedStateMachine {
     /** As {@link #submit(DirectBuffer, int, int, long, OutcomeHandler)}, with a timeout. */
     boolean submit(
             DirectBuffer command, int offset, int length, Duration timeout, long correlationId, OutcomeHandler handler);
+
+    /**
+     * As {@link #submit(DirectBuffer, int, int, long, OutcomeHandler)} for many commands, which cost less together. They keep their order. Each
+     * has an outcome of its own: they are no transaction.
+     *
+     * @param commands           back to back, each with its length before it as a little-endian {@code int}
+     * @param firstCorrelationId of the first command; the others get the numbers that follow it
+     * @return false when there is no room for all of them: then none is submitted, and the handler is not called
+     * @throws IllegalArgumentException when the lengths do not add up, a command is too long, or there can never be room for so many
+     */
+    default boolean submitAll(
+            DirectBuffer commands, int offset, int length, long firstCorrelationId, OutcomeHandler handler) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not submit many commands at once");
+    }
+
+    /** As {@link #submitAll(DirectBuffer, int, int, long, OutcomeHandler)}, with a timeout. */
+    default boolean submitAll(
+            DirectBuffer commands,
+            int offset,
+            int length,
+            Duration timeout,
+            long firstCorrelationId,
+            OutcomeHandler handler) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not submit many commands at once");
+    }
+
+    /**
+     * As {@link #submit(DirectBuffer, int, int, long, OutcomeHandler)} without the copy: the caller encodes the command where it is sent from,
+     * and then commits the claim. The timeout counts from this call on.
+     *
+     * @param length of the command, exactly
+     * @return false when refused because a queue is full: then the claim is not open, and the handler is not called
+     * @throws IllegalArgumentException when the length is negative or above the limit
+     * @throws IllegalStateException    when the claim is still open
+     */
+    default boolean tryClaim(int length, long correlationId, OutcomeHandler handler, CommandClaim claim) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not take claims");
+    }
+
+    /** As {@link #tryClaim(int, long, OutcomeHandler, CommandClaim)}, with a timeout. */
+    default boolean tryClaim(
+            int length, Duration timeout, long correlationId, OutcomeHandler handler, CommandClaim claim) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not take claims");
+    }
 
     /**
      * What became of a command whose outcome was unknown: {@link Outcome.Applied} with its result; {@link Outcome.NotAppended} when it was not

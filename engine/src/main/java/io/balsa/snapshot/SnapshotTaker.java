@@ -77,7 +77,7 @@ public final class SnapshotTaker {
         if (usable.poll(nowNs)) {
             isWanted = true;
         }
-        if (isWriting || isWithout || !service.isReadable() || isPaused && nowNs - pausedUntilNs < 0) {
+        if (isWriting || isWithout || !service.isBetweenEntries() || isPaused && nowNs - pausedUntilNs < 0) {
             return;
         }
         isPaused = false;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Reason;
 import io.balsa.config.LoopConfig;
-import io.balsa.internal.client.CallDesk;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.Completions;
+import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.runtime.TestConfigs;
 import io.balsa.spi.Arrivals;
 import io.balsa.testing.Bell;
@@ -67,8 +67,8 @@ class LoopRunnerStressTest {
 
     /** Tells every caller at once. */
     private static final class Answering implements Loop {
-        private final CallDesk desk =
-                new CallDesk(TestConfigs.limits(), SystemNanoClock.INSTANCE, 0, CallEvents.logged());
+        private final PendingCalls desk =
+                new PendingCalls(TestConfigs.limits(), SystemNanoClock.INSTANCE, 0, CallEvents.logged());
         private final Arrivals arrivals;
 
         Answering(Arrivals arrivals) {
@@ -77,9 +77,7 @@ class LoopRunnerStressTest {
 
         @Override
         public int turn() {
-            int calls = desk.take(
-                    System.nanoTime(),
-                    (token, kind, payload, offset, length) -> desk.unknown(token, Reason.LEADER_LOST));
+            int calls = desk.take(System.nanoTime(), request -> desk.unknown(request, Reason.LEADER_LOST));
             desk.completions().drain();
             return calls;
         }

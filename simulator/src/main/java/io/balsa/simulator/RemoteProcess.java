@@ -2,11 +2,11 @@ package io.balsa.simulator;
 
 import io.balsa.api.Member;
 import io.balsa.config.LoopConfig;
-import io.balsa.internal.client.CallDesk;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.ClientLoop;
 import io.balsa.internal.client.ClientSettings;
 import io.balsa.internal.client.Completions;
+import io.balsa.internal.client.PendingCalls;
 import io.balsa.loop.PolledLoop;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.Event;
@@ -25,7 +25,7 @@ final class RemoteProcess implements Caller {
 
     private final Simulation simulation;
     private final EventQueue time;
-    private final CallDesk desk;
+    private final PendingCalls desk;
     private final Runnable loop;
     private final Turn turn = new Turn();
     private final ClientLoop own;
@@ -49,7 +49,7 @@ final class RemoteProcess implements Caller {
                 UNUSED,
                 ClientSettings.Times.DEFAULT);
         SimClientTransport transport = new SimClientTransport(simulation.wires(), id, this::wake);
-        desk = new CallDesk(settings.limits(), clock::monotonicNs, (int) chance.nextLong(), CallEvents.logged());
+        desk = new PendingCalls(settings.limits(), clock::monotonicNs, (int) chance.nextLong(), CallEvents.logged());
         own = new ClientLoop(settings, transport, desk, clock::monotonicNs, chance.nextLong() >>> 1);
         name = "client " + -id;
         hearing = chance.branch(HEARING);

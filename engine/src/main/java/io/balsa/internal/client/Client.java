@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** A running client: the desk where callers place calls, the loop behind it, and a thread that tells outcomes. */
 public sealed interface Client extends AutoCloseable permits ThreadedClient, PolledClient {
     /** Where callers place calls. */
-    CallDesk desk();
+    PendingCalls desk();
 
     /** One turn of the loop; see {@link PolledClient}. @throws IllegalStateException when the loop has a thread of its own */
     int poll();
@@ -51,7 +51,7 @@ public sealed interface Client extends AutoCloseable permits ThreadedClient, Pol
     /** What both kinds are made of. */
     final class Parts {
         final NanoClock clock = SystemNanoClock.INSTANCE;
-        final CallDesk desk;
+        final PendingCalls desk;
         final ClientLoop loop;
         private final Completer completer;
         final String name;
@@ -61,7 +61,7 @@ public sealed interface Client extends AutoCloseable permits ThreadedClient, Pol
         private Parts(ClientSettings settings, ClientTransport transport) {
             long session = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
             name = Long.toHexString(session);
-            desk = new CallDesk(settings.limits(), clock, (int) session, CallEvents.logged());
+            desk = new PendingCalls(settings.limits(), clock, (int) session, CallEvents.logged());
             loop = new ClientLoop(settings, transport, desk, clock, session);
             completer = new Completer(
                     desk.completions(),

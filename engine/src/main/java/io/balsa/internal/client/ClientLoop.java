@@ -1,6 +1,5 @@
 package io.balsa.internal.client;
 
-import io.balsa.api.Reason;
 import io.balsa.frame.Envelope;
 import io.balsa.frame.FrameSink;
 import io.balsa.loop.ClosingSteps;
@@ -10,6 +9,7 @@ import io.balsa.message.OwnMessages;
 import io.balsa.spi.Arrivals;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.NodeIdentity;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
@@ -21,25 +21,21 @@ public final class ClientLoop implements Loop {
     private static final long LIVELY_NS = 20_000_000;
 
     private final ClientTransport transport;
-    private final CallDesk desk;
+    private final PendingCalls desk;
     private final NanoClock clock;
     private final OwnSession own;
     private final OwnMessages messages = new OwnMessages();
-    private final OpenRequests requests;
-    private final RequestSender sender;
-    private final RequestOutcomes outcomes;
-    private final LossProbe probe;
+    private final Sender sender;
     private final FrameSink sink = new ToNode();
     private final LeaderSearch search;
     private final NodeConnection connection;
     private final IncomingFrames incoming;
-    private final CallDesk.Taker taker;
+    private final Consumer<Request> taker;
     private final int maxPayloadLength;
     private final int framesPerTurn;
     /** Rises with each check for losses. A connection that is lost loses what was sent in any epoch. */
     private long epoch = 1;
 
-    private long sequence;
     private boolean wasCalled;
     private long calledAtNs;
     private long turnedAtNs;
@@ -49,7 +45,7 @@ public final class ClientLoop implements Loop {
      * @throws IllegalArgumentException when the transport's frames are too short for the longest command
      */
     public ClientLoop(
-            ClientSettings settings, ClientTransport transport, CallDesk desk, NanoClock clock, long session) {
+            ClientSettings settings, ClientTransport transport, PendingCalls desk, NanoClock clock, long session) {
         this.transport = transport;
         this.desk = desk;
         this.clock = clock;
@@ -58,22 +54,14 @@ public final class ClientLoop implements Loop {
         Envelope envelope = new Envelope(new NodeIdentity(settings.clusterName(), settings.groupId(), 0), 0);
         NodeAddresses addresses = new NodeAddresses(settings.addresses());
         own = new OwnSession(desk);
-        requests = new OpenRequests(desk, own);
+        sender = new Sender(desk, own, envelope, session, settings.limits());
         search = new LeaderSearch(addresses);
         connection = new NodeConnection(
-                transport, settings.times(), search, new Greeting(envelope, session, messages), requests);
-        probe = new LossProbe(requests);
-        outcomes = new RequestOutcomes(requests, desk, new Replies());
-        IncomingFrames.Readers readers = new IncomingFrames.Readers(outcomes, new IncomingMessages(messages, own));
-        incoming = new IncomingFrames(envelope, connection, addresses, readers, desk);
-        taker = this::onCall;
+                transport, settings.times(), search, new Greeting(envelope, session, messages), sender);
+        incoming =
+                new IncomingFrames(envelope, connection, addresses, sender, new IncomingMessages(messages, own), desk);
+        taker = sender::add;
         checkFrames();
-        sender = new RequestSender(
-                requests,
-                envelope,
-                new RequestSender.Sender(own, session),
-                () -> ++sequence,
-                settings.limits().commandsPerTurn());
         connection.start(clock.nanoTime());
     }
 
@@ -107,8 +95,9 @@ public final class ClientLoop implements Loop {
         }
         work += calls;
         if (connection.takesRequests()) {
+            sender.limitBatches(connection.maxBatchLength());
             probeForLosses(nowNs);
-            work += sender.send(sink, search.nodeId(), epoch, nowNs);
+            work += sender.sendTo(sink, search.nodeId(), epoch, nowNs);
         }
         work += transport.flush();
         work += desk.sweep(nowNs, connection.isAtLeader());
@@ -117,11 +106,8 @@ public final class ClientLoop implements Loop {
     }
 
     private void probeForLosses(long nowNs) {
-        if (own.mayProbe() && probe.isDue(nowNs, search.electionNs())) {
-            long correlationId = probe.check(++epoch, nowNs);
-            if (correlationId != 0) {
-                sender.sendProbe(sink, search.nodeId(), correlationId);
-            }
+        if (own.mayProbe() && sender.isProbeDue(nowNs, search.electionNs())) {
+            sender.probe(sink, search.nodeId(), ++epoch, nowNs);
         }
     }
 
@@ -168,39 +154,15 @@ public final class ClientLoop implements Loop {
 
     /** Replies that answered nothing under way. Loop thread. */
     public long repliesIgnored() {
-        return outcomes.ignored();
-    }
-
-    private void onCall(long token, int kind, DirectBuffer payload, int offset, int length) {
-        if (!requests.add(token, kind, payload, offset, length)) {
-            desk.notAppended(token, Reason.BUSY);
-        }
+        return sender.ignoredReplies();
     }
 
     private void checkFrames() {
         int possible = transport.maxFrameLength();
-        if (possible < RequestSender.frameLength(maxPayloadLength)) {
+        if (possible < Sender.frameLength(maxPayloadLength)) {
             throw new IllegalArgumentException(
                     "the transport takes frames of at most " + possible + " bytes, too short for a command of "
                             + maxPayloadLength + "; lower the client's longest command");
-        }
-    }
-
-    /** What replies mean beyond the outcome of a call. */
-    private final class Replies implements RequestOutcomes.Sender {
-        @Override
-        public void onRefused(Reason reason) {
-            connection.onRefused(reason);
-        }
-
-        @Override
-        public void onApplied() {
-            connection.onApplied();
-        }
-
-        @Override
-        public boolean onProbeAnswered(long correlationId) {
-            return probe.onAnswer(correlationId, 1);
         }
     }
 

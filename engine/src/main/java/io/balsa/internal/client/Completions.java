@@ -26,15 +26,15 @@ public final class Completions {
         default void onStuck() {}
     }
 
-    private final CallSlots slots;
+    private final CallQueue queue;
     private Consumer consumer = new Consumer() {};
 
     /** Newest first; what the loop adds and whoever drains takes as a whole. */
-    private final AtomicReference<@Nullable Call> newest = new AtomicReference<>();
+    private final AtomicReference<@Nullable Waiter> newest = new AtomicReference<>();
 
     private final ReentrantLock taking = new ReentrantLock();
     /** Oldest first; guarded by {@link #taking}. */
-    private @Nullable Call oldest;
+    private @Nullable Waiter oldest;
 
     private volatile long taken;
     private volatile @Nullable OutOfMemoryError outOfMemory;
@@ -45,8 +45,8 @@ public final class Completions {
     private long stuckSinceNs;
     private long lastTaken;
 
-    Completions(CallSlots slots) {
-        this.slots = slots;
+    Completions(CallQueue queue) {
+        this.queue = queue;
     }
 
     /** Who drains. Set before the loop starts. */
@@ -54,12 +54,13 @@ public final class Completions {
         this.consumer = drains;
     }
 
-    /** Hands a resolved call over. Loop thread. */
-    void add(Call call) {
-        Call seen;
+    /** Hands a resolved call over. It counts as pending until it is taken from here. Loop thread. */
+    void add(Waiter call) {
+        queue.releaseCalls(-1);
+        Waiter seen;
         do {
             seen = newest.get();
-            call.nextResolved = seen;
+            call.next = seen;
         } while (!newest.compareAndSet(seen, call));
         added++;
         isFresh = true;
@@ -122,7 +123,7 @@ public final class Completions {
     public int drain() {
         int told = 0;
         boolean isInterrupted = false;
-        for (Call call = take(); call != null; call = take()) {
+        for (Waiter call = take(); call != null; call = take()) {
             tell(call);
             isInterrupted |= Thread.interrupted();
             told++;
@@ -137,38 +138,22 @@ public final class Completions {
         return told;
     }
 
-    /** Tells one call its outcome and returns its slot, unless its waiter will. */
-    void tell(Call call) {
-        CompletableFuture<Outcome> future = call.future;
-        if (future != null) {
-            complete(future, call);
-        } else if (!call.wakeWaiter()) {
-            tellLate(call);
-        }
-    }
-
-    private void tellLate(Call call) {
+    private void tell(Waiter call) {
+        queue.releaseCalls(1);
+        CompletableFuture<Outcome> future = call.future();
         try {
-            call.tellLate(outcomeOf(call));
-        } catch (OutOfMemoryError e) {
-            ranOutOfMemory(e);
-        } finally {
-            slots.release(call);
-        }
-    }
-
-    private void complete(CompletableFuture<Outcome> future, Call call) {
-        Outcome outcome = outcomeOf(call);
-        slots.release(call);
-        try {
-            future.complete(outcome);
+            if (future == null) {
+                call.wake();
+            } else {
+                future.complete(outcomeOf(call));
+            }
         } catch (OutOfMemoryError e) {
             ranOutOfMemory(e);
         }
     }
 
     /** Whoever waits must not wait forever, nor be told more than is known. */
-    private Outcome outcomeOf(Call call) {
+    private Outcome outcomeOf(Waiter call) {
         try {
             return call.outcome();
         } catch (OutOfMemoryError e) {
@@ -178,16 +163,16 @@ public final class Completions {
     }
 
     /** One at a time: what is chained to a future may wait for a call behind it, which somebody else can tell then. */
-    private @Nullable Call take() {
+    private @Nullable Waiter take() {
         taking.lock();
         try {
             if (oldest == null) {
                 oldest = reversed(newest.getAndSet(null));
             }
-            Call call = oldest;
+            Waiter call = oldest;
             if (call != null) {
-                oldest = call.nextResolved;
-                call.nextResolved = null;
+                oldest = call.next;
+                call.next = null;
                 taken++;
             }
             return call;
@@ -196,12 +181,12 @@ public final class Completions {
         }
     }
 
-    private static @Nullable Call reversed(@Nullable Call newestFirst) {
-        Call oldestFirst = null;
-        Call call = newestFirst;
+    private static @Nullable Waiter reversed(@Nullable Waiter newestFirst) {
+        Waiter oldestFirst = null;
+        Waiter call = newestFirst;
         while (call != null) {
-            Call next = call.nextResolved;
-            call.nextResolved = oldestFirst;
+            Waiter next = call.next;
+            call.next = oldestFirst;
             oldestFirst = call;
             call = next;
         }

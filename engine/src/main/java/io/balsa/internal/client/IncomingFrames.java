@@ -22,23 +22,25 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
     private final Envelope envelope;
     private final NodeConnection connection;
     private final NodeAddresses addresses;
-    private final RequestOutcomes outcomes;
+    private final Sender sender;
     private final IncomingMessages messages;
-    private final CallDesk desk;
+    private final PendingCalls desk;
     private final OtherClusterNotice otherCluster;
     private long nowNs;
     private long dropped;
 
-    /** Who reads what a node has for this client. */
-    record Readers(RequestOutcomes outcomes, IncomingMessages messages) {}
-
     IncomingFrames(
-            Envelope envelope, NodeConnection connection, NodeAddresses addresses, Readers readers, CallDesk desk) {
+            Envelope envelope,
+            NodeConnection connection,
+            NodeAddresses addresses,
+            Sender sender,
+            IncomingMessages messages,
+            PendingCalls desk) {
         this.envelope = envelope;
         this.connection = connection;
         this.addresses = addresses;
-        this.outcomes = readers.outcomes();
-        this.messages = readers.messages();
+        this.sender = sender;
+        this.messages = messages;
         this.desk = desk;
         this.otherCluster = new OtherClusterNotice(envelope);
     }
@@ -88,7 +90,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
             case RepliesDecoder.TEMPLATE_ID -> {
                 replies.wrap(frame, body, received.blockLength(), received.version());
                 connection.onReplies(replies.leaderId(), nowNs);
-                outcomes.onReplies(replies);
+                sender.onReplies(replies, connection);
             }
             case WelcomeDecoder.TEMPLATE_ID -> {
                 welcome.wrap(frame, body, received.blockLength(), received.version());
@@ -115,8 +117,9 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
         int leaderId = welcome.leaderId();
         long term = welcome.term();
         long electionNs = welcome.electionTimeoutNs();
+        int maxBatchLength = welcome.maxBatchLength();
         addresses.learn(welcome, frame, members, membersLength);
-        connection.version(received.version());
+        connection.version(received.version(), maxBatchLength);
         connection.onIncarnation(received.senderIncarnation());
         if (!connection.acceptsHistory(received.history(), leaderId)) {
             term = 0;

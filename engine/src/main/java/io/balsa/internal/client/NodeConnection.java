@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * The way to one node at a time, best the leader: makes it, says hello, keeps it alive, and goes on to another node when this
  * one is silent or of no use. A leader that still owes answers is not left, another node only after some patience. Loop thread.
  */
-final class NodeConnection implements RequestOutcomes.Sender {
+final class NodeConnection implements Sender.Listener {
     private enum State {
         /** None; the next is made after a pause. */
         DOWN,
@@ -39,7 +39,7 @@ final class NodeConnection implements RequestOutcomes.Sender {
     private final ClientSettings.Times times;
     private final LeaderSearch search;
     private final Greeting greeting;
-    private final OpenRequests requests;
+    private final Sender requests;
 
     private State state = State.DOWN;
     private long sinceNs;
@@ -49,6 +49,7 @@ final class NodeConnection implements RequestOutcomes.Sender {
     private long pausedUntilNs;
     private long incarnation;
     private int version;
+    private int maxBatchLength;
     private int failures;
     private int uselessTries;
     private int detours;
@@ -68,7 +69,7 @@ final class NodeConnection implements RequestOutcomes.Sender {
             ClientSettings.Times times,
             LeaderSearch search,
             Greeting greeting,
-            OpenRequests requests) {
+            Sender requests) {
         this.transport = transport;
         this.times = times;
         this.search = search;
@@ -121,9 +122,15 @@ final class NodeConnection implements RequestOutcomes.Sender {
         return takesRequests() ? version : 0;
     }
 
-    /** The node speaks that version. */
-    void version(int spoken) {
+    /** The node speaks that version, and takes batches of that length. */
+    void version(int spoken, int batchLength) {
+        maxBatchLength = batchLength;
         version = spoken;
+    }
+
+    /** Longest batch that the node takes; 0 or less for none. */
+    int maxBatchLength() {
+        return maxBatchLength;
     }
 
     /** Whether a leader is not found yet, but may be at any moment. */

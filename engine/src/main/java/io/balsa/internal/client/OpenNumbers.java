@@ -10,14 +10,23 @@ public final class OpenNumbers {
     private long lowest = 1;
     private long next = 1;
 
-    /** Takes the next number. */
-    public long take() {
-        long number = next++;
-        while ((number >> 6) - (lowest >> 6) >= open.length) {
+    /** Takes the next numbers. @return the first of them */
+    public long take(int count) {
+        long first = next;
+        next += count;
+        while (((next - 1) >> 6) - (lowest >> 6) >= open.length) {
             grow();
         }
-        open[word(number)] |= 1L << number;
-        return number;
+        for (long number = first; number < next; number = (number | 63) + 1) {
+            open[word(number)] |= bits(number, next);
+        }
+        return first;
+    }
+
+    /** In the word of {@code from}: the bits from there up to before {@code end}. */
+    private static long bits(long from, long end) {
+        long fromOn = -1L << from;
+        return end > (from | 63) ? fromOn : fromOn & ~(-1L << end);
     }
 
     /** The number that is taken next. */
@@ -25,13 +34,13 @@ public final class OpenNumbers {
         return next;
     }
 
-    /** The outcome of that command is known, or nobody needs it. */
-    public void close(long number) {
-        if (number < lowest) {
-            return;
+    /** The outcomes of these commands are known, or not needed. */
+    public void close(long first, int count) {
+        long end = first + count;
+        for (long number = Math.max(first, lowest); number < end; number = (number | 63) + 1) {
+            open[word(number)] &= ~bits(number, end);
         }
-        open[word(number)] &= ~(1L << number);
-        if (number == lowest) {
+        if (first <= lowest) {
             findLowest();
         }
     }

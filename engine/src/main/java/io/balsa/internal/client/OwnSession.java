@@ -29,7 +29,10 @@ public final class OwnSession {
     /** After a cluster said that it has no session for this process. */
     private static final long LONG_PAUSE_NS = 1_000 * MS;
 
-    private final CallDesk desk;
+    /** In flight at a time, about commands with an unknown outcome. They need no room in the queue. */
+    private static final int MOST_QUESTIONS = 4;
+
+    private final PendingCalls calls;
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[SessionEntryEncoder.BLOCK_LENGTH]);
     private final SessionEntryEncoder request = new SessionEntryEncoder();
     private final OutcomeHandler opening = new Opening();
@@ -48,8 +51,8 @@ public final class OwnSession {
     private long openAtNs;
     private long settleAtNs;
 
-    public OwnSession(CallDesk desk) {
-        this.desk = desk;
+    public OwnSession(PendingCalls calls) {
+        this.calls = calls;
     }
 
     /** Whether commands may leave: with a session, or without one where there is none to be had. */
@@ -63,7 +66,7 @@ public final class OwnSession {
         return isAnswered;
     }
 
-    /** Whether the node that would be asked answers a {@link LossProbe}. */
+    /** Whether the node that would be asked answers a {@linkplain Sender#probe probe}. */
     public boolean mayProbe() {
         return mayProbe;
     }
@@ -79,7 +82,7 @@ public final class OwnSession {
 
     /** What a command says of itself beside the session. */
     public long sequence(long number) {
-        return CommandNumber.pack(number, desk.numbers().lowest());
+        return CommandNumber.pack(number, calls.numbers().lowest());
     }
 
     /** Whether a command of that number belongs to the present session. */
@@ -110,7 +113,7 @@ public final class OwnSession {
     public void poll(long turnNs, int version) {
         nowNs = turnNs;
         isAnswered = version == 0 || version >= KNOWN_FROM;
-        mayProbe = version >= LossProbe.KNOWN_FROM;
+        mayProbe = version >= Sender.PROBES_FROM;
         if (id == 0 && !isAnswered) {
             isWithout = true;
         }
@@ -125,8 +128,8 @@ public final class OwnSession {
     }
 
     private @Nullable Doubt nextDoubt() {
-        boolean isDue = id != 0 && nowNs - settleAtNs >= 0 && asked.size() < CallForms.MOST_OWN && !desk.isClosed();
-        return isDue ? desk.doubts().next() : null;
+        boolean isDue = id != 0 && nowNs - settleAtNs >= 0 && asked.size() < MOST_QUESTIONS && !calls.isClosed();
+        return isDue ? calls.doubts().next() : null;
     }
 
     private void open() {
@@ -148,19 +151,19 @@ public final class OwnSession {
         boolean isAsked = ask(doubt.number(), settling);
         if (!isAsked) {
             asked.remove(doubt.number());
-            desk.doubts().putBack(doubt);
+            calls.doubts().putBack(doubt);
         }
         return isAsked;
     }
 
     private void end(Doubt doubt, Outcome outcome) {
-        desk.numbers().close(doubt.number());
+        calls.numbers().close(doubt.number(), 1);
         doubt.settle(outcome);
     }
 
     private void askLater(long number) {
         settleAtNs = nowNs + PAUSE_NS;
-        desk.doubts().again(Objects.requireNonNull(asked.remove(number)));
+        calls.doubts().again(Objects.requireNonNull(asked.remove(number)));
     }
 
     private void encode(SessionChange change, long number) {
@@ -168,7 +171,7 @@ public final class OwnSession {
     }
 
     private boolean ask(long correlationId, OutcomeHandler handler) {
-        return desk.forms()
+        return calls.forms()
                 .call(CallForms.SESSION, payload, 0, payload.capacity(), PATIENCE_NS, correlationId, handler);
     }
 
@@ -180,7 +183,7 @@ public final class OwnSession {
             isWithout = false;
             isWanted = false;
             id = index;
-            firstNumber = desk.numbers().next();
+            firstNumber = calls.numbers().next();
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.balsa.internal.client;
 
 import io.balsa.api.ClusterOutcome;
+import io.balsa.api.CommandClaim;
 import io.balsa.api.Freshness;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
@@ -50,6 +51,35 @@ public final class PlainCalls implements ReplicatedStateMachine {
             long correlationId,
             OutcomeHandler handler) {
         return calls.call(CallForms.PLAIN, command, offset, length, timeout.toNanos(), correlationId, handler);
+    }
+
+    @Override
+    public boolean submitAll(
+            DirectBuffer commands, int offset, int length, long firstCorrelationId, OutcomeHandler handler) {
+        return calls.callAll(
+                CallForms.PLAIN, commands, offset, length, calls.defaultTimeoutNs(), firstCorrelationId, handler);
+    }
+
+    @Override
+    public boolean submitAll(
+            DirectBuffer commands,
+            int offset,
+            int length,
+            Duration timeout,
+            long firstCorrelationId,
+            OutcomeHandler handler) {
+        return calls.callAll(CallForms.PLAIN, commands, offset, length, timeout.toNanos(), firstCorrelationId, handler);
+    }
+
+    @Override
+    public boolean tryClaim(int length, long correlationId, OutcomeHandler handler, CommandClaim claim) {
+        return calls.claim(CallForms.PLAIN, length, calls.defaultTimeoutNs(), correlationId, handler, claim);
+    }
+
+    @Override
+    public boolean tryClaim(
+            int length, Duration timeout, long correlationId, OutcomeHandler handler, CommandClaim claim) {
+        return calls.claim(CallForms.PLAIN, length, timeout.toNanos(), correlationId, handler, claim);
     }
 
     @Override

@@ -4,7 +4,7 @@ import io.balsa.loop.PolledLoop;
 
 /** A client whose loop is turned by whoever polls it, one thread for all its life. */
 final class PolledClient implements Client {
-    private final CallDesk desk;
+    private final PendingCalls desk;
     private final PolledLoop loop;
     private final Parts parts;
     private final long closeTimeoutNs;
@@ -18,7 +18,7 @@ final class PolledClient implements Client {
     }
 
     @Override
-    public CallDesk desk() {
+    public PendingCalls desk() {
         return desk;
     }
 

@@ -13,7 +13,7 @@ final class ThreadedClient implements Client {
     /** Calls under way, the transport, and one more. */
     private static final int STEPS_OF_CLOSE = 3;
 
-    private final CallDesk desk;
+    private final PendingCalls desk;
     private final LoopRunner runner;
     private final Parts parts;
     private final Thread loopThread;
@@ -33,7 +33,7 @@ final class ThreadedClient implements Client {
     }
 
     @Override
-    public CallDesk desk() {
+    public PendingCalls desk() {
         return desk;
     }
 

@@ -1,7 +1,8 @@
 package io.balsa.internal.request;
 
 import io.balsa.api.Reason;
-import io.balsa.internal.client.CallDesk;
+import io.balsa.frame.ResultBlock;
+import io.balsa.internal.client.Sender;
 import io.balsa.internal.statemachine.ResultBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,29 +14,35 @@ public final class Answers {
     private final Int2ObjectHashMap<ReplyBatch> members = new Int2ObjectHashMap<>();
     private final List<ReplyBatch> unsent = new ArrayList<>();
     private final LoopContext context;
-    private final CallDesk desk;
+    private final ResultBlock single = new ResultBlock();
+    private final Sender sender;
     private final Clients clients;
 
-    public Answers(LoopContext context, CallDesk desk, Clients clients) {
+    public Answers(LoopContext context, Sender sender, Clients clients) {
         this.context = context;
-        this.desk = desk;
+        this.sender = sender;
         this.clients = clients;
     }
 
+    /** The result of a request that is no batch. */
     public void applied(Requester requester, long index, long term, ResultBuffer result) {
+        applied(requester, single.single(result.bytes(), 0, result.length()).at(index, term, false));
+    }
+
+    public void applied(Requester requester, ResultBlock results) {
         if (requester.kind == Requester.LOCAL) {
-            desk.applied(requester.correlationId, index, term, result.bytes(), 0, result.length());
+            sender.onApplied(requester.correlationId, results);
         } else {
             ReplyBatch batch = batchFor(requester);
             if (batch != null) {
-                batch.applied(requester.correlationId, index, term, result);
+                batch.applied(requester.correlationId, results);
             }
         }
     }
 
     public void notAppended(Requester requester, Reason reason) {
         if (requester.kind == Requester.LOCAL) {
-            desk.notAppended(requester.correlationId, reason);
+            sender.onNotAppended(requester.correlationId, reason);
         } else {
             context.counters().refused(reason);
             ReplyBatch batch = batchFor(requester);
@@ -47,7 +54,7 @@ public final class Answers {
 
     public void unknown(Requester requester, Reason reason) {
         if (requester.kind == Requester.LOCAL) {
-            desk.unknown(requester.correlationId, reason);
+            sender.onUnknown(requester.correlationId, reason);
         } else {
             context.counters().refused(reason);
             ReplyBatch batch = batchFor(requester);
@@ -60,7 +67,7 @@ public final class Answers {
     /** Whether anybody is still there to be told. */
     boolean isWanted(Requester requester) {
         return switch (requester.kind) {
-            case Requester.LOCAL -> desk.isOpen(requester.correlationId);
+            case Requester.LOCAL -> sender.isPending(requester.correlationId);
             case Requester.CLIENT -> clients.find(requester.source) != null;
             default -> true;
         };

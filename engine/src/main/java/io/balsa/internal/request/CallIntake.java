@@ -1,97 +1,77 @@
 package io.balsa.internal.request;
 
 import io.balsa.api.Reason;
-import io.balsa.config.LimitsConfig;
-import io.balsa.internal.client.CallDesk;
 import io.balsa.internal.client.CallForms;
-import io.balsa.internal.client.RecordQueue;
+import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.client.Request;
+import io.balsa.internal.client.Sender;
 import java.nio.ByteOrder;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.LongArrayQueue;
 
-/** Takes the calls that callers placed: a leader appends at once, everybody else holds; reads go to their queue. Loop thread. */
-public final class CallIntake implements CallDesk.Taker {
-    private static final int LATE_HEADER = Long.BYTES + Integer.BYTES;
-
+/** Takes the requests of this process: the node answers reads itself, and everything else goes to the sender. Loop thread. */
+public final class CallIntake {
     private final Requester requester = new Requester();
-    private final CallDesk desk;
-    private final Submissions submissions;
-    private final Forwards forwards;
-    private final Queries queries;
-    /** Reads that the state may answer as it is, in their order. */
-    private final RecordQueue late;
+    private final Consumer<Request> taker = this::onRequest;
 
-    public CallIntake(CallDesk desk, Submissions submissions, Forwards forwards, Queries queries, LimitsConfig limits) {
-        this.late = new RecordQueue(64, limits.backlogs().maxPendingReadBytes());
-        this.desk = desk;
-        this.submissions = submissions;
-        this.forwards = forwards;
+    /** Tokens of reads that the state may answer as it is, in their order. */
+    private final LongArrayQueue late = new LongArrayQueue();
+
+    private final PendingCalls calls;
+    private final Sender sender;
+    private final Queries queries;
+
+    public CallIntake(PendingCalls calls, Sender sender, Queries queries) {
+        this.calls = calls;
+        this.sender = sender;
         this.queries = queries;
     }
 
-    @Override
-    public void onCall(long token, int kind, DirectBuffer payload, int offset, int length) {
-        boolean isTaken = switch (kind) {
-            case CallForms.QUERY -> query(token, 0, payload, offset, length);
-            case CallForms.READ -> read(token, payload, offset, length);
-            default -> submit(token, kind, payload, offset, length);
-        };
-        if (!isTaken) {
-            desk.notAppended(token, Reason.BUSY);
-        }
-    }
-
-    private boolean query(long token, long leastIndex, DirectBuffer query, int offset, int length) {
-        return queries.add(requester.local(token), desk.deadlineNs(token, 0), leastIndex, query, offset, length);
-    }
-
-    private boolean read(long token, DirectBuffer call, int offset, int length) {
-        if (late.isEmpty() && queries.hasTimeNow()) {
-            return answer(token, call, offset, length);
-        }
-        long position = late.claim(LATE_HEADER + length);
-        if (position == RecordQueue.FULL) {
-            return false;
-        }
-        int at = late.offset(position);
-        late.buffer().putLong(at, token);
-        late.buffer().putInt(at + Long.BYTES, length);
-        late.buffer().putBytes(at + LATE_HEADER, call, offset, length);
-        return true;
-    }
-
-    /** Answers reads that came in a turn that had no time for them. After calls were taken. @return how many */
-    public int readLate() {
-        int done = 0;
-        while (!late.isEmpty() && queries.hasTimeNow()) {
-            long position = late.head();
-            int at = late.offset(position);
-            long token = late.buffer().getLong(at);
-            int length = late.buffer().getInt(at + Long.BYTES);
-            if (desk.isOpen(token) && !answer(token, late.buffer(), at + LATE_HEADER, length)) {
-                desk.notAppended(token, Reason.BUSY);
+    /** Takes what callers have queued, and answers reads that an earlier turn had no time for. @return how many calls these were */
+    public int take(long nowNs) {
+        int work = calls.take(nowNs, taker);
+        while (!late.isEmpty() && (calls.find(late.peekLong()) == null || queries.hasTimeNow())) {
+            Request read = calls.find(late.pollLong());
+            if (read != null) {
+                read(read);
             }
-            late.release(position);
-            done++;
+            work++;
         }
-        return done;
+        return work;
     }
 
-    private boolean answer(long token, DirectBuffer call, int offset, int length) {
-        long index = call.getLong(offset, ByteOrder.LITTLE_ENDIAN);
-        long ageNs = call.getLong(offset + Long.BYTES, ByteOrder.LITTLE_ENDIAN);
-        int query = offset + 2 * Long.BYTES;
-        int queryLength = length - 2 * Long.BYTES;
+    private void onRequest(Request request) {
+        if (request.kind() == CallForms.QUERY) {
+            Sender.keepLocal(request);
+            query(request, 0, request.offset());
+        } else if (request.kind() != CallForms.READ) {
+            sender.add(request);
+        } else if (late.isEmpty() && queries.hasTimeNow()) {
+            read(request);
+        } else {
+            late.addLong(request.token());
+        }
+    }
+
+    private void read(Request request) {
+        Sender.keepLocal(request);
+        DirectBuffer call = request.buffer();
+        long index = call.getLong(request.offset(), ByteOrder.LITTLE_ENDIAN);
+        long ageNs = call.getLong(request.offset() + Long.BYTES, ByteOrder.LITTLE_ENDIAN);
+        int query = request.offset() + 2 * Long.BYTES;
         if (queries.isNewEnough(index, ageNs)) {
-            queries.answerNow(requester.local(token), call, query, queryLength);
-            return true;
+            queries.answerNow(requester.local(request.token()), call, query, request.length() - 2 * Long.BYTES);
+        } else {
+            query(request, index, query);
         }
-        return query(token, index, call, query, queryLength);
     }
 
-    private boolean submit(long token, int kind, DirectBuffer command, int offset, int length) {
-        // Not past commands that wait here already.
-        boolean goesAtOnce = kind == CallForms.SUBMIT && !forwards.hasUnsent();
-        return goesAtOnce && submissions.appendAtOnce(token, command, offset, length)
-                || forwards.hold(token, kind, command, offset, length);
+    private void query(Request request, long leastIndex, int offset) {
+        int length = request.offset() + request.length() - offset;
+        if (!queries.add(
+                requester.local(request.token()), request.deadlineNs(), leastIndex, request.buffer(), offset, length)) {
+            calls.notAppended(request, Reason.BUSY);
+        }
     }
 }

@@ -14,7 +14,6 @@ import io.balsa.membership.ChangeState;
 import io.balsa.membership.MembershipCodec;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -40,7 +39,7 @@ public final class ClusterRequests {
     private final Answers answers;
     private final MemberVersions versions;
     private final TimeResets resets;
-    private LongConsumer sendAgain = token -> {};
+
     /** The change and the transfer that are under way. */
     private @Nullable TrackedRequest changer;
 
@@ -185,22 +184,11 @@ public final class ClusterRequests {
 
     /** It certainly had no effect. Who sent it to this node asks the next leader. */
     private void lost(TrackedRequest from) {
-        from.answer(to -> {
-            if (to.kind == Requester.LOCAL) {
-                sendAgain.accept(to.correlationId);
-            } else {
-                answers.notAppended(to, Reason.NOT_LEADER);
-            }
-        });
+        from.answer(to -> answers.notAppended(to, Reason.NOT_LEADER));
     }
 
     private void unknown(TrackedRequest from, Reason reason) {
         from.answer(to -> answers.unknown(to, reason));
-    }
-
-    /** What sends a request of this process to the next leader. */
-    public void onLost(LongConsumer again) {
-        sendAgain = again;
     }
 
     private void lookAtLeader(TrackedRequest waiting, Raft raft) {

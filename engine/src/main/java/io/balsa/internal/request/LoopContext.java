@@ -11,8 +11,6 @@ import io.balsa.spi.Transport;
 
 /**
  * What the parts of one loop share.
- *
- * @param process  who sends commands of this process that have no session; from chance, one for each life
  */
 public record LoopContext(
         Raft raft,
@@ -21,8 +19,7 @@ public record LoopContext(
         LimitsConfig limits,
         RaftConfig raftConfig,
         LoopClock clock,
-        LoopCounters counters,
-        long process) {
+        LoopCounters counters) {
     /** The leader as known here, or 0. */
     public int leaderId() {
         return raft.leaderId();

@@ -37,7 +37,7 @@ final class LostReplies {
         for (ReplyDecoder reply = replies.reply(); reply.hasNext(); count++) {
             reply.next();
             if (requests.size() < most) {
-                boolean isResult = reply.status() == ReplyStatus.APPLIED;
+                boolean isResult = reply.status() == ReplyStatus.APPLIED || reply.status() == ReplyStatus.RESULTS;
                 requests.addLong(reply.correlationId());
                 verdicts.addLong(
                         isResult

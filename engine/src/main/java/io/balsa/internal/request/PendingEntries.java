@@ -1,119 +1,113 @@
 package io.balsa.internal.request;
 
-import org.agrona.BitUtil;
+import java.util.Arrays;
 
 /**
- * Who waits for which entry that this node appended as leader: by index, in arrays that grow to the longest run of
- * uncommitted entries. What is here stays across a step-down, because the truth about an entry comes with the commit of its
- * index, whoever leads. Loop thread.
+ * The requesters that wait for entries which this node appended as leader: one slot for each entry, in the order of the log. Slots stay across a
+ * step-down, because the outcome of an entry is decided by the commit of its first index, under any leader. Loop thread.
  */
 public final class PendingEntries {
-    private long[] terms;
-    private long[] sources;
-    private long[] correlationIds;
-    private byte[] kinds;
-    private int mask;
-    private long low = 1;
-    private long high;
-    private int size;
+    private static final int INDEX = 0;
+    private static final int TERM = 1;
+    private static final int KIND = 2;
+    private static final int SOURCE = 3;
+    private static final int CORRELATION = 4;
+    private static final int STRIDE = 5;
 
-    public PendingEntries(int initialCapacity) {
-        int capacity = BitUtil.findNextPositivePowerOfTwo(Math.max(2, initialCapacity));
-        terms = new long[capacity];
-        sources = new long[capacity];
-        correlationIds = new long[capacity];
-        kinds = new byte[capacity];
-        mask = capacity - 1;
+    private final Requester visited = new Requester();
+    private long[] slots = new long[16 * STRIDE];
+
+    // Offsets in slots.
+    private int head;
+    private int tail;
+    private int waiting;
+
+    /** Decides about one requester. */
+    @FunctionalInterface
+    public interface Filter {
+        /** @return whether it waits no longer */
+        boolean removes(long index, Requester requester);
     }
 
-    /** Notes who waits for the entry at an index, where {@link #isAt} says that nobody does. */
+    /** Notes the requester of the entry that begins at an index beyond {@link #lastIndex}. */
     void add(long index, long term, Requester requester) {
-        if (size == 0) {
-            low = index;
-            high = index;
+        if (tail == slots.length) {
+            int used = tail - head;
+            if (2 * used > slots.length) {
+                slots = Arrays.copyOf(slots, 2 * slots.length);
+            }
+            System.arraycopy(slots, head, slots, 0, used);
+            head = 0;
+            tail = used;
         }
-        while (Math.max(high, index) - Math.min(low, index) > mask) {
-            grow();
-        }
-        low = Math.min(low, index);
-        high = Math.max(high, index);
-        int slot = (int) index & mask;
-        terms[slot] = term;
-        sources[slot] = requester.source;
-        correlationIds[slot] = requester.correlationId;
-        kinds[slot] = (byte) requester.kind;
-        size++;
+        slots[tail + INDEX] = index;
+        slots[tail + TERM] = term;
+        slots[tail + KIND] = requester.kind;
+        slots[tail + SOURCE] = requester.source;
+        slots[tail + CORRELATION] = requester.correlationId;
+        tail += STRIDE;
+        waiting++;
     }
 
-    /** Whether anybody waits for an index. */
-    public boolean isAt(long index) {
-        return size > 0 && index >= low && index <= high && kinds[(int) index & mask] != Requester.NONE;
+    /** Where the oldest entry begins that has a requester; {@link Long#MAX_VALUE} for none. */
+    public long firstIndex() {
+        return waiting == 0 ? Long.MAX_VALUE : slots[head + INDEX];
     }
 
-    /** Whether a call of this process waits for what was appended at an index in that term. */
-    boolean isLocalAt(long index, long term) {
-        int slot = (int) index & mask;
-        return isAt(index) && kinds[slot] == Requester.LOCAL && terms[slot] == term;
+    /** Where the newest one begins; 0 for none. */
+    long lastIndex() {
+        return waiting == 0 ? 0 : slots[tail - STRIDE + INDEX];
     }
 
-    /** Says who waits for an index, and forgets it; {@link #isAt} holds. @return the term that was appended in */
-    public long take(long index, Requester requester) {
-        int slot = (int) index & mask;
-        requester.set(kinds[slot], sources[slot], correlationIds[slot]);
-        kinds[slot] = Requester.NONE;
-        size--;
-        return terms[slot];
+    /** Term in which the oldest was appended. */
+    public long firstTerm() {
+        return slots[head + TERM];
     }
 
-    /** Nobody waits for an index up to this one any more. */
-    public void passed(long index) {
-        low = Math.max(low, Math.min(index, high) + 1);
+    /** The requester of the oldest, which there is. */
+    public Requester first(Requester into) {
+        return read(head, into);
     }
 
-    /** Lowest index that somebody may wait for. */
-    public long low() {
-        return low;
+    /** As {@link #first}, and forgets it. */
+    public Requester removeFirst(Requester into) {
+        read(head, into);
+        head += STRIDE;
+        waiting--;
+        return into;
     }
 
-    /** Highest index that somebody may wait for. */
-    public long high() {
-        return high;
+    Requester removeLast(Requester into) {
+        tail -= STRIDE;
+        waiting--;
+        return read(tail, into);
     }
 
-    /** Forgets all that wait from one source: a client that is gone, or an earlier life of a member. */
-    public void removeSource(int kind, long source) {
-        for (long index = low; size > 0 && index <= high; index++) {
-            int slot = (int) index & mask;
-            if (kinds[slot] == kind && sources[slot] == source) {
-                kinds[slot] = Requester.NONE;
-                size--;
+    /** Forgets the requesters that the filter says, which must not change this table. */
+    public void removeIf(Filter filter) {
+        int kept = head;
+        for (int at = head; at < tail; at += STRIDE) {
+            if (filter.removes(slots[at + INDEX], read(at, visited))) {
+                waiting--;
+            } else {
+                System.arraycopy(slots, at, slots, kept, STRIDE);
+                kept += STRIDE;
             }
         }
+        tail = kept;
     }
 
-    /** How many wait. */
+    /** Forgets all that wait from one source: a client that is gone, or an earlier incarnation of a member. */
+    public void removeSource(int kind, long source) {
+        removeIf((index, requester) -> requester.kind == kind && requester.source == source);
+    }
+
+    /** How many entries have a requester. */
     public int size() {
-        return size;
+        return waiting;
     }
 
-    private void grow() {
-        int capacity = terms.length * 2;
-        long[] largerTerms = new long[capacity];
-        long[] largerSources = new long[capacity];
-        long[] largerCorrelationIds = new long[capacity];
-        byte[] largerKinds = new byte[capacity];
-        for (long index = low; index <= high; index++) {
-            int from = (int) index & mask;
-            int to = (int) index & (capacity - 1);
-            largerTerms[to] = terms[from];
-            largerSources[to] = sources[from];
-            largerCorrelationIds[to] = correlationIds[from];
-            largerKinds[to] = kinds[from];
-        }
-        terms = largerTerms;
-        sources = largerSources;
-        correlationIds = largerCorrelationIds;
-        kinds = largerKinds;
-        mask = capacity - 1;
+    private Requester read(int at, Requester into) {
+        return into.set((int) slots[at + KIND], slots[at + SOURCE], slots[at + CORRELATION]);
     }
 }

@@ -5,7 +5,9 @@ import io.balsa.codec.ReadIndexRequestEncoder;
 import io.balsa.config.LimitsConfig;
 import io.balsa.frame.Envelope;
 import io.balsa.internal.client.RecordQueue;
+import io.balsa.internal.statemachine.GuardedStateMachine;
 import io.balsa.internal.statemachine.ResultBuffer;
+import io.balsa.loop.TimeBudget;
 import io.balsa.node.Counter;
 import io.balsa.presence.NodeLink;
 import io.balsa.spi.Plausible;
@@ -33,13 +35,13 @@ public final class Queries {
     private final ReadIndexRequestEncoder request = new ReadIndexRequestEncoder();
     private final Requester requester = new Requester();
     private final LoopContext context;
-    private final GuardedStateMachine service;
+    private final GuardedStateMachine machine;
     private final ResultBuffer result;
     private final Answers answers;
     private final RecordQueue reads;
     private final ReadQuestions questions;
-    private final TurnShare share;
-    private final TurnShare shareAtOnce;
+    private final TimeBudget share;
+    private final TimeBudget shareAtOnce;
     private int waiting;
     private long askedUpTo;
     private long lastQuestion;
@@ -54,13 +56,13 @@ public final class Queries {
     /** Whatever was acknowledged before is in the state; {@link #NEVER} while that is not known. */
     private long freshAtNs = NEVER;
 
-    public Queries(LoopContext context, GuardedStateMachine service, ResultBuffer result, Answers answers) {
+    public Queries(LoopContext context, GuardedStateMachine machine, ResultBuffer result, Answers answers) {
         this.context = context;
-        this.service = service;
+        this.machine = machine;
         this.result = result;
         this.answers = answers;
-        this.share = new TurnShare(context);
-        this.shareAtOnce = new TurnShare(context);
+        this.share = new TimeBudget(context.clock(), context.raftConfig().electionTimeoutNs());
+        this.shareAtOnce = new TimeBudget(context.clock(), context.raftConfig().electionTimeoutNs());
         LimitsConfig.Backlogs backlogs = context.limits().backlogs();
         this.reads = new RecordQueue(1024, backlogs.maxPendingReadBytes());
         this.questions = new ReadQuestions(backlogs.maxReadRounds());
@@ -109,7 +111,7 @@ public final class Queries {
             turnNs = context.clock().nowNs();
             shareAtOnce.begin(Long.MAX_VALUE);
         }
-        return service.isReadable() && shareAtOnce.allowsAnother();
+        return machine.service().isReadable() && shareAtOnce.allowsAnother();
     }
 
     /** Answers a read from the state as it is. */
@@ -180,7 +182,7 @@ public final class Queries {
     /** Answers what may be answered now, as far as the turn has time for it. @return how many */
     public int serve(long reflected) {
         appliedIndex = reflected;
-        if (questions.isEmpty() || !service.isReadable()) {
+        if (questions.isEmpty() || !machine.service().isReadable()) {
             return 0;
         }
         if (context.leaderId() != knownLeader || context.raft().term() != knownTerm) {
@@ -296,7 +298,7 @@ public final class Queries {
     }
 
     private void answer(Requester from, DirectBuffer query, int offset, int length) {
-        Reason failure = service.query(query, offset, length, result.reset());
+        Reason failure = machine.query(query, offset, length, result.reset());
         if (failure == null) {
             answers.applied(from, appliedIndex, context.raft().term(), result);
         } else {

@@ -6,7 +6,7 @@ import io.balsa.codec.RepliesEncoder.ReplyEncoder;
 import io.balsa.codec.ReplyStatus;
 import io.balsa.config.LimitsConfig;
 import io.balsa.frame.Envelope;
-import io.balsa.internal.statemachine.ResultBuffer;
+import io.balsa.frame.ResultBlock;
 import io.balsa.node.Counter;
 import io.balsa.node.LoopCounters;
 import io.balsa.presence.NodeLink;
@@ -26,6 +26,8 @@ public final class ReplyBatch {
 
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(1024);
     private final RepliesEncoder replies = new RepliesEncoder();
+    private final ResultBlock rest = new ResultBlock();
+    private final ResultBlock part = new ResultBlock();
     private final NodeLink link;
     private final LoopCounters counters;
     private final FrameQueue queue;
@@ -52,13 +54,18 @@ public final class ReplyBatch {
         return FRAME_OVERHEAD + REPLY_OVERHEAD + payloadLength;
     }
 
-    void applied(long correlationId, long index, long term, ResultBuffer result) {
-        begin(correlationId, result.length())
-                .index(index)
-                .term(term)
-                .status(ReplyStatus.APPLIED)
-                .reason((short) 0)
-                .putPayload(result.bytes(), 0, result.length());
+    /** One reply for all of these results, or several where they are longer than a usual frame. */
+    void applied(long correlationId, ResultBlock results) {
+        rest.firstOf(results, Integer.MAX_VALUE, Integer.MAX_VALUE);
+        for (; rest.count() > 0; rest.skip(part.count())) {
+            part.firstOf(rest, Integer.MAX_VALUE, usualFrameLength - frameLength(0));
+            begin(correlationId, part.length())
+                    .index(part.index())
+                    .term(part.term())
+                    .status(part.count() == 1 ? ReplyStatus.APPLIED : ReplyStatus.RESULTS)
+                    .reason((short) (part.isContinuation() ? 1 : 0))
+                    .putPayload(part.buffer(), part.offset(), part.length());
+        }
     }
 
     void notAppended(long correlationId, Reason reason) {

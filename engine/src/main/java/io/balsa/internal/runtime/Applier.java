@@ -2,15 +2,15 @@ package io.balsa.internal.runtime;
 
 import io.balsa.api.Reason;
 import io.balsa.core.Raft;
+import io.balsa.frame.ResultBlock;
 import io.balsa.frame.UnknownEntryException;
 import io.balsa.internal.request.Answers;
-import io.balsa.internal.request.Forwards;
-import io.balsa.internal.request.GuardedStateMachine;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.PendingEntries;
 import io.balsa.internal.request.Requester;
-import io.balsa.internal.request.TurnShare;
-import io.balsa.internal.statemachine.ResultBuffer;
+import io.balsa.internal.statemachine.GuardedStateMachine;
+import io.balsa.internal.statemachine.Service;
+import io.balsa.loop.TimeBudget;
 import io.balsa.node.Counter;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
@@ -35,41 +35,52 @@ final class Applier {
     private final Requester requester = new Requester();
     private final LoopContext context;
     private final Journal journal;
-    private final GuardedStateMachine service;
-    private final ResultBuffer result;
+    private final GuardedStateMachine machine;
+    private final Service service;
     private final PendingEntries pending;
     private final Answers answers;
-    private final Forwards forwards;
-    private final TurnShare share;
+
+    private final TimeBudget share;
     /** Fewer while a turn has no time for so many. */
     private int readBytes = MOST_READ_BYTES;
 
     private long appliedIndex;
+    /** Last index of the last entry that is applied whole. {@link #appliedIndex} is beyond it while a batch is applied in several turns. */
+    private long wholeIndex;
+
+    /** Commands that this turn may still apply. */
+    private int quota;
+
     private long appliedBytes;
     private long clusterTimeMs;
     private boolean isReading;
 
-    /** What commands are applied to, and where the results go. */
-    record Target(Journal journal, GuardedStateMachine service, ResultBuffer result, Forwards forwards) {}
-
     /** @param restored what the state machine reflects already; null for nothing */
     Applier(
             LoopContext context,
-            Target target,
+            Journal journal,
+            GuardedStateMachine machine,
             PendingEntries pending,
             Answers answers,
             @Nullable SnapshotHead restored) {
         this.context = context;
-        this.journal = target.journal();
-        this.service = target.service();
-        this.result = target.result();
-        this.forwards = target.forwards();
+        this.journal = journal;
+        this.machine = machine;
+        this.service = machine.service();
         this.pending = pending;
         this.answers = answers;
-        this.share = new TurnShare(context);
+        this.share = new TimeBudget(context.clock(), context.raftConfig().electionTimeoutNs());
         this.appliedIndex = restored == null ? context.raft().firstIndex() - 1 : restored.index();
+        this.wholeIndex = appliedIndex;
         this.clusterTimeMs = restored == null ? 0 : restored.clusterTimeMs();
+        onRestored();
+    }
+
+    private void onRestored() {
         service.onRestored(clusterTimeMs);
+        if (service.hasBatches()) {
+            context.raft().onBatchApplied();
+        }
     }
 
     /** Last index that the state machine reflects. */
@@ -91,16 +102,13 @@ final class Applier {
 
     /** The state machine has the state of a snapshot. What became of the commands that it passed over, nobody here knows. */
     void install(SnapshotHead head) {
-        for (long index = pending.low(); pending.size() > 0 && index <= head.index(); index++) {
-            if (pending.isAt(index)) {
-                pending.take(index, requester);
-                answers.unknown(requester, Reason.LEADER_LOST);
-            }
+        while (pending.firstIndex() <= head.index()) {
+            answers.unknown(pending.removeFirst(requester), Reason.LEADER_LOST);
         }
-        pending.passed(head.index());
         appliedIndex = head.index();
+        wholeIndex = appliedIndex;
         clusterTimeMs = head.clusterTimeMs();
-        service.onRestored(clusterTimeMs);
+        onRestored();
     }
 
     /** Applies what is committed, at most {@code balsa.limits.applies-per-turn}, as far as the turn has time for it. @return how much there was to do */
@@ -110,14 +118,21 @@ final class Applier {
         }
         Raft raft = context.raft();
         long from = appliedIndex;
-        long to = Math.min(raft.commitIndex(), from + context.limits().appliesPerTurn());
-        share.begin(to - appliedIndex);
+        long commit = raft.commitIndex();
+        quota = context.limits().appliesPerTurn();
+        share.begin(commit - appliedIndex);
         boolean goesOn = true;
-        while (goesOn && appliedIndex < to && raft.entryAt(appliedIndex + 1, entry) && share.allowsAnother()) {
+        // A batch is divided between turns only where it is too long for one.
+        while (goesOn
+                && wholeIndex < commit
+                && raft.entryAt(wholeIndex + 1, entry)
+                && entry.lastIndex() <= commit
+                && (appliedIndex == from || entry.indexCount() <= quota)
+                && share.allowsAnother()) {
             goesOn = applyEntry();
         }
-        if (appliedIndex < to && !isReading) {
-            read(appliedIndex + 1);
+        if (wholeIndex < commit && !isReading) {
+            read(wholeIndex + 1);
         }
         int applied = (int) (appliedIndex - from);
         if (applied > 0) {
@@ -143,20 +158,21 @@ final class Applier {
         isReading = false;
         if (length == 0
                 || service.isDiscarded()
-                || lastIndex <= appliedIndex
-                || entry.wrap(frames, offset).index() > appliedIndex + 1) {
+                || lastIndex <= wholeIndex
+                || entry.wrap(frames, offset).index() > wholeIndex + 1) {
             return;
         }
         read(lastIndex + 1);
         long from = appliedIndex;
         int end = offset + length;
         int at = offset;
+        quota = Integer.MAX_VALUE;
         share.begin(lastIndex - from);
         boolean goesOn = true;
         for (; goesOn && at < end && share.allowsAnother(); at += entry.frameLength()) {
             entry.wrap(frames, at);
-            if (entry.index() == appliedIndex + 1
-                    && entry.index() <= context.raft().commitIndex()) {
+            if (entry.index() == wholeIndex + 1
+                    && entry.lastIndex() <= context.raft().commitIndex()) {
                 goesOn = applyEntry();
             }
         }
@@ -166,44 +182,68 @@ final class Applier {
     }
 
     /**
-     * Applies {@link #entry}, unless the turn has no time left for all of its timers: then it goes on there in the next.
+     * Applies {@link #entry}, unless the turn has no time left for all of its timers and commands: then it goes on there in the next.
      *
      * @return whether another may follow in this turn. None does after an entry that took several, so that reads and snapshots, which wait for
      *     the end of such an entry, find one
      */
     private boolean applyEntry() {
-        long index = entry.index();
-        if (index != appliedIndex + 1) {
+        if (entry.index() != wholeIndex + 1) {
             throw new IllegalStateException(
-                    "entry " + index + " stands where entry " + (appliedIndex + 1) + " was expected");
+                    "entry " + entry.index() + " stands where entry " + (wholeIndex + 1) + " was expected");
         }
-        result.reset();
-        UnknownEntryException.checkType(entry);
-        boolean isResumed = service.isFiring();
-        if (!service.reach(entry, share)) {
+        boolean isResumed = !service.isBetweenEntries();
+        if (service.remaining() == 0 && !begin()) {
             return false;
         }
-        Reason refusal = service.apply(entry, result);
-        appliedIndex = index;
+        while (service.remaining() > 0) {
+            ResultBlock results = machine.next(entry, quota, share);
+            appliedIndex += results.count();
+            quota -= results.count();
+            answer(results);
+            if (service.remaining() > 0 && (quota <= 0 || !share.allowsAnother())) {
+                return false;
+            }
+        }
+        wholeIndex = entry.lastIndex();
+        appliedIndex = wholeIndex;
         appliedBytes += entry.frameLength();
-        clusterTimeMs = Math.max(clusterTimeMs, entry.clusterTimeMs());
-        if (pending.isAt(index)) {
-            answer(index, refusal);
+        // Entries that this node appended at these indexes are not the one that was committed.
+        while (pending.firstIndex() <= wholeIndex) {
+            answers.notAppended(pending.removeFirst(requester), Reason.SUPERSEDED);
         }
         return !isResumed;
     }
 
-    private void answer(long index, @Nullable Reason refusal) {
-        long term = pending.take(index, requester);
-        pending.passed(index);
-        if (term != entry.term()) {
-            answers.notAppended(requester, Reason.SUPERSEDED);
-        } else if (refusal == Reason.FORGOTTEN && requester.kind == Requester.LOCAL) {
-            forwards.onForgotten(requester.correlationId, entry);
-        } else if (refusal != null) {
-            answers.notAppended(requester, refusal);
-        } else {
-            answers.applied(requester, service.appliedIndex(), service.appliedTerm(), result);
+    /** @return false while timers are still to fire */
+    private boolean begin() {
+        UnknownEntryException.checkType(entry);
+        if (!machine.reach(entry, share)) {
+            return false;
         }
+        if (entry.isBatch()) {
+            context.raft().onBatchApplied();
+        }
+        clusterTimeMs = Math.max(clusterTimeMs, entry.clusterTimeMs());
+        Reason refusal = machine.begin(entry);
+        if (refusal != null) {
+            quota--;
+            if (isAwaited()) {
+                answers.notAppended(pending.removeFirst(requester), refusal);
+            }
+        }
+        return true;
+    }
+
+    private void answer(ResultBlock results) {
+        if (isAwaited()) {
+            answers.applied(
+                    service.remaining() == 0 ? pending.removeFirst(requester) : pending.first(requester), results);
+        }
+    }
+
+    /** Whether {@link #entry} is the one that this node appended for a requester. */
+    private boolean isAwaited() {
+        return pending.firstIndex() == entry.index() && pending.firstTerm() == entry.term();
     }
 }

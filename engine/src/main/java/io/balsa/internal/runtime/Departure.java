@@ -1,7 +1,7 @@
 package io.balsa.internal.runtime;
 
 import io.balsa.api.RemovedException;
-import io.balsa.internal.client.CallDesk;
+import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.request.Clients;
 import io.balsa.internal.request.LoopContext;
 
@@ -9,14 +9,14 @@ import io.balsa.internal.request.LoopContext;
 final class Departure {
     private final LoopContext context;
     private final CoreEvents events;
-    private final CallDesk desk;
+    private final PendingCalls calls;
     private long sinceNs;
     private boolean isGoing;
 
-    Departure(LoopContext context, CoreEvents events, CallDesk desk) {
+    Departure(LoopContext context, CoreEvents events, PendingCalls calls) {
         this.context = context;
         this.events = events;
-        this.desk = desk;
+        this.calls = calls;
     }
 
     /** Once a turn. @throws RemovedException when it is time */
@@ -26,11 +26,11 @@ final class Departure {
         }
         long nowNs = context.clock().nowNs();
         // Nobody may take a command from here any more. Callers hear so at once, and can ask a member.
-        desk.giveUpUntouched();
+        calls.giveUpUntouched();
         if (!isGoing) {
             isGoing = true;
             sinceNs = nowNs;
-            desk.close();
+            calls.close();
         } else if (isQuiet || nowNs - sinceNs > context.raftConfig().electionTimeoutNs()) {
             clients.sayGoodbyeToAll();
             context.transport().flush();

@@ -2,7 +2,7 @@ package io.balsa.internal.runtime;
 
 import io.balsa.config.LimitsConfig;
 import io.balsa.core.Raft;
-import io.balsa.internal.client.RequestSender;
+import io.balsa.internal.client.Sender;
 import io.balsa.internal.request.ReplyBatch;
 
 /** Whether what callers may send and get fits into the frames of a transport. */
@@ -16,7 +16,7 @@ public final class FrameFit {
      * @throws IllegalArgumentException which says what to change
      */
     public static void check(int max, LimitsConfig limits) {
-        int commandOverhead = Math.max(RequestSender.frameLength(0), Raft.COMMAND_OVERHEAD);
+        int commandOverhead = Math.max(Sender.frameLength(0), Raft.COMMAND_OVERHEAD);
         require(max, "balsa.limits.max-command-length", limits.maxCommandLength(), commandOverhead);
         require(max, "balsa.limits.max-result-length", limits.maxResultLength(), ReplyBatch.frameLength(0));
     }

@@ -20,9 +20,9 @@ import io.balsa.internal.request.Clients;
 import io.balsa.internal.request.ClockMonitor;
 import io.balsa.internal.request.Forwards;
 import io.balsa.internal.request.PendingEntries;
+import io.balsa.internal.request.Proposals;
 import io.balsa.internal.request.Queries;
 import io.balsa.internal.request.ReadGrants;
-import io.balsa.internal.request.RemoteRequests;
 import io.balsa.internal.request.Requester;
 import io.balsa.internal.request.SessionMessages;
 import io.balsa.node.Counter;
@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class FrameRouter implements TransportHandler {
     private final ReadIndexRequestDecoder readIndexRequest = new ReadIndexRequestDecoder();
     private final ReadIndexReplyDecoder readIndexReply = new ReadIndexReplyDecoder();
+    private final RequestsDecoder requests = new RequestsDecoder();
     private final RepliesDecoder replies = new RepliesDecoder();
     private final SnapshotOfferDecoder snapshotOffer = new SnapshotOfferDecoder();
     private final SnapshotRequestDecoder snapshotRequest = new SnapshotRequestDecoder();
@@ -50,7 +51,7 @@ final class FrameRouter implements TransportHandler {
 
     /** Whom frames concern, besides the core. */
     record Edges(
-            RemoteRequests requests,
+            Proposals proposals,
             Forwards forwards,
             Queries queries,
             ReadGrants grants,
@@ -78,7 +79,7 @@ final class FrameRouter implements TransportHandler {
         }
         switch (template) {
             case -1 -> {}
-            case RequestsDecoder.TEMPLATE_ID -> edges.requests.onMember(received.sender(), requests(frame));
+            case RequestsDecoder.TEMPLATE_ID -> edges.proposals.onMember(received.sender(), requests(frame));
             case RepliesDecoder.TEMPLATE_ID ->
                 edges.forwards.onReplies(
                         received.sender(),
@@ -170,11 +171,11 @@ final class FrameRouter implements TransportHandler {
         if (edges.clients.find(clientLink) == null) {
             counters.dropped(DropReason.CLIENT);
         } else {
-            edges.requests.onClient(clientLink, edges.clients.seenFrom(clientLink), requests(frame));
+            edges.proposals.onClient(clientLink, edges.clients.seenFrom(clientLink), requests(frame));
         }
     }
 
     private RequestsDecoder requests(DirectBuffer frame) {
-        return edges.requests.decoder().wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
+        return requests.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
     }
 }

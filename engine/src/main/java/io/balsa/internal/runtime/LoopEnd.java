@@ -34,11 +34,8 @@ final class LoopEnd {
 
     private void tellOthers() {
         Requester requester = new Requester();
-        for (long index = parts.pending.low(); parts.pending.size() > 0 && index <= parts.pending.high(); index++) {
-            if (parts.pending.isAt(index)) {
-                parts.pending.take(index, requester);
-                parts.answers.unknown(requester, Reason.CLOSED);
-            }
+        while (parts.pending.size() > 0) {
+            parts.answers.unknown(parts.pending.removeFirst(requester), Reason.CLOSED);
         }
         parts.queries.close();
         parts.answers.flush();

@@ -6,31 +6,27 @@ import io.balsa.config.LimitsConfig;
 import io.balsa.core.Raft;
 import io.balsa.core.Setup;
 import io.balsa.incarnation.NameSource;
-import io.balsa.internal.client.CallDesk;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.OwnSession;
+import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.client.Sender;
 import io.balsa.internal.request.Answers;
 import io.balsa.internal.request.CallIntake;
 import io.balsa.internal.request.Clients;
 import io.balsa.internal.request.ClockMonitor;
 import io.balsa.internal.request.ClusterRequests;
 import io.balsa.internal.request.Forwards;
-import io.balsa.internal.request.GuardedStateMachine;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.PendingEntries;
 import io.balsa.internal.request.ProbeAnswers;
+import io.balsa.internal.request.Proposals;
 import io.balsa.internal.request.Queries;
 import io.balsa.internal.request.ReadGrants;
-import io.balsa.internal.request.RemoteRequests;
 import io.balsa.internal.request.SessionMessages;
-import io.balsa.internal.request.SessionRequests;
 import io.balsa.internal.request.StageTimes;
-import io.balsa.internal.request.Submissions;
 import io.balsa.internal.request.Timings;
-import io.balsa.internal.request.TruncatedCalls;
-import io.balsa.internal.runtime.Applier.Target;
+import io.balsa.internal.statemachine.GuardedStateMachine;
 import io.balsa.internal.statemachine.ResultBuffer;
-import io.balsa.internal.statemachine.Service;
 import io.balsa.loop.Clocks;
 import io.balsa.loop.LoopClock;
 import io.balsa.loop.StatusBoard;
@@ -49,7 +45,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What a loop turns, made and connected. */
 final class LoopParts {
-    private static final int INITIAL_PENDING = 1024;
 
     final Raft raft;
     final LoopClock clock;
@@ -58,12 +53,12 @@ final class LoopParts {
     final Introductions introductions = new Introductions();
     final Presence presence;
     final CatchUp catchUp;
-    final PendingEntries pending = new PendingEntries(INITIAL_PENDING);
-    final CallDesk desk;
+    final PendingEntries pending = new PendingEntries();
+    final PendingCalls desk;
     final OwnSession session;
     final Clients clients;
     final Answers answers;
-    final Submissions submissions;
+    final Proposals proposals;
     final Timings timings = new Timings();
     final StageTimes stages;
     final ClusterRequests cluster;
@@ -97,51 +92,45 @@ final class LoopParts {
         SnapshotHead restored = restored(setup.snapshots());
         raft = makeRaft(setup, events, names, restored);
         clock = new LoopClock(setup.clocks().monotonic(), setup.clocks().wall());
-        context = makeContext(setup, process);
+        context = makeContext(setup);
         resignation = new Resignation(context);
         desk = makeDesk(setup.clocks());
         session = new OwnSession(desk);
         admission = new Admission(raft.envelope(), counters, events);
         departure = new Departure(context, events, desk);
         clients = new Clients(context);
-        answers = new Answers(context, desk, clients);
+        Sender sender = new Sender(desk, session, raft.envelope(), process, limits);
+        answers = new Answers(context, sender, clients);
         stages = new StageTimes(raft, setup.clocks().monotonic(), timings);
-        Submissions.Callers callers = new Submissions.Callers(desk, session);
-        submissions = new Submissions(context, pending, answers, stages, callers);
         clocks = new ClockMonitor(context, setup.listener());
         cluster = new ClusterRequests(context, answers, admission.versions(), clocks);
-        SessionRequests sessions = sessions(setup.service());
-        forwards = new Forwards(context, callers, submissions, cluster, sessions);
-        ResultBuffer result = new ResultBuffer(limits.maxResultLength());
-        GuardedStateMachine service = new GuardedStateMachine(setup.service(), counters, desk.interrupts());
-        queries = new Queries(context, service, result, answers);
+        GuardedStateMachine machine =
+                new GuardedStateMachine(setup.service(), limits.maxResultLength(), counters, desk.interrupts());
+        queries = new Queries(context, machine, new ResultBuffer(limits.maxResultLength()), answers);
         grants = new ReadGrants(context);
         probes = new ProbeAnswers(context, queries, answers);
-        applier = new Applier(context, new Target(journal, service, result, forwards), pending, answers, restored);
+        proposals = new Proposals(
+                context, setup.service(), pending, answers, queries, cluster, probes, admission.versions(), stages);
+        forwards = new Forwards(context, desk, sender, session, proposals, pending);
+        applier = new Applier(context, journal, machine, pending, answers, restored);
         clusterTime = new ClusterTime(context, setup.service());
         messages = new SessionMessages(context, setup.service(), session, applier::appliedIndex);
         snapshots = makeSnapshots(setup, names);
-        intake = new CallIntake(desk, submissions, forwards, queries, limits);
+        intake = new CallIntake(desk, sender, queries);
         connect(events);
-        router = new FrameRouter(raft, admission, counters, edges(sessions, setup.service()));
+        router = new FrameRouter(raft, admission, counters, edges());
         statusBoard = new StatusBoard(this::status, setup.clocks().monotonic());
     }
 
     private void connect(CoreEvents events) {
-        cluster.onLost(forwards::sendAgain);
+        raft.limitBatches(PendingCalls.batchLimit(limits));
         events.connect(raft, admission, pending, grants);
-        events.onTruncation(new TruncatedCalls(context, pending, forwards, session)::takeBack);
+        events.onTruncation(forwards::onTruncated);
     }
 
-    private SessionRequests sessions(Service service) {
-        return new SessionRequests(context, submissions, service, answers, admission.versions());
-    }
-
-    private FrameRouter.Edges edges(SessionRequests sessions, Service service) {
-        RemoteRequests.Takers takers = new RemoteRequests.Takers(queries, cluster, sessions, probes);
-        RemoteRequests requests = new RemoteRequests(context, submissions, takers, service, answers);
+    private FrameRouter.Edges edges() {
         return new FrameRouter.Edges(
-                requests, forwards, queries, grants, clients, messages, pending, clocks, snapshots);
+                proposals, forwards, queries, grants, clients, messages, pending, clocks, snapshots);
     }
 
     private static @Nullable SnapshotHead restored(@Nullable SnapshotSetup keeping) {
@@ -153,9 +142,9 @@ final class LoopParts {
         return keeping == null ? null : new NodeSnapshots(context, keeping, setup.service(), applier, names);
     }
 
-    private CallDesk makeDesk(Clocks clocks) {
+    private PendingCalls makeDesk(Clocks clocks) {
         int firstToken = (int) clocks.random().getAsLong();
-        return new CallDesk(limits, clocks.monotonic(), firstToken, counters.ofCalls());
+        return new PendingCalls(limits, clocks.monotonic(), firstToken, counters.ofCalls());
     }
 
     /** The status between two turns. */
@@ -213,13 +202,13 @@ final class LoopParts {
 
     /** Makes callers wait outside while what lies behind the ring is filled up. */
     void watchCongestion() {
-        boolean isFull = desk.held().size() > limits.backlogs().maxHeldBytes();
+        boolean isFull = desk.heldBytes() > limits.backlogs().maxHeldBytes();
         desk.congested(CallForms.SUBMIT, isFull);
         desk.congested(CallForms.PLAIN, isFull);
         desk.congested(CallForms.QUERY, queries.isFull());
         desk.congested(CallForms.READ, queries.isFull());
         counters.set(Counter.PENDING_CALLS, desk.openCount());
-        counters.set(Counter.HELD_BYTES, desk.held().size());
+        counters.set(Counter.HELD_BYTES, desk.heldBytes());
         counters.set(Counter.PENDING_READS, queries.waiting());
     }
 
@@ -238,9 +227,9 @@ final class LoopParts {
                 restored));
     }
 
-    private LoopContext makeContext(LoopSetup setup, long process) {
+    private LoopContext makeContext(LoopSetup setup) {
         Transport transport = setup.transport();
         Links links = new Links(raft, transport);
-        return new LoopContext(raft, transport, links, limits, setup.raft(), clock, counters, process);
+        return new LoopContext(raft, transport, links, limits, setup.raft(), clock, counters);
     }
 }

@@ -2,7 +2,7 @@ package io.balsa.internal.runtime;
 
 import io.balsa.api.NodeStatus;
 import io.balsa.core.Raft;
-import io.balsa.internal.client.CallDesk;
+import io.balsa.internal.client.PendingCalls;
 import io.balsa.loop.Loop;
 import io.balsa.loop.LoopClock;
 import io.balsa.message.MessageTaker;
@@ -29,6 +29,12 @@ public final class NodeLoop implements Loop, JournalEvents {
     private final LoopCounters counters;
     private final LoopParts parts;
     private final int framesPerTurn;
+    /** In this turn: commands and reads that moved. */
+    private int work;
+
+    /** In this turn: everything else that there was to do. */
+    private int upkeep;
+
     private long workedAtNs;
     private boolean isFresh = true;
 
@@ -52,57 +58,83 @@ public final class NodeLoop implements Loop, JournalEvents {
     public int turn() {
         parts.desk.interrupts().putAside();
         try {
-            return turnParts();
+            long nowNs = clock.turn();
+            work = 0;
+            upkeep = 0;
+            receive(nowNs);
+            propose(nowNs);
+            replicate(nowNs);
+            persist();
+            commitAndApply();
+            reply(nowNs);
+            return work + upkeep;
         } finally {
             parts.desk.interrupts().giveBack();
         }
     }
 
-    private int turnParts() {
-        long nowNs = clock.turn();
+    /** Reads frames from members and clients. A leader appends their requests as they come. Timers come last: what arrived may reset them. */
+    private void receive(long nowNs) {
         raft.onTime(nowNs);
-        int upkeep = transport.poll(parts.router, framesPerTurn);
+        upkeep += transport.poll(parts.router, framesPerTurn);
         raft.onTick(nowNs);
+    }
+
+    /** Takes the calls of this process, and appends or forwards them. */
+    private void propose(long nowNs) {
         parts.keepSession(nowNs);
-        int work = parts.desk.take(nowNs, parts.intake);
-        work += parts.intake.readLate();
+        work += parts.intake.take(nowNs);
         work += parts.forwards.send();
         parts.queries.ask();
         parts.clusterTime.poll(parts.applier.appliedIndex());
-        upkeep += replicate(nowNs);
+    }
+
+    /** New entries leave at once, so that the followers write them while the leader does. */
+    private void replicate(long nowNs) {
+        raft.replicate();
+        parts.stages.afterReplicating(nowNs);
+        if (raft.writtenIndex() < raft.lastIndex() && parts.context.isLeader()) {
+            upkeep += transport.flushEarly();
+        }
+    }
+
+    /** Writes what is new, and acknowledges what has become durable. */
+    private void persist() {
         work += raft.persist();
         upkeep += journal.poll(this);
         raft.acknowledge();
+    }
+
+    /** Advances the commit index, applies entries, and serves the reads and admin requests that waited for them. */
+    private void commitAndApply() {
         parts.stages.beforeCommit();
         raft.commit();
         parts.stages.afterCommit();
         work += parts.applier.apply();
-        parts.stages.afterApplying(parts.applier.appliedIndex());
-        raft.onApplied(parts.applier.appliedIndex());
-        work += parts.queries.serve(parts.applier.appliedIndex());
+        long applied = parts.applier.appliedIndex();
+        parts.stages.afterApplying(applied);
+        raft.onApplied(applied);
+        work += parts.queries.serve(applied);
         work += parts.grants.grant();
         parts.cluster.poll();
-        parts.probes.poll(parts.applier.appliedIndex());
+        parts.probes.poll(applied);
+        upkeep += parts.keepSnapshots();
+    }
+
+    /** Sends replies and messages, and wakes local callers. What no caller waits for comes after that. */
+    private void reply(long nowNs) {
         parts.resignation.poll();
         if (parts.resignation.refusesCalls()) {
             parts.desk.close();
         }
         upkeep += parts.desk.sweep(nowNs, raft.leaderId() != 0);
-        upkeep += parts.keepSnapshots();
         parts.clients.sayWelcome();
         parts.answers.flush();
         parts.messages.flush();
         parts.desk.flush(nowNs);
         parts.stages.afterAnswering(parts.applier.appliedIndex());
         upkeep += transport.flush();
-        return endTurn(nowNs, work, upkeep);
-    }
-
-    /** New entries leave at once, so that the followers write them while the leader does. */
-    private int replicate(long nowNs) {
-        raft.replicate();
-        parts.stages.afterReplicating(nowNs);
-        return raft.writtenIndex() < raft.lastIndex() && parts.context.isLeader() ? transport.flushEarly() : 0;
+        endTurn(nowNs);
     }
 
     @Override
@@ -125,7 +157,7 @@ public final class NodeLoop implements Loop, JournalEvents {
     }
 
     /** Where callers place calls. */
-    public CallDesk desk() {
+    public PendingCalls desk() {
         return parts.desk;
     }
 
@@ -220,10 +252,10 @@ public final class NodeLoop implements Loop, JournalEvents {
         return parts;
     }
 
-    private int endTurn(long nowNs, int work, int upkeep) {
+    private void endTurn(long nowNs) {
         parts.watchCluster(nowNs);
         parts.introductions.send(raft, parts.context.links(), nowNs);
-        parts.submissions.endBatch();
+        parts.proposals.endTurn();
         parts.watchCongestion();
         parts.statusBoard.answer();
         parts.departure.poll(isQuiet(), parts.clients);
@@ -237,6 +269,5 @@ public final class NodeLoop implements Loop, JournalEvents {
         } else {
             counters.raise(Counter.MAX_TURN_NS, clock.elapsedNs());
         }
-        return work + upkeep;
     }
 }

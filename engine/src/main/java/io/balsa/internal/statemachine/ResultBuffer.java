@@ -7,7 +7,7 @@ import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** The result of one command or query at a time; grows to the longest there was. Loop thread. */
+/** One result, or several with a length before each; grows to the longest there was. Loop thread. */
 public final class ResultBuffer implements ResultWriter {
     private static final int INITIAL_LENGTH = 256;
 
@@ -17,7 +17,10 @@ public final class ResultBuffer implements ResultWriter {
     private final int maxLength;
     private final UnsafeBuffer bytes;
     private int limit;
-    private int length;
+    /** Of the result that is being written. */
+    private int start;
+
+    private int end;
 
     public ResultBuffer(int maxLength) {
         this.maxLength = maxLength;
@@ -27,9 +30,30 @@ public final class ResultBuffer implements ResultWriter {
 
     /** Begins the next result. */
     public ResultBuffer reset() {
-        length = 0;
+        start = 0;
+        end = 0;
         limit = maxLength;
         return this;
+    }
+
+    /** Begins one more result, behind room for its length. */
+    ResultBuffer beginPrefixed() {
+        if (bytes.capacity() - end < Integer.BYTES) {
+            grow(end + Integer.BYTES);
+        }
+        end += Integer.BYTES;
+        start = end;
+        return this;
+    }
+
+    /** Ends the result that {@link #beginPrefixed} began. */
+    void endPrefixed() {
+        bytes.putInt(start - Integer.BYTES, end - start, ByteOrder.LITTLE_ENDIAN);
+    }
+
+    /** Bytes of all results since {@link #reset}. */
+    int end() {
+        return end;
     }
 
     /**
@@ -73,26 +97,25 @@ public final class ResultBuffer implements ResultWriter {
 
     @Override
     public int length() {
-        return length;
+        return end - start;
     }
 
     private int reserve(int count) {
-        int from = length;
-        if (count > limit - from) {
+        int from = end;
+        if (count > limit - length() || count > MOST - from) {
             throw new ResultTooLongException(maxLength);
         }
-        length = from + count;
-        if (length > bytes.capacity()) {
-            grow(from);
+        if (from + count > bytes.capacity()) {
+            grow(from + count);
         }
+        end = from + count;
         return from;
     }
 
-    private void grow(int used) {
+    private void grow(int needed) {
         // The next power of two may be beyond what an int holds.
-        int roomy = Math.min(limit, BitUtil.findNextPositivePowerOfTwo(length));
-        byte[] larger = new byte[Math.max(length, roomy)];
-        bytes.getBytes(0, larger, 0, used);
+        byte[] larger = new byte[Math.max(needed, BitUtil.findNextPositivePowerOfTwo(needed))];
+        bytes.getBytes(0, larger, 0, end);
         bytes.wrap(larger);
     }
 

@@ -2,7 +2,6 @@ package io.balsa.internal.statemachine;
 
 import io.balsa.api.Command;
 import io.balsa.api.Effects;
-import io.balsa.api.Reason;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
@@ -10,6 +9,7 @@ import io.balsa.api.TimeReset;
 import io.balsa.codec.EntryType;
 import io.balsa.codec.SessionEntryDecoder;
 import io.balsa.config.SessionConfig;
+import io.balsa.frame.ResultBlock;
 import io.balsa.frame.SettledCommand;
 import io.balsa.message.SessionMessage;
 import io.balsa.spi.CommandNumber;
@@ -37,11 +37,11 @@ public final class Service implements Effects {
     private final SessionMessage message = new SessionMessage();
     private Timers timers = new Timers();
     private Sessions sessions = new Sessions();
-    private long appliedIndex;
-    private long appliedTerm;
-    /** Index of the last entry that was applied. {@link #appliedIndex} may be that of an earlier one. */
+
+    /** First index of the last entry that has begun. */
     private long reachedIndex;
 
+    private int remaining;
     private long nowMs;
     private long era;
     private boolean isApplying;
@@ -112,9 +112,28 @@ public final class Service implements Effects {
         return isDiscarded;
     }
 
-    /** Whether the state is that after a whole entry, so that a read or a snapshot may see it. */
+    /** Whether the state is that after a whole command, so that a read may see it. */
     public boolean isReadable() {
         return !isDiscarded && !isFiring();
+    }
+
+    /** Whether the state is that after a whole entry, so that a snapshot may see it (Rule 38). */
+    public boolean isBetweenEntries() {
+        return isReadable() && remaining == 0;
+    }
+
+    /** Commands of the entry that has begun which are still to be applied. */
+    public int remaining() {
+        return remaining;
+    }
+
+    void remaining(int commands) {
+        remaining = commands;
+    }
+
+    /** Whether a batch entry was ever applied to this state. */
+    public boolean hasBatches() {
+        return sessions.hasBatches();
     }
 
     private void fire(long timer, long index) {
@@ -127,15 +146,8 @@ public final class Service implements Effects {
         }
     }
 
-    /**
-     * Applies an entry, after {@link #reach} where a timer was due.
-     *
-     * @param entry   of any type
-     * @param command the same for the state machine
-     * @param result  receives what who waits for the entry is told
-     * @return null when a command was applied, now or before: {@link #appliedIndex} tells where; else why it was not
-     */
-    public @Nullable Reason apply(EntryFrame entry, Command command, ResultBuffer result) {
+    /** An entry begins, after {@link #reach} where a timer was due: its time is the cluster's, and sessions end that are over by then. */
+    void enter(EntryFrame entry) {
         long stamp = entry.clusterTimeMs();
         if (TimeStamps.era(stamp) != era) {
             enterEra(entry.index(), stamp);
@@ -145,19 +157,28 @@ public final class Service implements Effects {
             outbox.onSessionsChanged();
         }
         reachedIndex = entry.index();
-        appliedIndex = reachedIndex;
-        appliedTerm = entry.term();
-        if (entry.isOnce()) {
-            return applyOnce(entry, command, result);
+        if (entry.isBatch()) {
+            sessions.onBatch();
         }
-        if (entry.isCommand()) {
-            apply(command, result);
-        } else if (entry.typeRaw() == EntryType.SESSION.value()) {
+    }
+
+    /** The client of a session sent something. @return null when the session has ended */
+    @Nullable
+    Session touch(long id) {
+        Session session = sessions.find(id);
+        if (session != null) {
+            session.touch(sessionTimeMs());
+        }
+        return session;
+    }
+
+    /** Applies an entry that holds no command. {@code result} receives what its requester is told. */
+    void applyOther(EntryFrame entry, ResultBuffer result) {
+        if (entry.typeRaw() == EntryType.SESSION.value()) {
             change(entry, result);
         } else if (entry.index() == 1) {
             begunWith = entry.sequence();
         }
-        return null;
     }
 
     /** Rule 33: the first entry of a later era resets the time. Its time is not earlier where the wrong one was never committed. */
@@ -184,7 +205,7 @@ public final class Service implements Effects {
         return nowMs + timers.setBackMs();
     }
 
-    /** Applies a command that belongs to no session. */
+    /** Gives one command to the state machine. */
     public void apply(Command command, ResultWriter result) {
         nowMs = Math.max(nowMs, command.clusterTimeMs());
         message.at(command.index());
@@ -194,33 +215,6 @@ public final class Service implements Effects {
         } finally {
             isApplying = false;
         }
-    }
-
-    private @Nullable Reason applyOnce(EntryFrame entry, Command command, ResultBuffer result) {
-        Session session = sessions.find(entry.session());
-        if (session == null) {
-            return Reason.FORGOTTEN;
-        }
-        long number = CommandNumber.number(entry.sequence());
-        session.touch(sessionTimeMs());
-        session.release(CommandNumber.lowest(entry.sequence()));
-        if (session.isNew(number)) {
-            apply(command, result);
-            session.keep(number, entry.index(), entry.term(), result);
-            return null;
-        }
-        if (!session.isKept(number)) {
-            // Its caller gave up, and was told that it never will be.
-            return Reason.DEADLINE;
-        }
-        recall(session, number, result);
-        return null;
-    }
-
-    private void recall(Session session, long number, ResultBuffer result) {
-        appliedIndex = session.indexOf(number);
-        appliedTerm = session.termOf(number);
-        session.putResult(number, result.withoutLimit());
     }
 
     private void change(EntryFrame entry, ResultBuffer result) {
@@ -238,29 +232,20 @@ public final class Service implements Effects {
 
     private static void settle(EntryFrame entry, long number, @Nullable Session session, ResultBuffer answer) {
         ResultBuffer result = answer.withoutLimit();
-        if (session == null || session.isReleased(number)) {
+        if (session == null || session.results.isReleased(number)) {
             SettledCommand.forgotten(result);
             return;
         }
-        if (session.isNew(number)) {
-            session.refuse(number, entry.index(), entry.term());
+        if (session.results.areNew(number, 1)) {
+            session.results.refuse(number, entry.index(), entry.term());
         }
-        if (session.isKept(number)) {
-            SettledCommand.applied(result, session.indexOf(number), session.termOf(number));
-            session.putResult(number, result);
+        if (session.results.areKept(number, 1)) {
+            ResultBlock kept = new ResultBlock().firstOf(session.results.recall(number, new ResultBlock()), 1, 0);
+            SettledCommand.applied(result, kept.index(), kept.term());
+            result.putBytes(kept.buffer(), kept.offset(), kept.length());
         } else {
             SettledCommand.never(result);
         }
-    }
-
-    /** Of the entry that applied the command that {@link #apply} was given last: an earlier one where it came again. */
-    public long appliedIndex() {
-        return appliedIndex;
-    }
-
-    /** Term of that entry. */
-    public long appliedTerm() {
-        return appliedTerm;
     }
 
     /** Version of the schema that the cluster's first leader spoke; 0 when an early release began the log, or it no longer says so. */
@@ -294,20 +279,25 @@ public final class Service implements Effects {
         return config.timeoutNs() / NS_PER_MS;
     }
 
-    /** Leader: whether a command of a session may be appended, as far as the limits of sessions say. */
+    /** Leader: whether commands of a session that begin with this one may be appended, as far as the limits of sessions say. */
     public boolean takes(long session, long sequence) {
         long number = CommandNumber.number(sequence);
         long lowest = CommandNumber.lowest(sequence);
         Session known = sessions.find(session);
-        return number - lowest <= config.maxCommands()
+        return isWithinLimit(number, sequence)
                 && (known == null
-                        || known.resultBytes() <= config.maxResultBytes()
-                        || makesRoom(known, number, lowest));
+                        || known.results.resultBytes() <= config.maxResultBytes()
+                        || makesRoom(known.results, number, lowest));
+    }
+
+    /** Leader: whether a command of that number is near enough to the lowest open one that a request's sequence names. */
+    public boolean isWithinLimit(long number, long sequence) {
+        return number - CommandNumber.lowest(sequence) <= config.maxCommands();
     }
 
     /** Only a command releases earlier results. So a full session takes its oldest open command, one sent again, and one that releases enough. */
-    private boolean makesRoom(Session full, long number, long lowest) {
-        return number == lowest || !full.isNew(number) || full.fitsAfterRelease(lowest, config.maxResultBytes());
+    private boolean makesRoom(RetainedResults full, long number, long lowest) {
+        return number == lowest || !full.areNew(number, 1) || full.fitsAfterRelease(lowest, config.maxResultBytes());
     }
 
     /**
@@ -319,7 +309,7 @@ public final class Service implements Effects {
         // One that is not there has ended, or its first entry is still to be applied.
         return known == null
                 ? session <= reachedIndex
-                : known.isAmong(Math.max(config.maxCommands(), USUAL_CALLS), number);
+                : known.results.isAmong(Math.max(config.maxCommands(), USUAL_CALLS), number);
     }
 
     /** Answers a read. */
@@ -402,6 +392,7 @@ public final class Service implements Effects {
         return () -> {
             state.run();
             isDiscarded = false;
+            remaining = 0;
             sessions = restoredSessions;
             timers = restoredTimers;
             outbox.onSessionsChanged();

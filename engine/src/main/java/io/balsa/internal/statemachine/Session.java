@@ -4,10 +4,11 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** What is remembered of one client. A part of the replicated state. Loop thread. */
-final class Session extends KeptCommands {
+final class Session {
     private static final int HEADER_LENGTH = 3 * Long.BYTES;
 
     final long id;
+    final RetainedResults results;
     /** Its key in the queue of {@link Sessions}: never later than {@link #endsAtMs}. Not replicated. */
     long queuedEndMs;
 
@@ -15,7 +16,8 @@ final class Session extends KeptCommands {
     private long activeMs;
     private long messages;
 
-    Session(long id, long timeoutMs, long nowMs) {
+    Session(long id, long timeoutMs, long nowMs, BlockPool pool) {
+        this.results = new RetainedResults(pool);
         this.id = id;
         this.timeoutMs = timeoutMs;
         this.activeMs = nowMs;
@@ -40,15 +42,14 @@ final class Session extends KeptCommands {
         return activeMs + timeoutMs;
     }
 
-    @Override
-    long length() {
-        return HEADER_LENGTH + super.length();
+    /** Most bytes that {@link #write} takes. */
+    long maxLength() {
+        return HEADER_LENGTH + results.maxLength();
     }
 
-    @Override
     void write(ByteBuffer into) {
         into.putLong(id).putLong(timeoutMs).putLong(activeMs);
-        super.write(into);
+        results.write(into);
     }
 
     /**
@@ -56,9 +57,9 @@ final class Session extends KeptCommands {
      *
      * @throws java.nio.BufferUnderflowException when these bytes are no session; so does an {@link IllegalArgumentException} say
      */
-    static Session read(long id, ByteBuffer from) {
-        Session session = new Session(id, from.getLong(), from.getLong());
-        session.readCommands(from);
+    static Session read(long id, ByteBuffer from, BlockPool pool) {
+        Session session = new Session(id, from.getLong(), from.getLong(), pool);
+        session.results.read(from);
         return session;
     }
 

@@ -3,6 +3,7 @@ package io.balsa.internal.statemachine;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class Sessions {
     /** Behind the sessions, in the place of an id: for each session that was sent messages, its id and how many. */
     private static final long MESSAGES = 0;
+
+    /** At the very end, in the place of an id: a batch entry was applied. Earlier releases refuse such a snapshot, as they would the log. */
+    private static final long BATCHES = -1;
 
     private static final int MESSAGES_LENGTH = 2 * Long.BYTES;
 
@@ -27,12 +31,24 @@ final class Sessions {
     private final PriorityQueue<Session> byEnd =
             new PriorityQueue<>(Comparator.comparingLong(session -> session.queuedEndMs));
 
+    private final BlockPool pool = new BlockPool();
+
     private @Nullable Session recent;
+    private boolean hasBatches;
     /** No session ends before, and none has slots to give back. */
     private long nextLookMs = Long.MAX_VALUE;
 
     private long trimmedAtMs;
     private long visits;
+
+    /** Whether a batch entry was ever applied (Rule 37). */
+    boolean hasBatches() {
+        return hasBatches;
+    }
+
+    void onBatch() {
+        hasBatches = true;
+    }
 
     int size() {
         return byId.size();
@@ -47,7 +63,7 @@ final class Sessions {
     }
 
     void open(long id, long timeoutMs, long nowMs) {
-        add(new Session(id, timeoutMs, nowMs));
+        add(new Session(id, timeoutMs, nowMs, pool));
         nextLookMs = Math.min(nextLookMs, nowMs + TRIM_INTERVAL_MS);
     }
 
@@ -81,7 +97,7 @@ final class Sessions {
         if (nowMs - trimmedAtMs >= TRIM_INTERVAL_MS) {
             trimmedAtMs = nowMs;
             visits += byId.size();
-            byId.values().forEach(Session::trim);
+            byId.values().forEach(session -> session.results.trim());
         }
         nextLookMs = Math.min(nextEndMs(), trimmedAtMs + TRIM_INTERVAL_MS);
         return byId.size() < before;
@@ -105,15 +121,18 @@ final class Sessions {
                 .toList();
         List<Session> sent =
                 open.stream().filter(session -> session.messages() > 0).toList();
-        long length = open.stream().mapToLong(Session::length).sum();
+        long length = open.stream().mapToLong(Session::maxLength).sum();
         long messagesLength = sent.isEmpty() ? 0 : Long.BYTES + (long) sent.size() * MESSAGES_LENGTH;
-        ByteBuffer bytes = buffer(new byte[Math.toIntExact(length + messagesLength)]);
+        ByteBuffer bytes = buffer(new byte[Math.toIntExact(length + messagesLength + Long.BYTES)]);
         open.forEach(session -> session.write(bytes));
         if (!sent.isEmpty()) {
             bytes.putLong(MESSAGES);
             sent.forEach(session -> bytes.putLong(session.id).putLong(session.messages()));
         }
-        return bytes.array();
+        if (hasBatches) {
+            bytes.putLong(BATCHES);
+        }
+        return Arrays.copyOf(bytes.array(), bytes.position());
     }
 
     /** @return null when these bytes are no sessions */
@@ -121,12 +140,17 @@ final class Sessions {
         Sessions sessions = new Sessions();
         ByteBuffer bytes = buffer(content);
         try {
+            boolean areMessages = false;
             while (bytes.hasRemaining()) {
                 long id = bytes.getLong();
-                if (id == MESSAGES) {
-                    sessions.readMessages(bytes);
+                if (id == BATCHES && !bytes.hasRemaining()) {
+                    sessions.hasBatches = true;
+                } else if (areMessages) {
+                    sessions.readMessages(id, bytes);
+                } else if (id == MESSAGES) {
+                    areMessages = true;
                 } else {
-                    sessions.add(Session.read(id, bytes));
+                    sessions.add(Session.read(id, bytes, sessions.pool));
                 }
             }
         } catch (BufferUnderflowException | IllegalArgumentException damaged) {
@@ -135,15 +159,12 @@ final class Sessions {
         return sessions;
     }
 
-    private void readMessages(ByteBuffer from) {
-        while (from.hasRemaining()) {
-            long id = from.getLong();
-            Session session = find(id);
-            if (session == null) {
-                throw new IllegalArgumentException("messages to session " + id + ", which there is not");
-            }
-            session.messages(from.getLong());
+    private void readMessages(long id, ByteBuffer from) {
+        Session session = find(id);
+        if (session == null) {
+            throw new IllegalArgumentException("messages to session " + id + ", which there is not");
         }
+        session.messages(from.getLong());
     }
 
     private static ByteBuffer buffer(byte[] content) {

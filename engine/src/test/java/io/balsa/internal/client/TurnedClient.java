@@ -23,7 +23,7 @@ final class TurnedClient {
 
     final FakeTransport transport;
     final Outcomes outcomes = new Outcomes();
-    final CallDesk desk;
+    final PendingCalls desk;
     final ClientLoop loop;
     private long nowNs = -5_000_000_000L;
     private int read;
@@ -42,7 +42,7 @@ final class TurnedClient {
         ClientSettings settings =
                 new ClientSettings(NodeFrames.CLUSTER, 0, List.of(addresses), limits, loopConfig, times);
         // Tokens that are negative numbers, because half of all are.
-        desk = new CallDesk(limits, () -> nowNs, FIRST_GENERATION, CallEvents.logged());
+        desk = new PendingCalls(limits, () -> nowNs, FIRST_GENERATION, CallEvents.logged());
         loop = new ClientLoop(settings, transport, desk, () -> nowNs, SESSION);
     }
 

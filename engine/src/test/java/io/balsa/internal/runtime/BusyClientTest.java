@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.Outcome;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.LoopConfig;
-import io.balsa.internal.client.CallDesk;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.ClientLoop;
 import io.balsa.internal.client.ClientSettings;
+import io.balsa.internal.client.PendingCalls;
 import io.balsa.node.Counter;
 import io.balsa.testing.MemoryClientTransport;
 import io.balsa.testing.MemoryNetwork;
@@ -33,7 +33,7 @@ class BusyClientTest {
 
     private final TurnedCluster cluster = new TurnedCluster(3, TestConfigs.raft(), LIMITS);
     private final MemoryClientTransport transport = cluster.network.client();
-    private final CallDesk desk;
+    private final PendingCalls desk;
     private final ClientLoop client;
 
     BusyClientTest() {
@@ -45,7 +45,7 @@ class BusyClientTest {
                 LIMITS,
                 LoopConfig.builder().build(),
                 new ClientSettings.Times(100 * ms, 50 * ms, 200 * ms));
-        desk = new CallDesk(LIMITS, cluster.clock::nowNs, -5, CallEvents.logged());
+        desk = new PendingCalls(LIMITS, cluster.clock::nowNs, -5, CallEvents.logged());
         client = new ClientLoop(settings, transport, desk, cluster.clock::nowNs, 4711);
     }
 

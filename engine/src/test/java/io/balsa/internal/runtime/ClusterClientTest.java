@@ -7,12 +7,12 @@ import io.balsa.api.ClusterRefusal;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
 import io.balsa.config.LoopConfig;
-import io.balsa.internal.client.CallDesk;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.ClientLoop;
 import io.balsa.internal.client.ClientSettings;
 import io.balsa.internal.client.ClusterCalls;
+import io.balsa.internal.client.PendingCalls;
 import io.balsa.testing.MemoryNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class ClusterClientTest {
     private final TurnedCluster cluster = new TurnedCluster(
             3, TestConfigs.raft().toBuilder().electionTimeoutNs(ns(500)).build(), TestConfigs.limits());
-    private final CallDesk desk;
+    private final PendingCalls desk;
     private final ClientLoop client;
 
     ClusterClientTest() {
@@ -34,7 +34,7 @@ class ClusterClientTest {
         LoopConfig loop = LoopConfig.builder().build();
         List<String> addresses = List.of(MemoryNetwork.address(1), MemoryNetwork.address(2));
         ClientSettings settings = new ClientSettings("test", 0, addresses, TestConfigs.limits(), loop, times);
-        desk = new CallDesk(settings.limits(), cluster.clock::nowNs, -5, CallEvents.logged());
+        desk = new PendingCalls(settings.limits(), cluster.clock::nowNs, -5, CallEvents.logged());
         client = new ClientLoop(settings, cluster.network.client(), desk, cluster.clock::nowNs, 4711);
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.api.RaftListener;
 import io.balsa.config.LimitsConfig;
-import io.balsa.internal.client.RequestSender;
+import io.balsa.internal.client.Sender;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.testing.MemoryJournal;
@@ -38,7 +38,7 @@ class FrameLimitsTest {
     /** Its entry in an append is longer than the request that brought it. */
     @Test
     void commandThatFitsItsRequestButNoAppendIsRefused() {
-        int fits = MAX - RequestSender.frameLength(0);
+        int fits = MAX - Sender.frameLength(0);
         assertThatThrownBy(() -> loop(fits, 100))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("balsa.limits.max-command-length = " + fits)

@@ -13,10 +13,10 @@ import io.balsa.core.BrokenInvariantException;
 import io.balsa.incarnation.History;
 import io.balsa.incarnation.HistoryId;
 import io.balsa.incarnation.OwnIncarnation;
-import io.balsa.internal.client.CallDesk;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.ClientLoop;
+import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.offline.SurvivingLog;
 import io.balsa.offline.Survivor;
@@ -244,7 +244,7 @@ class HistoryTest {
 
     @Test
     void aClientOfAClusterThatWasFoundedAgainNeverUsesTheSessionOfAnother() {
-        CallDesk desk = new CallDesk(TestConfigs.limits(), cluster.clock::nowNs, 0, CallEvents.logged());
+        PendingCalls desk = new PendingCalls(TestConfigs.limits(), cluster.clock::nowNs, 0, CallEvents.logged());
         ClientLoop client = cluster.client(desk);
         startEmpty(THREE, 1, 2, 3);
         assertThat(addThrough(client, desk).isApplied()).isTrue();
@@ -261,7 +261,7 @@ class HistoryTest {
         assertThat(node(1).adder.sum()).isEqualTo(105);
     }
 
-    private Outcome addThrough(ClientLoop client, CallDesk desk) {
+    private Outcome addThrough(ClientLoop client, PendingCalls desk) {
         CompletableFuture<Outcome> outcome =
                 desk.forms().call(CallForms.SUBMIT, new UnsafeBuffer(Adder.add(100)), 0, Long.BYTES);
         cluster.until("an outcome", () -> {

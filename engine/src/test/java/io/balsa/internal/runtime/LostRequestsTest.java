@@ -10,11 +10,11 @@ import io.balsa.api.Reason;
 import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.RequestsDecoder;
-import io.balsa.internal.client.CallDesk;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.ClientLoop;
 import io.balsa.internal.client.ClusterCalls;
+import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
 import io.balsa.spi.Transport;
@@ -41,7 +41,8 @@ class LostRequestsTest {
     private static final int RECOVERY = 400;
 
     private final TurnedCluster cluster = new TurnedCluster(3);
-    private final CallDesk desk = new CallDesk(TestConfigs.limits(), cluster.clock::nowNs, -5, CallEvents.logged());
+    private final PendingCalls desk =
+            new PendingCalls(TestConfigs.limits(), cluster.clock::nowNs, -5, CallEvents.logged());
     private final ClientLoop client = cluster.client(desk);
     private final boolean areAnswersLost;
     private final Node leader;

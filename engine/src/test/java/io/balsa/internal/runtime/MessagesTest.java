@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.Outcome;
 import io.balsa.config.LoopConfig;
 import io.balsa.config.SnapshotConfig;
-import io.balsa.internal.client.CallDesk;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.ClientLoop;
 import io.balsa.internal.client.ClientSettings;
+import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.message.Heard;
 import io.balsa.node.Counter;
@@ -29,7 +29,7 @@ class MessagesTest {
     private final TurnedCluster cluster = new TurnedCluster(3);
     private final MemoryClientTransport transport = cluster.network.client();
     private final Heard heard = new Heard();
-    private final CallDesk desk;
+    private final PendingCalls desk;
     private final ClientLoop client;
 
     MessagesTest() {
@@ -40,7 +40,7 @@ class MessagesTest {
                 TestConfigs.limits(),
                 LoopConfig.builder().build(),
                 new ClientSettings.Times(100_000_000, 50_000_000, 200_000_000));
-        desk = new CallDesk(settings.limits(), cluster.clock::nowNs, -5, CallEvents.logged());
+        desk = new PendingCalls(settings.limits(), cluster.clock::nowNs, -5, CallEvents.logged());
         client = new ClientLoop(settings, transport, desk, cluster.clock::nowNs, 4711);
         client.deliverTo(heard);
     }

@@ -56,7 +56,7 @@ class OutcomesTest {
         cluster.until("the caller's node leads", caller::isLeader);
         cluster.network.isolate(caller.id);
         appendMoreThanCanBeHeld(caller);
-        cluster.until("it is appended again", () -> caller.loop.desk().held().isEmpty());
+        cluster.until("it is appended again", () -> caller.loop.desk().heldBytes() == 0);
         assertThat(caller.isLeader()).isTrue();
         long lost = caller.loop.raft().lastIndex();
         cluster.until(

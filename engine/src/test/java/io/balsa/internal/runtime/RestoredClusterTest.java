@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.config.SnapshotConfig;
-import io.balsa.internal.client.CallDesk;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.ClientLoop;
+import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.testing.MemorySnapshotStore;
 import java.time.Duration;
@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 class RestoredClusterTest {
 
     private final TurnedCluster cluster = new TurnedCluster(3);
-    private final CallDesk desk = new CallDesk(TestConfigs.limits(), cluster.clock::nowNs, -5, CallEvents.logged());
+    private final PendingCalls desk =
+            new PendingCalls(TestConfigs.limits(), cluster.clock::nowNs, -5, CallEvents.logged());
     private final ClientLoop client = cluster.client(desk);
 
     private Outcome add(long number) {

@@ -149,7 +149,7 @@ class SessionsTest {
                 "the old leader follows",
                 () -> !old.isLeader() && old.loop.raft().leaderId() != 0);
         cluster.turns(500);
-        assertThat(old.loop.desk().held().isEmpty()).isTrue();
+        assertThat(old.loop.desk().heldBytes()).isZero();
     }
 
     /** An equal outcome of another command says nothing. */

@@ -11,11 +11,11 @@ import io.balsa.config.LimitsConfig;
 import io.balsa.config.LoopConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.frame.Envelope;
-import io.balsa.internal.client.CallDesk;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.ClientLoop;
 import io.balsa.internal.client.ClientSettings;
+import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.testing.MemoryNetwork;
 import java.util.List;
@@ -118,7 +118,7 @@ class SlowLinksTest {
     @Test
     void aClientStaysWithItsNodeWhileItsLongCommandArrives() {
         Node leader = cluster.leader();
-        CallDesk desk = new CallDesk(LIMITS, cluster.clock::nowNs, 1, CallEvents.logged());
+        PendingCalls desk = new PendingCalls(LIMITS, cluster.clock::nowNs, 1, CallEvents.logged());
         ClientLoop client = new ClientLoop(
                 new ClientSettings(
                         "test",

@@ -13,11 +13,11 @@ import io.balsa.config.LimitsConfig;
 import io.balsa.config.LoopConfig;
 import io.balsa.config.RaftConfig;
 import io.balsa.config.SnapshotConfig;
-import io.balsa.internal.client.CallDesk;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.ClientLoop;
 import io.balsa.internal.client.ClientSettings;
 import io.balsa.internal.client.ClusterCalls;
+import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.loop.Clocks;
 import io.balsa.node.Counter;
@@ -225,7 +225,7 @@ final class TurnedCluster {
     }
 
     /** A remote client, which the test turns. */
-    ClientLoop client(CallDesk desk) {
+    ClientLoop client(PendingCalls desk) {
         return new ClientLoop(
                 new ClientSettings(
                         "test",

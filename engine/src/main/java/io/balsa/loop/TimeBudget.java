@@ -1,38 +1,38 @@
-package io.balsa.internal.request;
+package io.balsa.loop;
 
 /**
  * How much of a turn one kind of work may take. Answers and heartbeats leave at the end of a turn: what would take longer goes on in the
  * next. Loop thread.
  */
-public final class TurnShare {
+public final class TimeBudget {
     /** Several kinds of work may each take twice their share, and others still hear this node in time. */
     private static final int SHARES_OF_ELECTION_TIMEOUT = 20;
 
     private static final int MOST_BETWEEN_LOOKS = 64;
 
-    private final LoopContext context;
+    private final LoopClock clock;
     private final long limitNs;
     private long beganNs;
     private int begun;
     private int nextLook;
     private boolean isUsedUp;
 
-    public TurnShare(LoopContext context) {
-        this.context = context;
-        this.limitNs = context.raftConfig().electionTimeoutNs() / SHARES_OF_ELECTION_TIMEOUT;
+    public TimeBudget(LoopClock clock, long electionTimeoutNs) {
+        this.clock = clock;
+        this.limitNs = electionTimeoutNs / SHARES_OF_ELECTION_TIMEOUT;
     }
 
     /** The work begins. {@code pieces}: how many there are at most; one alone costs no look at the clock. */
     public void begin(long pieces) {
-        beganNs = pieces > 1 ? context.clock().elapsedNs() : 0;
+        beganNs = pieces > 1 ? clock.elapsedNs() : 0;
         begun = 0;
         nextLook = 1;
         isUsedUp = false;
     }
 
     /** The piece that has begun turns out to have parts, which count as pieces. */
-    void beginParts() {
-        beganNs = beganNs == 0 ? context.clock().elapsedNs() : beganNs;
+    public void beginParts() {
+        beganNs = beganNs == 0 ? clock.elapsedNs() : beganNs;
     }
 
     /**
@@ -43,7 +43,7 @@ public final class TurnShare {
         if (begun++ < nextLook) {
             return true;
         }
-        isUsedUp = isUsedUp || context.clock().elapsedNs() - beganNs >= limitNs;
+        isUsedUp = isUsedUp || clock.elapsedNs() - beganNs >= limitNs;
         nextLook = isUsedUp ? 0 : nextLook + Math.min(nextLook, MOST_BETWEEN_LOOKS);
         return !isUsedUp;
     }

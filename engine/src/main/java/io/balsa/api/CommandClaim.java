@@ -1,0 +1,78 @@
+package io.balsa.api;
+
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Room for one command in the batch that is sent next, from {@link ReplicatedStateMachine#tryClaim}. Write the command into {@link #buffer()},
+ * then {@link #commit()} or {@link #abort()} at once: later calls of the same node or client wait behind an open claim, until its timeout at most.
+ *
+ * <p>Use one instance again and again, on one thread at a time. {@link #close()} aborts a claim that is still open.
+ */
+public final class CommandClaim implements AutoCloseable {
+    private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
+    private @Nullable Owner owner;
+    private int offset;
+
+    /** Holds the claimed bytes. For implementations of {@link ReplicatedStateMachine}. */
+    @FunctionalInterface
+    public interface Owner {
+        /** The claim of the bytes at that offset was committed or aborted. Called once. */
+        void onClaimEnded(int offset, boolean isCommitted);
+    }
+
+    /**
+     * Opens the claim. For implementations of {@link ReplicatedStateMachine}.
+     *
+     * @throws IllegalStateException when it is open already
+     */
+    public void open(DirectBuffer bytes, int offset, int length, Owner owner) {
+        requireClosed();
+        buffer.wrap(bytes, offset, length);
+        this.offset = offset;
+        this.owner = owner;
+    }
+
+    /** @throws IllegalStateException when the claim is open */
+    public void requireClosed() {
+        if (owner != null) {
+            throw new IllegalStateException("this claim is still open: commit or abort it before you claim again");
+        }
+    }
+
+    /** Exactly the claimed bytes, from offset 0. They are not zeroed: write all of them. Empty while the claim is not open. */
+    public MutableDirectBuffer buffer() {
+        return buffer;
+    }
+
+    /** Submits the command. Its handler is called once, as for {@code submit}. */
+    public void commit() {
+        end(true);
+    }
+
+    /** Gives the room back. The handler is not called, unless the timeout has passed. */
+    public void abort() {
+        end(false);
+    }
+
+    @Override
+    public void close() {
+        if (owner != null) {
+            abort();
+        }
+    }
+
+    private void end(boolean isCommitted) {
+        Owner ended = owner;
+        if (ended == null) {
+            throw new IllegalStateException(
+                    "this claim is not open: tryClaim must have returned true, and only one commit or abort follows"
+                            + " it");
+        }
+        owner = null;
+        buffer.wrap(0, 0);
+        ended.onClaimEnded(offset, isCommitted);
+    }
+}

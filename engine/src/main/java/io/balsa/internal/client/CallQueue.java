@@ -1,0 +1,365 @@
+package io.balsa.internal.client;
+
+import static io.balsa.spi.CommandBatch.PREFIX_LENGTH;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.balsa.api.CommandClaim;
+import io.balsa.api.Reason;
+import io.balsa.config.LimitsConfig;
+import io.balsa.frame.Envelope;
+import io.balsa.loop.Wakeup;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.StampedLock;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls that the loop has not taken yet. Callers copy their commands into the open batch, which is sent as it is. A lock covers that copy and
+ * nothing else. The loop only tries the lock when it takes calls, so a caller that loses its processor does not stall a turn.
+ *
+ * <p>Nothing here waits for room: beyond a limit a call is refused. Any thread.
+ */
+final class CallQueue {
+    /** A batch of this length fits one usual frame, as a request and as an entry. */
+    static final int USUAL_BATCH_LENGTH = Envelope.USUAL_FRAME_LENGTH - 128;
+
+    /** A batch has one deadline, the latest of its commands. So a command joins only when its own is that near. */
+    private static final long DEADLINE_TOLERANCE_NS = 1_000_000;
+
+    private static final int LOCK_TRIES = 64;
+
+    private final StampedLock lock = new StampedLock();
+    private final int maxPendingCalls;
+    private final int maxQueuedBytes;
+    private final long maxBytes;
+    private final int commandsPerTurn;
+    private final Runnable wake = this::wake;
+
+    // Written under the lock.
+    private @Nullable Request first;
+    private @Nullable Request last;
+    private @Nullable Request open;
+    private long placedCalls;
+    private final AtomicLong placedBytes = new AtomicLong();
+    private volatile long takenBytes;
+    private volatile boolean isWaiting;
+    private volatile boolean isEnded;
+
+    private final AtomicLong endedCalls = new AtomicLong();
+    private final AtomicLong endedBytes = new AtomicLong();
+
+    /** A stack, so that the memory in use stays in the cache. It is popped only under the lock, which rules out the ABA problem. */
+    private final AtomicReference<@Nullable Request> pool = new AtomicReference<>();
+
+    private final AtomicLong pooledBytes = new AtomicLong();
+
+    private Wakeup wakeup = () -> {};
+    private volatile int maxBatchLength;
+    private volatile int congested;
+    private volatile boolean isClosed;
+
+    CallQueue(LimitsConfig limits) {
+        maxPendingCalls = limits.maxPendingCalls();
+        maxQueuedBytes = limits.submitRingBytes();
+        maxBytes = (long) maxQueuedBytes + limits.backlogs().maxHeldBytes();
+        commandsPerTurn = limits.commandsPerTurn();
+        maxBatchLength = PendingCalls.batchLimit(limits);
+    }
+
+    /** How a loop that sleeps is woken. Set before the first call. */
+    void wakeup(Wakeup loop) {
+        wakeup = loop;
+    }
+
+    Wakeup wakeup() {
+        return wakeup;
+    }
+
+    /**
+     * Queues one call.
+     *
+     * @param caller an {@code OutcomeHandler} or a {@link Waiter}
+     * @return null, or why the call was refused
+     */
+    @Nullable
+    Reason add(
+            int kind,
+            DirectBuffer payload,
+            int offset,
+            int length,
+            long nowNs,
+            long deadlineNs,
+            Object caller,
+            long correlationId) {
+        long stamp = lock.writeLock();
+        try {
+            Reason refusal = refusal(kind, 1, PREFIX_LENGTH + length);
+            if (refusal == null) {
+                Request request = requestFor(kind, length, nowNs, deadlineNs);
+                request.bytes().putBytes(request.reserve(length), payload, offset, length);
+                added(request, length, caller, correlationId);
+            }
+            return refusal;
+        } finally {
+            unlock(stamp);
+        }
+    }
+
+    /** Queues {@code count} commands with a length before each, all or none. Returns as {@link #add} does. */
+    @Nullable
+    Reason addAll(
+            int kind,
+            DirectBuffer commands,
+            int offset,
+            int length,
+            int count,
+            long nowNs,
+            long deadlineNs,
+            Object caller,
+            long firstCorrelationId) {
+        long stamp = lock.writeLock();
+        try {
+            Reason refusal = refusal(kind, count, length);
+            for (int i = 0, at = offset; refusal == null && i < count; i++) {
+                int commandLength = commands.getInt(at, LITTLE_ENDIAN);
+                Request request = requestFor(kind, commandLength, nowNs, deadlineNs);
+                request.bytes().putBytes(request.reserve(commandLength), commands, at + PREFIX_LENGTH, commandLength);
+                added(request, commandLength, caller, firstCorrelationId + i);
+                at += PREFIX_LENGTH + commandLength;
+            }
+            return refusal;
+        } finally {
+            unlock(stamp);
+        }
+    }
+
+    /** Queues a command whose bytes the caller writes after this returns, without the lock. Returns as {@link #add} does. */
+    @Nullable
+    Reason claim(
+            int kind, int length, long nowNs, long deadlineNs, Object caller, long correlationId, CommandClaim claim) {
+        long stamp = lock.writeLock();
+        try {
+            Reason refusal = refusal(kind, 1, PREFIX_LENGTH + length);
+            if (refusal == null) {
+                Request request = requestFor(kind, length, nowNs, deadlineNs);
+                request.claim(request.reserve(length), length, claim);
+                added(request, length, caller, correlationId);
+            }
+            return refusal;
+        } finally {
+            unlock(stamp);
+        }
+    }
+
+    /** The loop sleeps only after one more turn: that finds the lock free and the call there, or this thread sees it asleep. */
+    private void unlock(long stamp) {
+        lock.unlockWrite(stamp);
+        wake();
+    }
+
+    private void wake() {
+        wakeup.wake();
+    }
+
+    private @Nullable Reason refusal(int kind, int calls, int bytes) {
+        if (kind == CallForms.SESSION) {
+            // There are few, and calls that were taken before wait for them.
+            return isEnded ? Reason.CLOSED : null;
+        }
+        if (isClosed) {
+            return Reason.CLOSED;
+        }
+        long placed = placedBytes.getPlain() + bytes;
+        boolean isFull = (congested & kind) != 0
+                || placedCalls + calls - endedCalls.get() > maxPendingCalls
+                || placed - takenBytes > maxQueuedBytes
+                || placed - endedBytes.get() > maxBytes;
+        return isFull ? Reason.BUSY : null;
+    }
+
+    /** Whether an empty queue takes that much at once. */
+    boolean couldTake(int calls, int bytes) {
+        return calls <= maxPendingCalls && bytes <= maxQueuedBytes;
+    }
+
+    private Request requestFor(int kind, int length, long nowNs, long deadlineNs) {
+        Request batch = open;
+        if (batch != null
+                && batch.kind == kind
+                && Math.abs(deadlineNs - batch.firstDeadlineNs) <= DEADLINE_TOLERANCE_NS
+                && batch.count() < commandsPerTurn
+                && batch.fits(length, maxBatchLength)) {
+            batch.deadlineNs += Math.max(0, deadlineNs - batch.deadlineNs);
+            return batch;
+        }
+        Request request = fromPool();
+        request.kind = kind;
+        request.calledAtNs = nowNs;
+        request.firstDeadlineNs = deadlineNs;
+        request.deadlineNs = deadlineNs;
+        return request;
+    }
+
+    /** After the payload is in place: a buffer that throws leaves nothing behind. */
+    private void added(Request request, int length, Object caller, long correlationId) {
+        request.add(length, caller, correlationId);
+        placedBytes.setRelease(placedBytes.getPlain() + PREFIX_LENGTH + length);
+        placedCalls += request.kind == CallForms.SESSION ? 0 : 1;
+        if (request.count() > 1) {
+            return;
+        }
+        if (last == null) {
+            first = request;
+            isWaiting = true;
+        } else {
+            last.next = request;
+        }
+        last = request;
+        // Commands keep their order among themselves. A read is not ordered with commands in flight, and does not end
+        // the batch.
+        if (request.kind == CallForms.SUBMIT || request.kind == CallForms.PLAIN) {
+            open = request;
+        } else if (request.kind == CallForms.CLUSTER) {
+            open = null;
+        }
+    }
+
+    /**
+     * Takes the oldest requests, as far as they are complete or have expired. Loop thread.
+     *
+     * @return the first, linked to the others; null when there is none, or a caller holds the lock and wakes the loop afterwards
+     */
+    @Nullable
+    Request take(long nowNs) {
+        for (int tries = 0; isWaiting && tries < LOCK_TRIES; tries++) {
+            long stamp = lock.tryWriteLock();
+            if (stamp != 0) {
+                try {
+                    return detach(nowNs, false);
+                } finally {
+                    lock.unlockWrite(stamp);
+                }
+            }
+            Thread.onSpinWait();
+        }
+        return null;
+    }
+
+    /** Refuses every later call, and takes all requests as {@link #take} does. Loop thread. */
+    @Nullable
+    Request end() {
+        long stamp = lock.writeLock();
+        try {
+            isClosed = true;
+            isEnded = true;
+            return detach(0, true);
+        } finally {
+            lock.unlockWrite(stamp);
+        }
+    }
+
+    private @Nullable Request detach(long nowNs, boolean all) {
+        Request taken = first;
+        Request end = null;
+        long bytes = 0;
+        Request request = first;
+        for (int calls = 0; request != null && (all || calls < commandsPerTurn); request = request.next) {
+            if (request == open) {
+                // Also with an open claim, or new claims could keep the batch here for ever.
+                open = null;
+            }
+            if (!all && request.hasOpenClaims() && nowNs - request.deadlineNs < 0) {
+                break;
+            }
+            calls += request.count();
+            bytes += request.size();
+            end = request;
+        }
+        if (end == null) {
+            return null;
+        }
+        end.next = null;
+        first = request;
+        takenBytes = takenBytes + bytes;
+        if (request == null) {
+            last = null;
+            isWaiting = false;
+        }
+        return taken;
+    }
+
+    /** An empty request for the loop's own use. */
+    Request spare() {
+        long stamp = lock.writeLock();
+        try {
+            return fromPool();
+        } finally {
+            lock.unlockWrite(stamp);
+        }
+    }
+
+    private Request fromPool() {
+        Request request;
+        do {
+            request = pool.get();
+        } while (request != null && !pool.compareAndSet(request, request.next));
+        if (request == null) {
+            return new Request(wake);
+        }
+        request.next = null;
+        pooledBytes.addAndGet(-request.retainedBytes());
+        return request;
+    }
+
+    /** Returns a request to the pool. The pool keeps buffers of as many bytes as may be queued. Loop thread. */
+    void recycle(Request request) {
+        request.clear(pooledBytes.get() + request.retainedBytes() <= maxQueuedBytes);
+        pooledBytes.addAndGet(request.retainedBytes());
+        do {
+            request.next = pool.get();
+        } while (!pool.compareAndSet(request.next, request));
+    }
+
+    /** So many calls count no more against the limit; negative for calls that count again. */
+    void releaseCalls(int calls) {
+        endedCalls.addAndGet(calls);
+    }
+
+    /** So many bytes count no more against the limit. Loop thread. */
+    void releaseBytes(int bytes) {
+        endedBytes.setRelease(endedBytes.getPlain() + bytes);
+    }
+
+    /** Batches grow to this length at most from now on. Loop thread. */
+    void limitBatches(int length) {
+        maxBatchLength = length;
+    }
+
+    /** Refuses calls of that kind until told otherwise. Loop thread. */
+    void congested(int kind, boolean isCongested) {
+        int present = congested;
+        int wanted = isCongested ? present | kind : present & ~kind;
+        if (wanted != present) {
+            congested = wanted;
+        }
+    }
+
+    /** Refuses every later call, except those for the session of this process. */
+    void close() {
+        isClosed = true;
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    boolean isWaiting() {
+        return isWaiting;
+    }
+
+    int waitingBytes() {
+        long taken = takenBytes;
+        return Math.clamp(placedBytes.get() - taken, 0, Integer.MAX_VALUE);
+    }
+}

@@ -1,0 +1,481 @@
+package io.balsa.internal.client;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.balsa.api.OutcomeHandler;
+import io.balsa.api.Reason;
+import io.balsa.config.LimitsConfig;
+import io.balsa.frame.ResultBlock;
+import io.balsa.jvm.BoundedBuffer;
+import io.balsa.jvm.Interrupts;
+import io.balsa.loop.ClosingSteps;
+import io.balsa.loop.Wakeup;
+import java.util.Arrays;
+import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.IntArrayList;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls of one process, from the queue to their outcome. The loop of a node or a client takes them as {@link Request}s, and each call gets
+ * exactly one outcome, which is never a guess. Elsewhere a request is known by its token, which finds nothing once the request has ended. Loop
+ * thread, where nothing else is said.
+ */
+public final class PendingCalls {
+    private static final long SWEEP_INTERVAL_NS = 1_000_000;
+
+    /** A sweep visits every request, so with very many it waits longer: it then takes a small share of the loop's time. */
+    private static final long SWEEP_NS_PER_REQUEST = 100;
+
+    private final CallQueue queue;
+    private final CallForms forms;
+    private final Completions completions;
+    private final CallEvents events;
+    private final Interrupts interrupts = new Interrupts();
+    private final OpenNumbers numbers = new OpenNumbers();
+    private final Doubts doubts = new Doubts();
+
+    /** A handler can read its own result and nothing beyond. */
+    private final UnsafeBuffer result = BoundedBuffer.make();
+
+    // A token is a slot in its lower half and the generation of that slot in its upper half.
+    private final IntArrayList freeSlots = new IntArrayList();
+    private final int firstGeneration;
+    private @Nullable Request[] slots = new Request[0];
+    private int[] generations = new int[0];
+
+    /** In the order of their calls. */
+    private @Nullable Request first;
+
+    private @Nullable Request last;
+
+    /** Taken from the queue, and not among the pending ones yet. */
+    private @Nullable Request taken;
+
+    private int requests;
+    private int openCalls;
+    private long heldBytes;
+    private long sweepAtNs;
+    private Reason withoutLeader = Reason.NO_LEADER;
+
+    /** @param chance any number; the tokens of two processes differ when theirs do, so that a reply to an earlier one finds nothing */
+    public PendingCalls(LimitsConfig limits, NanoClock clock, int chance, CallEvents events) {
+        this.events = events;
+        firstGeneration = chance;
+        queue = new CallQueue(limits);
+        completions = new Completions(queue);
+        forms = new CallForms(queue, limits, clock, doubts, events);
+    }
+
+    /** Longest batch with these limits. It is no longer than the longest command, so it fits wherever that does. */
+    public static int batchLimit(LimitsConfig limits) {
+        return Math.min(CallQueue.USUAL_BATCH_LENGTH, limits.maxCommandLength());
+    }
+
+    /** What callers call. Any thread. */
+    public CallForms forms() {
+        return forms;
+    }
+
+    /** How a loop that sleeps is woken, and what completes futures. Before the first call. */
+    public void connect(Wakeup wakeup, Completions.Consumer consumer) {
+        queue.wakeup(wakeup);
+        completions.consumer(consumer);
+    }
+
+    /** Takes what callers have queued. Requests that expired meanwhile end here. @return how many calls there were */
+    public int take(long nowNs, Consumer<Request> taker) {
+        int calls = 0;
+        taken = queue.take(nowNs);
+        for (Request request = nextTaken(); request != null; request = nextTaken()) {
+            calls += request.count();
+            if (nowNs - request.deadlineNs >= 0) {
+                notAppended(request, Reason.DEADLINE);
+            } else {
+                taker.accept(request);
+            }
+        }
+        return calls;
+    }
+
+    private @Nullable Request nextTaken() {
+        while (taken != null) {
+            Request request = taken;
+            taken = request.next;
+            if (request.hasOpenClaims() || request.hasAborted()) {
+                request = withoutAborted(request);
+            }
+            if (request.count() > 0) {
+                insert(request, null);
+                return request;
+            }
+            queue.recycle(request);
+        }
+        return null;
+    }
+
+    /** A request with an open claim has expired. Its caller may still write into it, so it is left to the garbage collector. */
+    private Request withoutAborted(Request request) {
+        boolean isComplete = !request.hasOpenClaims();
+        Request rest = queue.spare().like(request);
+        request.moveCalls(position -> rest);
+        queue.releaseCalls(request.count() - rest.count());
+        queue.releaseBytes(request.size() - rest.size());
+        if (isComplete) {
+            queue.recycle(request);
+        }
+        return rest;
+    }
+
+    /** @param before null for the end */
+    private void insert(Request request, @Nullable Request before) {
+        if (freeSlots.isEmpty()) {
+            addSlots();
+        }
+        int slot = freeSlots.popInt();
+        slots[slot] = request;
+        request.token = slot;
+        renew(request);
+        Request previous = before == null ? last : before.previous;
+        link(previous, request);
+        link(request, before);
+        if (requests++ == 0 || request.deadlineNs - sweepAtNs < 0) {
+            sweepAtNs = request.deadlineNs;
+        }
+        openCalls += request.count();
+    }
+
+    private void link(@Nullable Request earlier, @Nullable Request later) {
+        if (earlier == null) {
+            first = later;
+        } else {
+            earlier.next = later;
+        }
+        if (later == null) {
+            last = earlier;
+        } else {
+            later.previous = earlier;
+        }
+    }
+
+    private void addSlots() {
+        int before = slots.length;
+        int count = Math.max(16, 2 * before);
+        generations = Arrays.copyOf(generations, count);
+        Arrays.fill(generations, before, count, firstGeneration);
+        slots = Arrays.copyOf(slots, count);
+        for (int slot = count - 1; slot >= before; slot--) {
+            freeSlots.pushInt(slot);
+        }
+    }
+
+    /** Gives a request a new token: replies that name the present one find nothing from now on. */
+    void renew(Request request) {
+        int slot = (int) request.token;
+        request.token = (long) generations[slot]++ << Integer.SIZE | slot;
+    }
+
+    /** The request of a token, or null when it has ended or never was. A token may come from the wire, and then be anything. */
+    public @Nullable Request find(long token) {
+        int slot = (int) token;
+        Request request = slot >= 0 && slot < slots.length ? slots[slot] : null;
+        return request != null && request.token == token ? request : null;
+    }
+
+    /** Replaces a batch by one request for each command without an outcome, with the same number and in the same place. @return the first */
+    Request split(Request batch) {
+        Request[] parts = new Request[batch.unanswered()];
+        batch.moveCalls(position -> {
+            Request part = queue.spare().like(batch);
+            part.number = batch.number == 0 ? 0 : batch.number + position;
+            part.isInDoubt = batch.isInDoubt;
+            parts[position - batch.answered()] = part;
+            return part;
+        });
+        int movedBytes = 0;
+        for (Request part : parts) {
+            insert(part, batch);
+            hold(part, true);
+            movedBytes += part.size();
+        }
+        openCalls -= parts.length;
+        queue.releaseBytes(batch.size() - movedBytes);
+        remove(batch);
+        return parts[0];
+    }
+
+    /** The first calls without an outcome were applied: as many as the block has results, which must not be more than there are. */
+    public void applied(Request request, ResultBlock block) {
+        int count = block.count();
+        release(request, count, true);
+        request.nextIndex = block.index() + count;
+        // The rest of a batch is applied too, whatever a later reply says.
+        request.isInDoubt = true;
+        DirectBuffer results = block.buffer();
+        if (count == 1) {
+            applied(request, block.index(), block.term(), results, block.offset(), block.length());
+        } else {
+            for (int i = 0, at = block.offset(); i < count; i++) {
+                int length = results.getInt(at, LITTLE_ENDIAN);
+                applied(request, block.index() + i, block.term(), results, at + ResultBlock.PREFIX_LENGTH, length);
+                at += ResultBlock.PREFIX_LENGTH + length;
+            }
+        }
+        if (request.unanswered() == 0) {
+            remove(request);
+        }
+    }
+
+    private void applied(Request request, long index, long term, DirectBuffer results, int offset, int length) {
+        long correlationId = request.nextCorrelationId();
+        Object caller = request.takeCaller();
+        if (caller instanceof Waiter waiter) {
+            try {
+                waiter.setApplied(index, term, results, offset, length);
+            } finally {
+                completions.add(waiter);
+            }
+            return;
+        }
+        result.wrap(results, offset, length);
+        try {
+            ((OutcomeHandler) caller).onApplied(correlationId, index, result, 0, length);
+        } catch (Throwable e) {
+            handlerFailed(e);
+        }
+        interrupts.putAside();
+    }
+
+    /** The last sending certainly had no effect. Where an earlier one may have had an effect, the outcome is unknown. */
+    public void notAppended(Request request, Reason reason) {
+        fail(request, request.isInDoubt ? Reason.LEADER_LOST : reason, request.isInDoubt);
+    }
+
+    /** It is not known whether the calls without an outcome were applied. */
+    public void unknown(Request request, Reason reason) {
+        fail(request, reason, true);
+    }
+
+    private void fail(Request request, Reason reason, boolean isUnknown) {
+        // The numbers of unknown outcomes stay open until the cluster has said what became of them.
+        release(request, request.unanswered(), !isUnknown);
+        while (request.unanswered() > 0) {
+            events.onRefused(reason);
+            Doubts.Doubt doubt =
+                    isUnknown && request.number != 0 ? doubts.begin(request.number + request.answered()) : null;
+            long correlationId = request.nextCorrelationId();
+            Object caller = request.takeCaller();
+            if (caller instanceof Waiter waiter) {
+                if (isUnknown) {
+                    waiter.setUnknown(reason, doubt);
+                } else {
+                    waiter.setNotAppended(reason);
+                }
+                completions.add(waiter);
+            } else {
+                fail((OutcomeHandler) caller, correlationId, reason, isUnknown);
+            }
+        }
+        remove(request);
+    }
+
+    private void fail(OutcomeHandler handler, long correlationId, Reason reason, boolean isUnknown) {
+        try {
+            if (isUnknown) {
+                handler.onUnknown(correlationId, reason);
+            } else {
+                handler.onNotAppended(correlationId, reason);
+            }
+        } catch (Throwable e) {
+            handlerFailed(e);
+        }
+        interrupts.putAside();
+    }
+
+    /** What a handler throws concerns one caller, and the others wait for their outcomes. Only a lack of memory ends the loop. */
+    private void handlerFailed(Throwable e) {
+        if (e instanceof OutOfMemoryError error) {
+            completions.ranOutOfMemory(error);
+        }
+        events.onHandlerFailed(e);
+    }
+
+    /** Before the handlers run, so that they find room for their next calls. */
+    private void release(Request request, int calls, boolean closesNumbers) {
+        openCalls -= calls;
+        if (request.kind != CallForms.SESSION) {
+            queue.releaseCalls(calls);
+        }
+        if (calls == request.unanswered()) {
+            queue.releaseBytes(request.size());
+        }
+        if (closesNumbers && request.number != 0) {
+            numbers.close(request.number + request.answered(), calls);
+        }
+    }
+
+    private void remove(Request request) {
+        hold(request, false);
+        link(request.previous, request.next);
+        slots[(int) request.token] = null;
+        freeSlots.pushInt((int) request.token);
+        requests--;
+        queue.recycle(request);
+    }
+
+    /** Ends requests whose deadline has passed. @return how many */
+    public int sweep(long nowNs, boolean hasLeader) {
+        if (requests == 0 || nowNs - sweepAtNs < 0) {
+            return 0;
+        }
+        int before = requests;
+        long nextNs = Long.MAX_VALUE;
+        for (Request request = first; request != null; ) {
+            Request next = request.next;
+            long leftNs = request.deadlineNs - nowNs;
+            if (leftNs <= 0) {
+                giveUp(request, hasLeader ? Reason.DEADLINE : withoutLeader, Reason.DEADLINE);
+            } else {
+                nextNs = Math.min(nextNs, leftNs);
+            }
+            request = next;
+        }
+        sweepAtNs = nowNs + Math.max(nextNs, Math.max(SWEEP_INTERVAL_NS, requests * SWEEP_NS_PER_REQUEST));
+        return before - requests;
+    }
+
+    /** Ends a request with what is known of it. */
+    void giveUp(Request request, Reason whenNotAppended, Reason whenUnknown) {
+        fail(request, request.mayApply() ? whenUnknown : whenNotAppended, request.mayApply());
+    }
+
+    /** Ends all requests that certainly were not applied: this node does nothing more for them. */
+    public void giveUpUntouched() {
+        giveUpAll(false);
+    }
+
+    private void giveUpAll(boolean evenInDoubt) {
+        for (Request request = first; request != null; ) {
+            Request next = request.next;
+            if (evenInDoubt || !request.mayApply()) {
+                giveUp(request, Reason.CLOSED, Reason.CLOSED);
+            }
+            request = next;
+        }
+    }
+
+    /** The loop turned for the last time: every call ends with what is known of it, and every later one is refused. */
+    public void end(ClosingSteps ending, long nowNs) {
+        queue.close();
+        ending.step("end the calls in flight", () -> giveUpAll(true));
+        ending.step("end the open questions", doubts::end);
+        ending.step("refuse the queued calls", this::refuseQueued);
+        ending.step("wake the callers", () -> completions.flush(nowNs));
+    }
+
+    private void refuseQueued() {
+        refuseTaken();
+        taken = queue.end();
+        refuseTaken();
+    }
+
+    private void refuseTaken() {
+        for (Request request = nextTaken(); request != null; request = nextTaken()) {
+            notAppended(request, Reason.CLOSED);
+        }
+    }
+
+    /** Ends a turn. */
+    public void flush(long nowNs) {
+        completions.flush(nowNs);
+    }
+
+    /** The oldest request; {@link Request#next} leads to the others. */
+    @Nullable
+    Request first() {
+        return first;
+    }
+
+    int requestCount() {
+        return requests;
+    }
+
+    /** Whether a request waits for a leader, or for the answer of another node. */
+    void hold(Request request, boolean isHeld) {
+        if (request.isHeld != isHeld) {
+            request.isHeld = isHeld;
+            heldBytes += isHeld ? request.size() : -request.size();
+        }
+    }
+
+    /** Of the requests that wait for a leader, or for the answer of another node. */
+    public long heldBytes() {
+        return heldBytes;
+    }
+
+    void limitBatches(int length) {
+        queue.limitBatches(length);
+    }
+
+    /** The numbers of this process's commands. */
+    public OpenNumbers numbers() {
+        return numbers;
+    }
+
+    /** Commands with an unknown outcome. */
+    public Doubts doubts() {
+        return doubts;
+    }
+
+    /** Of the thread that turns the loop, and runs the callers' handlers. */
+    public Interrupts interrupts() {
+        return interrupts;
+    }
+
+    /** Outcomes that wait to be delivered off the loop. */
+    public Completions completions() {
+        return completions;
+    }
+
+    /** The reason, from now on, for calls that expire while no leader can be asked. */
+    public void withoutLeader(Reason reason) {
+        withoutLeader = reason;
+    }
+
+    /** Refuses calls of that kind until told otherwise, because too much waits behind the queue. */
+    public void congested(int kind, boolean isCongested) {
+        queue.congested(kind, isCongested);
+    }
+
+    /** Refuses every later call. Any thread. */
+    public void close() {
+        queue.close();
+    }
+
+    /** Whether every later call is refused. Any thread. */
+    public boolean isClosed() {
+        return queue.isClosed();
+    }
+
+    /** How many calls were taken and wait for their outcome. */
+    public int openCount() {
+        return openCalls;
+    }
+
+    /** Bytes of calls that wait to be taken. Any thread. */
+    public int waitingBytes() {
+        return queue.waitingBytes();
+    }
+
+    /** Whether calls wait to be taken. Any thread. */
+    public boolean hasWaiting() {
+        return queue.isWaiting();
+    }
+
+    /** Whether no call waits for anything. */
+    public boolean isQuiet() {
+        return requests == 0 && !queue.isWaiting();
+    }
+}

@@ -1,0 +1,78 @@
+package io.balsa.internal.client;
+
+import io.balsa.codec.RequestKind;
+import io.balsa.codec.RequestsEncoder;
+import io.balsa.codec.RequestsEncoder.RequestEncoder;
+import io.balsa.frame.Envelope;
+import io.balsa.frame.FrameSink;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Encodes requests, as many in one frame as fit its usual length. Loop thread. */
+final class RequestFrame {
+    private static final int FRAME_OVERHEAD =
+            Envelope.LENGTH + RequestsEncoder.BLOCK_LENGTH + RequestEncoder.HEADER_SIZE;
+    private static final int REQUEST_OVERHEAD = RequestEncoder.sbeBlockLength() + RequestEncoder.payloadHeaderLength();
+    private static final long NS_PER_MS = 1_000_000;
+
+    private final Envelope envelope;
+    private final UnsafeBuffer frame = new UnsafeBuffer(new byte[length(0)]);
+    private final RequestsEncoder encoder = new RequestsEncoder();
+    private RequestEncoder group = encoder.wrap(frame, Envelope.LENGTH).requestCount(0);
+    private int usualLength;
+
+    RequestFrame(Envelope envelope) {
+        this.envelope = envelope;
+    }
+
+    /** Length of a frame that holds one request with a payload of that length. */
+    static int length(int payloadLength) {
+        return FRAME_OVERHEAD + REQUEST_OVERHEAD + payloadLength;
+    }
+
+    void begin(int nodeId, int maxLength) {
+        usualLength = Math.min(Envelope.USUAL_FRAME_LENGTH, maxLength);
+        envelope.write(frame, nodeId, RequestsEncoder.TEMPLATE_ID, RequestsEncoder.BLOCK_LENGTH);
+        group = encoder.wrap(frame, Envelope.LENGTH).requestCount(RequestEncoder.countMaxValue());
+    }
+
+    /** The first always does. */
+    boolean fits(Request request) {
+        return encoder.limit() == FRAME_OVERHEAD
+                || request.length() <= usualLength - REQUEST_OVERHEAD - encoder.limit();
+    }
+
+    void add(Request request, long session, long sequence, long nowNs) {
+        int needed = encoder.limit() + REQUEST_OVERHEAD + request.length();
+        if (needed > frame.capacity()) {
+            // Most senders never send a frame that is longer than usual.
+            byte[] longer = new byte[Math.max(needed, Envelope.USUAL_FRAME_LENGTH)];
+            frame.getBytes(0, longer, 0, encoder.limit());
+            frame.wrap(longer);
+        }
+        group.next()
+                .correlationId(request.token())
+                .session(session)
+                .sequence(sequence)
+                .timeoutMs(Math.clamp(Math.ceilDiv(request.deadlineNs() - nowNs, NS_PER_MS), 1, Integer.MAX_VALUE))
+                .kind(request.wireKind())
+                .putPayload(request.buffer(), request.offset(), request.length());
+    }
+
+    /** @return false when the sink has no room */
+    boolean send(FrameSink sink) {
+        group.resetCountToIndex();
+        return sink.send(frame, 0, encoder.limit());
+    }
+
+    void sendProbe(FrameSink sink, int nodeId, long correlationId, long process) {
+        begin(nodeId, sink.maxFrameLength());
+        group.next()
+                .correlationId(correlationId)
+                .session(process)
+                .sequence(0)
+                .timeoutMs(0)
+                .kind(RequestKind.PROBE)
+                .putPayload(frame, 0, 0);
+        send(sink);
+    }
+}

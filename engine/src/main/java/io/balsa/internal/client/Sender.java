@@ -1,0 +1,548 @@
+package io.balsa.internal.client;
+
+import static io.balsa.internal.client.Request.HERE;
+import static io.balsa.internal.client.Request.LOCAL_READ;
+import static io.balsa.internal.client.Request.NOT_SENT;
+import static io.balsa.internal.client.Request.REPEATED;
+
+import io.balsa.api.Reason;
+import io.balsa.codec.RepliesDecoder;
+import io.balsa.codec.RepliesDecoder.ReplyDecoder;
+import io.balsa.codec.ReplyStatus;
+import io.balsa.config.LimitsConfig;
+import io.balsa.frame.Envelope;
+import io.balsa.frame.FrameSink;
+import io.balsa.frame.ResultBlock;
+import io.balsa.spi.Checksum;
+import java.util.function.Consumer;
+import org.agrona.collections.LongArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings the requests of this process to the leader, in the order of their calls, and handles the replies. A client, a follower and a leader
+ * with callers of its own all use it; only the last step differs, {@link #sendTo} or {@link #sendHere}.
+ *
+ * <p>A retry sends the same batch under a new token, so that a late reply to an earlier sending is ignored. Without that, such a reply could
+ * end a call whose command is appended later. Requests are sent in epochs, which the owner of the connection counts up: an epoch bounds what may
+ * have been lost. Loop thread.
+ */
+public final class Sender {
+    /** Schema version of the first nodes that answer probes. */
+    static final int PROBES_FROM = 5;
+
+    /** The lower half of a token is never negative, so no request has the correlation id of a probe. */
+    private static final long PROBE_MARK = 0xFFFF_FFFFL;
+
+    private static final int LAST_REASON = Reason.values().length;
+    private static final Listener NOBODY = reason -> {};
+
+    private final PendingCalls calls;
+    private final OwnSession session;
+    private final RequestFrame frame;
+    private final Checksum checksum = new Checksum();
+    private final ResultBlock results = new ResultBlock();
+    private final long process;
+    private final int ownBatchLimit;
+
+    /** Tokens of what waits to be sent, from {@link #head} on. One whose request has ended finds nothing, and is skipped. */
+    private final LongArrayList unsent = new LongArrayList();
+
+    private int head;
+
+    /** Whether {@link #unsent} must be made anew from the pending requests. */
+    private boolean isStale;
+
+    private boolean waitsForSession;
+    private boolean waitsForNewerLeader;
+    private int batchLimit;
+    private long sequence;
+    private long ignoredReplies;
+    private long probedAtNs;
+
+    /** Began at the last check for losses; 0 before the first. */
+    private long probedEpoch;
+
+    /** The owner of the connection, which decides when and where requests are sent again. */
+    @FunctionalInterface
+    public interface Listener {
+        /** The node refused a request for a reason that another node, or the same a little later, may not have. */
+        void onRefused(Reason reason);
+
+        /** The node applied something. */
+        default void onApplied() {}
+
+        /** The first epoch in which requests went to the node that replies; 0 when none go there now. */
+        default long firstEpoch() {
+            return 1;
+        }
+    }
+
+    /** This node as leader. */
+    @FunctionalInterface
+    public interface LocalLeader {
+        /** @return false when it takes no commands now: the request waits */
+        boolean take(Request request, long session, long sequence);
+    }
+
+    /** @param process drawn by chance: stands for the session in commands that have none */
+    public Sender(PendingCalls calls, OwnSession session, Envelope envelope, long process, LimitsConfig limits) {
+        this.calls = calls;
+        this.session = session;
+        this.frame = new RequestFrame(envelope);
+        this.process = process;
+        this.ownBatchLimit = PendingCalls.batchLimit(limits);
+        this.batchLimit = ownBatchLimit;
+    }
+
+    /** Length of a frame that holds one request with a payload of that length. */
+    public static int frameLength(int payloadLength) {
+        return RequestFrame.length(payloadLength);
+    }
+
+    /** Takes over a request, to be sent. */
+    public void add(Request request) {
+        calls.hold(request, true);
+        // While no leader is known, requests expire and their tokens stay.
+        isStale |= unsent.size() > 2 * calls.requestCount() + Long.SIZE;
+        if (!isStale) {
+            unsent.addLong(request.token);
+        }
+    }
+
+    /** The node answers this read itself. */
+    public static void keepLocal(Request read) {
+        read.sentIn = LOCAL_READ;
+    }
+
+    /** The leader takes batches of this length; 0 for none (Rule 37). Longer ones that were made before are split. */
+    public void limitBatches(int leadersLimit) {
+        int limit = Math.clamp(leadersLimit, 0, ownBatchLimit);
+        if (limit != batchLimit) {
+            batchLimit = limit;
+            calls.limitBatches(limit);
+        }
+    }
+
+    /** Sends what waits to another node, as far as the sink takes it. {@code epoch}: positive, and never lower than before. @return calls that left */
+    public int sendTo(FrameSink sink, int nodeId, long epoch, long nowNs) {
+        int sent = 0;
+        while (peek(nowNs) != null && sink.hasRoom()) {
+            int from = head;
+            frame.begin(nodeId, sink.maxFrameLength());
+            for (Request request = peek(nowNs); request != null && frame.fits(request); request = peekOn(nowNs)) {
+                frame.add(request, sessionOf(request), sequenceOf(request), nowNs);
+                head++;
+            }
+            if (!frame.send(sink)) {
+                head = from;
+                break;
+            }
+            sent += markSent(from, epoch);
+        }
+        return sent;
+    }
+
+    private int markSent(int from, long epoch) {
+        int sent = 0;
+        for (int i = from; i < head; i++) {
+            Request request = calls.find(unsent.getLong(i));
+            if (request != null) {
+                request.sentIn = epoch;
+                sent += request.count();
+            }
+        }
+        return sent;
+    }
+
+    /** Gives what waits to this node, which leads, as far as it takes it. @return calls that it took */
+    public int sendHere(LocalLeader leader, long nowNs) {
+        int sent = 0;
+        for (Request request = peek(nowNs); request != null; request = peekOn(nowNs)) {
+            long before = request.sentIn;
+            int count = request.count();
+            // First, because the leader may answer at once.
+            request.sentIn = HERE;
+            calls.hold(request, false);
+            if (!leader.take(request, sessionOf(request), sequenceOf(request))) {
+                request.sentIn = before;
+                calls.hold(request, true);
+                break;
+            }
+            head++;
+            sent += count;
+        }
+        return sent;
+    }
+
+    private long sessionOf(Request request) {
+        return request.number == 0 ? process : session.id();
+    }
+
+    /** A leader takes a request without a session whose sequence does not rise for a duplicate, so each sending has new ones. */
+    private long sequenceOf(Request request) {
+        if (request.number != 0) {
+            return session.sequence(request.number);
+        }
+        if (request.kind == CallForms.QUERY) {
+            return 0;
+        }
+        sequence += request.count();
+        return sequence - request.count() + 1;
+    }
+
+    /** The next request that can leave, ready to be sent; null when there is none. It stays the next until {@link #head} moves. */
+    private @Nullable Request peek(long nowNs) {
+        Request request = isStale ? null : peekOn(nowNs);
+        while (isStale || (waitsForSession && session.isReady()) || (waitsForNewerLeader && session.isAnswered())) {
+            listUnsent();
+            request = peekOn(nowNs);
+        }
+        if (request == null) {
+            unsent.clear();
+            head = 0;
+        }
+        return request;
+    }
+
+    /** As {@link #peek}, within the present list. Null also when that has become stale. */
+    private @Nullable Request peekOn(long nowNs) {
+        isStale |= waitsForSession && session.isReady();
+        for (; head < unsent.size() && !isStale; head++) {
+            Request request = calls.find(unsent.getLong(head));
+            if (request == null) {
+                continue;
+            }
+            if (request.deadlineNs - nowNs <= 0) {
+                calls.giveUp(request, Reason.DEADLINE, Reason.DEADLINE);
+            } else if (mustSplit(request)) {
+                isStale = true;
+            } else if (mayLeave(request)) {
+                request.seal(checksum);
+                return request;
+            } else {
+                unsent.setLong(head, PROBE_MARK);
+            }
+        }
+        return null;
+    }
+
+    private void listUnsent() {
+        unsent.clear();
+        head = 0;
+        isStale = false;
+        waitsForSession = false;
+        waitsForNewerLeader = false;
+        for (Request request = calls.first(); request != null; request = request.next) {
+            if (request.isUnsent()) {
+                request = mustSplit(request) ? calls.split(request) : request;
+                unsent.addLong(request.token);
+            }
+        }
+    }
+
+    /** Of a batch that is answered in part only the rest is asked for: all results together may be more than the leader can send. */
+    private boolean mustSplit(Request request) {
+        return request.count() > 1 && (request.length() > batchLimit || request.isTooLarge || request.answered() > 0);
+    }
+
+    /** A request about the cluster waits for a node that knows such requests. Commands wait while the session is opened, and get their numbers here. */
+    private boolean mayLeave(Request request) {
+        if (request.kind != CallForms.SUBMIT) {
+            boolean waits = request.kind == CallForms.CLUSTER && !session.isAnswered();
+            waitsForNewerLeader |= waits;
+            return !waits;
+        }
+        if (request.number != 0 && !session.has(request.number)) {
+            if (request.isInDoubt) {
+                calls.unknown(request, Reason.FORGOTTEN);
+                return false;
+            }
+            calls.numbers().close(request.number, request.count());
+            request.number = 0;
+        }
+        if (!session.isReady()) {
+            waitsForSession = true;
+            return false;
+        }
+        if (request.number == 0 && session.isOpen()) {
+            request.number = calls.numbers().take(request.count());
+        }
+        return true;
+    }
+
+    /** A frame of replies came, and was found whole. A reply to nothing in flight is late or repeated, and ignored. */
+    public void onReplies(RepliesDecoder replies, Listener listener) {
+        for (ReplyDecoder reply = replies.reply(); reply.hasNext(); ) {
+            reply.next();
+            long token = reply.correlationId();
+            Request request = calls.find(token);
+            boolean isUsed;
+            if ((token & PROBE_MARK) == PROBE_MARK) {
+                isUsed = reply.statusRaw() == ReplyStatus.APPLIED.value()
+                        && onProbeAnswered(token, listener.firstEpoch());
+            } else {
+                isUsed = request != null
+                        && request.sentIn != NOT_SENT
+                        && request.sentIn < LOCAL_READ
+                        && onReply(request, reply, replies, listener);
+            }
+            ignoredReplies += isUsed ? 0 : 1;
+            reply.skipPayload();
+        }
+    }
+
+    private boolean onReply(Request request, ReplyDecoder reply, RepliesDecoder replies, Listener listener) {
+        int status = reply.statusRaw();
+        int offset = replies.limit() + ReplyDecoder.payloadHeaderLength();
+        int length = reply.payloadLength();
+        if (status == ReplyStatus.APPLIED.value()) {
+            results.single(replies.buffer(), offset, length);
+        } else if (status == ReplyStatus.RESULTS.value()) {
+            results.prefixed(replies.buffer(), offset, length, ResultBlock.count(replies.buffer(), offset, length));
+        } else {
+            // A code of a newer version means as much as that the node has no use for the request.
+            Reason reason = reply.reason() >= 1 && reply.reason() <= LAST_REASON
+                    ? Reason.of(reply.reason())
+                    : Reason.LEADER_LOST;
+            if (status == ReplyStatus.NOT_APPENDED.value()) {
+                onNotAppended(request, reason, listener);
+            } else {
+                onUnknown(request, reason, listener);
+            }
+            return true;
+        }
+        listener.onApplied();
+        return onApplied(request, results.at(reply.index(), reply.term(), reply.reason() != 0));
+    }
+
+    /** This node answers a request of its own process. */
+    public void onApplied(long token, ResultBlock block) {
+        Request request = calls.find(token);
+        if (request != null) {
+            onApplied(request, block);
+        }
+    }
+
+    /** As {@link #onApplied(long, ResultBlock)}. */
+    public void onNotAppended(long token, Reason reason) {
+        Request request = calls.find(token);
+        if (request != null && request.sentIn == LOCAL_READ) {
+            calls.notAppended(request, reason);
+        } else if (request != null) {
+            onNotAppended(request, reason, NOBODY);
+        }
+    }
+
+    /** As {@link #onApplied(long, ResultBlock)}. */
+    public void onUnknown(long token, Reason reason) {
+        Request request = calls.find(token);
+        if (request != null && request.sentIn == LOCAL_READ) {
+            calls.unknown(request, reason);
+        } else if (request != null) {
+            onUnknown(request, reason, NOBODY);
+        }
+    }
+
+    /** Whether a request of this process is pending. */
+    public boolean isPending(long token) {
+        return calls.find(token) != null;
+    }
+
+    /** Whether a request is pending, and takes effect once however often it is sent. */
+    public boolean isIdempotent(long token) {
+        Request request = calls.find(token);
+        return request != null && request.number != 0;
+    }
+
+    /** @return false when the results are not the next that the request waits for: a block before them was lost, and is asked for again */
+    private boolean onApplied(Request request, ResultBlock block) {
+        boolean isNext = block.isContinuation()
+                ? request.answered() > 0 && block.index() == request.nextIndex
+                : request.answered() == 0;
+        if (!isNext || block.count() == 0 || block.count() > request.unanswered()) {
+            return false;
+        }
+        calls.applied(request, block);
+        return true;
+    }
+
+    /** An entry that another leader replaced is no reason to give up commands of a session. Neither is a full queue, once they may be applied. */
+    private void onNotAppended(Request request, Reason reason, Listener listener) {
+        boolean isOnce = request.number != 0;
+        boolean isElsewhere = reason == Reason.NO_LEADER || reason == Reason.NOT_LEADER || reason == Reason.CLOSED;
+        if (!isOnce && request.answered() > 0) {
+            calls.unknown(request, Reason.LEADER_LOST);
+        } else if (reason == Reason.TOO_LARGE && request.count() > 1) {
+            request.isTooLarge = true;
+            sendAgain(request);
+        } else if (isOnce && reason == Reason.FORGOTTEN) {
+            session.onForgotten(request.number);
+            sendAgain(request);
+        } else if (isElsewhere || (isOnce && (reason == Reason.SUPERSEDED || request.isInDoubt))) {
+            sendAgain(request);
+            listener.onRefused(reason);
+        } else {
+            calls.notAppended(request, reason);
+        }
+    }
+
+    private void onUnknown(Request request, Reason reason, Listener listener) {
+        if (request.kind == CallForms.QUERY || request.number != 0) {
+            repeatIfHarmless(request);
+            listener.onRefused(Reason.NOT_LEADER);
+        } else {
+            calls.unknown(request, reason);
+        }
+    }
+
+    private void sendAgain(Request request) {
+        calls.renew(request);
+        calls.hold(request, true);
+        request.sentIn = NOT_SENT;
+        isStale = true;
+    }
+
+    /** Reading again changes nothing, and commands of a session nothing more. @return false for a request that might take effect twice */
+    private boolean repeatIfHarmless(Request request) {
+        boolean isRead = request.kind == CallForms.QUERY
+                || (request.kind == CallForms.CLUSTER
+                        && ClusterCalls.asksForMembers(request.buffer(), request.offset(), request.length()));
+        if (!isRead && request.number == 0) {
+            return false;
+        }
+        request.isInDoubt |= !isRead;
+        sendAgain(request);
+        return true;
+    }
+
+    /** Sends a request once more under the same token, by which the same leader recognizes it. */
+    private void retransmit(Request request) {
+        request.isInDoubt = true;
+        request.sentIn = REPEATED;
+        isStale = true;
+    }
+
+    /** Whether any node owes a reply. */
+    public boolean hasSent() {
+        return hasSentBefore(HERE, true);
+    }
+
+    private boolean hasSentBefore(long epoch, boolean evenRepeated) {
+        for (Request request = calls.first(); request != null; request = request.next) {
+            if (isSentBefore(epoch, request) && (evenRepeated || request.sentIn != REPEATED)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isSentBefore(long epoch, Request request) {
+        return request.sentIn != NOT_SENT && request.sentIn < Math.min(epoch, LOCAL_READ);
+    }
+
+    /** For losses, which are rare. The action may end the request that it is given. */
+    private void forEachSentBefore(long epoch, Consumer<Request> action) {
+        for (Request request = calls.first(); request != null; ) {
+            Request next = request.next;
+            if (isSentBefore(epoch, request)) {
+                action.accept(request);
+            }
+            request = next;
+        }
+    }
+
+    /** Another cluster took the place of the one that was asked so far: it may have given the name of this process's session to another. */
+    public void loseCluster() {
+        loseSentBefore(Long.MAX_VALUE);
+        if (session.isOpen()) {
+            session.onEnded(session.id());
+        }
+    }
+
+    /** What was sent in an earlier epoch is not answered any more. It is sent again where that is harmless, and else ends as unknown. */
+    public void loseSentBefore(long epoch) {
+        forEachSentBefore(epoch, request -> {
+            if (!repeatIfHarmless(request)) {
+                calls.unknown(request, Reason.LEADER_LOST);
+            }
+        });
+    }
+
+    /** What was sent in an earlier epoch may have been lost on its way, or be answered yet: what may be sent twice is sent again. */
+    public void repeatSentBefore(long epoch) {
+        forEachSentBefore(epoch, this::repeatIfHarmless);
+    }
+
+    /** Another leader would not recognize the changes and transfers that wait to be sent once more: they count as sent in that epoch. */
+    public void cancelRetransmissions(long epoch) {
+        for (Request request = calls.first(); request != null; request = request.next) {
+            if (request.sentIn == REPEATED && request.kind == CallForms.CLUSTER) {
+                request.sentIn = epoch;
+                isStale = true;
+            }
+        }
+    }
+
+    /**
+     * For a leader that answers no probes. Commands of a session that it has left unanswered for long are sent once more as they were. It drops
+     * those that it has, whose replies are still good, and takes those that were lost on their way.
+     *
+     * @return whether there are any
+     */
+    public boolean retransmitSentBefore(long epoch) {
+        boolean isAny = false;
+        for (Request request = calls.first(); request != null; request = request.next) {
+            if (isSentBefore(epoch, request) && request.number != 0) {
+                isAny = true;
+                retransmit(request);
+            }
+        }
+        return isAny;
+    }
+
+    /** Whether it is time for {@link #probe}. */
+    public boolean isProbeDue(long nowNs, long electionTimeoutNs) {
+        return probedEpoch == 0 || nowNs - probedAtNs >= electionTimeoutNs / 2;
+    }
+
+    /**
+     * Finds requests and replies that were lost although the leader stays. If a request from before the last check is unanswered, this sends a
+     * probe, which the leader answers after everything that it received before. So what is still unanswered then was lost, and a slow leader is
+     * never sent anything twice. A probe that finds no room is made up for by the next.
+     *
+     * @param epoch a new one, in which nothing was sent yet
+     */
+    public void probe(FrameSink sink, int nodeId, long epoch, long nowNs) {
+        long covered = probedEpoch;
+        probedEpoch = epoch;
+        probedAtNs = nowNs;
+        if (hasSentBefore(covered, false)) {
+            frame.sendProbe(sink, nodeId, covered << Integer.SIZE | PROBE_MARK, process);
+        }
+    }
+
+    /** A change or a transfer may still be in progress, so it is retransmitted. @return false when no such probe was sent */
+    private boolean onProbeAnswered(long correlationId, long firstEpoch) {
+        // Only the lower half of the epoch travels.
+        int age = (int) probedEpoch - (int) (correlationId >>> Integer.SIZE);
+        if (firstEpoch == 0 || age <= 0 || age >= probedEpoch) {
+            return false;
+        }
+        forEachSentBefore(probedEpoch - age, request -> {
+            if (request.sentIn < firstEpoch || repeatIfHarmless(request)) {
+                return;
+            }
+            if (request.kind == CallForms.CLUSTER) {
+                retransmit(request);
+            } else {
+                calls.unknown(request, Reason.LEADER_LOST);
+            }
+        });
+        return true;
+    }
+
+    /** Replies that answered nothing in flight. */
+    public long ignoredReplies() {
+        return ignoredReplies;
+    }
+}

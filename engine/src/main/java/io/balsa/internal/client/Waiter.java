@@ -1,0 +1,108 @@
+package io.balsa.internal.client;
+
+import io.balsa.api.Outcome;
+import io.balsa.api.Reason;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A caller that learns its outcome off the loop: through a future, or by blocking. The loop records the outcome and hands the waiter to
+ * {@link Completions}, which publishes every field.
+ */
+final class Waiter {
+    private static final int WAITING = 0;
+    private static final int DONE = 1;
+    private static final int ABANDONED = 2;
+
+    /** Next in the list of {@link Completions}. */
+    @Nullable
+    Waiter next;
+
+    private final @Nullable CompletableFuture<Outcome> future;
+    private final @Nullable Thread thread;
+    private final AtomicInteger state = new AtomicInteger(WAITING);
+
+    private byte @Nullable [] result;
+    private long index;
+    private long term;
+    private Reason reason = Reason.CLOSED;
+    private boolean isNotAppended;
+
+    /** By which the caller can ask later what became of its command. */
+    private Doubts.@Nullable Doubt doubt;
+
+    /** By which a thread that gave up can ask later. */
+    private Doubts.@Nullable Doubt late;
+
+    /** @param future null when the present thread will {@link #await} the outcome */
+    Waiter(@Nullable CompletableFuture<Outcome> future) {
+        this.future = future;
+        this.thread = future == null ? Thread.currentThread() : null;
+    }
+
+    /** Without memory for the result the outcome stays unknown. */
+    void setApplied(long index, long term, DirectBuffer source, int offset, int length) {
+        byte[] copy = new byte[length];
+        source.getBytes(offset, copy);
+        result = copy;
+        this.index = index;
+        this.term = term;
+    }
+
+    void setNotAppended(Reason why) {
+        isNotAppended = true;
+        reason = why;
+    }
+
+    void setUnknown(Reason why, Doubts.@Nullable Doubt asked) {
+        reason = why;
+        doubt = asked;
+    }
+
+    Outcome outcome() {
+        if (result != null) {
+            return new Outcome.Applied(index, term, result);
+        }
+        if (isNotAppended) {
+            return new Outcome.NotAppended(reason);
+        }
+        return doubt == null ? new Outcome.Unknown(reason) : doubt.tell(reason);
+    }
+
+    @Nullable
+    CompletableFuture<Outcome> future() {
+        return future;
+    }
+
+    /** Blocks until the outcome is known, that time has come, or the thread is interrupted. */
+    Outcome await(NanoClock clock, long untilNs, Doubts doubts) {
+        while (state.get() != DONE) {
+            long leftNs = untilNs - clock.nanoTime();
+            if (leftNs <= 0 || Thread.currentThread().isInterrupted()) {
+                Doubts.Doubt later = doubts.late();
+                late = later;
+                if (state.compareAndSet(WAITING, ABANDONED)) {
+                    return later.tell(Reason.DEADLINE);
+                }
+            }
+            LockSupport.parkNanos(this, leftNs);
+        }
+        return outcome();
+    }
+
+    /** Wakes the thread that blocks. If that has given up, it can ask for the outcome later. */
+    void wake() {
+        if (state.compareAndSet(WAITING, DONE)) {
+            LockSupport.unpark(thread);
+        } else if (late != null && doubt != null) {
+            late.follow(doubt);
+        } else if (late != null) {
+            Outcome outcome = outcome();
+            late.settle(outcome instanceof Outcome.Unknown ? new Outcome.Unknown(Reason.FORGOTTEN) : outcome);
+        }
+    }
+}

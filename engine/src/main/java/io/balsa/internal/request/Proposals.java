@@ -1,0 +1,297 @@
+package io.balsa.internal.request;
+
+import io.balsa.api.Reason;
+import io.balsa.codec.EntryType;
+import io.balsa.codec.RequestKind;
+import io.balsa.codec.RequestsDecoder;
+import io.balsa.codec.RequestsDecoder.RequestDecoder;
+import io.balsa.codec.SessionChange;
+import io.balsa.codec.SessionEntryDecoder;
+import io.balsa.codec.SessionEntryEncoder;
+import io.balsa.core.Raft;
+import io.balsa.internal.client.CallForms;
+import io.balsa.internal.client.OwnSession;
+import io.balsa.internal.client.Request;
+import io.balsa.internal.client.Sender;
+import io.balsa.internal.statemachine.Service;
+import io.balsa.node.Counter;
+import io.balsa.node.DropReason;
+import io.balsa.spi.Checksum;
+import io.balsa.spi.CommandBatch;
+import io.balsa.spi.CommandNumber;
+import java.util.concurrent.TimeUnit;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The leader's side of requests, from clients, from other members and from this process: it checks each, appends it as one entry, and notes who
+ * waits for it. Any other node refuses them. Loop thread.
+ */
+public final class Proposals implements Sender.LocalLeader {
+    /** For so many election timeouts a session waits for members that were not heard. */
+    private static final int SESSION_ELECTION_TIMEOUTS = 2;
+
+    private final Int2ObjectHashMap<DuplicateFilter> seenFrom = new Int2ObjectHashMap<>();
+    private final SessionEntryDecoder sessionRequest = new SessionEntryDecoder();
+    private final SessionEntryEncoder sessionEntry = new SessionEntryEncoder();
+    private final UnsafeBuffer sessionPayload = new UnsafeBuffer(new byte[SessionEntryEncoder.BLOCK_LENGTH]);
+    private final Checksum checksum = new Checksum();
+    private final Requester earlier = new Requester();
+
+    /** Of the request that is being handled. */
+    private final Requester from = new Requester();
+
+    private final LoopContext context;
+    private final Raft raft;
+    private final Service service;
+    private final PendingEntries pending;
+    private final Answers answers;
+    private final Queries queries;
+    private final ClusterRequests cluster;
+    private final ProbeAnswers probes;
+    private final MemberVersions versions;
+    private final StageTimes stages;
+
+    private int commandsInTurn;
+
+    /** In which a member was missed that may know no sessions. */
+    private long missedTerm;
+
+    private long missedSinceNs;
+
+    public Proposals(
+            LoopContext context,
+            Service service,
+            PendingEntries pending,
+            Answers answers,
+            Queries queries,
+            ClusterRequests cluster,
+            ProbeAnswers probes,
+            MemberVersions versions,
+            StageTimes stages) {
+        this.context = context;
+        this.raft = context.raft();
+        this.service = service;
+        this.pending = pending;
+        this.answers = answers;
+        this.queries = queries;
+        this.cluster = cluster;
+        this.probes = probes;
+        this.versions = versions;
+        this.stages = stages;
+    }
+
+    /** Requests that a member forwards. */
+    public void onMember(int member, RequestsDecoder frame) {
+        DuplicateFilter seen = seenFrom.get(member);
+        if (seen == null) {
+            seen = new DuplicateFilter();
+            seenFrom.put(member, seen);
+        }
+        onRemote(Requester.MEMBER, member, seen, frame);
+    }
+
+    /** Requests of a client that said hello. */
+    public void onClient(long link, DuplicateFilter seen, RequestsDecoder frame) {
+        onRemote(Requester.CLIENT, link, seen, frame);
+    }
+
+    private void onRemote(int kind, long source, DuplicateFilter seen, RequestsDecoder frame) {
+        for (RequestDecoder request = frame.request(); request.hasNext(); ) {
+            request.next();
+            from.set(kind, source, request.correlationId());
+            int offset = frame.limit() + RequestDecoder.payloadHeaderLength();
+            onRemote(request, seen, frame.buffer(), offset, request.payloadLength());
+            request.skipPayload();
+        }
+    }
+
+    private void onRemote(RequestDecoder request, DuplicateFilter seen, DirectBuffer payload, int offset, int length) {
+        int raw = request.kindRaw();
+        if (raw < RequestKind.SUBMIT.value() || raw > RequestKind.ONCE_BATCH.value()) {
+            // Of a newer version; no reason on the wire says that, so the sender has to find it lost.
+            context.counters().dropped(DropReason.CONTENT);
+            return;
+        }
+        RequestKind kind = request.kind();
+        if (length > context.limits().maxCommandLength() && kind != RequestKind.SESSION) {
+            answers.notAppended(from, Reason.TOO_LARGE);
+        } else if (kind == RequestKind.QUERY) {
+            query(request.timeoutMs(), payload, offset, length);
+        } else if (kind == RequestKind.PROBE) {
+            probes.take(from);
+        } else if (isBatch(kind) && !CommandBatch.isValid(payload, offset, length, checksum)) {
+            // No follower would accept the entry. The sender finds the request lost.
+            context.counters().dropped(DropReason.CONTENT);
+        } else if (isOnce(kind)
+                ? seen.isNewSending(request.session(), from.correlationId)
+                : seen.isNew(request.session(), request.sequence())) {
+            switch (kind) {
+                case CLUSTER -> cluster.takeRemote(from, request.session(), payload, offset, length);
+                case SESSION -> changeSession(payload, offset, length);
+                default -> submitRemote(kind, request.session(), request.sequence(), payload, offset, length);
+            }
+        }
+    }
+
+    /** Commands of a session that are sent twice are in the log twice, and applied once. */
+    private void submitRemote(
+            RequestKind kind, long session, long sequence, DirectBuffer payload, int offset, int length) {
+        int count = isBatch(kind) ? CommandBatch.count(payload, offset) : 1;
+        if (!raft.takesCommands() || (isBatch(kind) && raft.maxBatchLength() == 0)) {
+            // The sender asks who leads, and hears the limit with the answer.
+            answers.notAppended(from, Reason.NOT_LEADER);
+        } else if (isOnce(kind) && !service.takes(session, sequence)) {
+            answers.notAppended(from, Reason.BUSY);
+        } else if (isBatch(kind)
+                && (length > raft.maxBatchLength()
+                        || (isOnce(kind)
+                                && !service.isWithinLimit(CommandNumber.number(sequence) + count - 1, sequence)))) {
+            // The sender splits it.
+            answers.notAppended(from, Reason.TOO_LARGE);
+        } else {
+            if (stages.isDue()) {
+                stages.begin(stages.nowNs());
+            }
+            if (!appendCommands(kind, session, sequence, payload, offset, length)) {
+                answers.notAppended(from, Reason.BUSY);
+            }
+        }
+    }
+
+    @Override
+    public boolean take(Request request, long session, long sequence) {
+        from.local(request.token());
+        if (request.kind() == CallForms.CLUSTER) {
+            cluster.take(from, request.buffer(), request.offset(), request.length());
+            return true;
+        }
+        if (request.kind() == CallForms.SESSION) {
+            changeSession(request.buffer(), request.offset(), request.length());
+            return true;
+        }
+        if (stages.isDue()) {
+            stages.begin(request.calledAtNs());
+        }
+        return appendCommands(
+                request.wireKind(), session, sequence, request.buffer(), request.offset(), request.length());
+    }
+
+    private boolean appendCommands(
+            RequestKind kind, long session, long sequence, DirectBuffer payload, int offset, int length) {
+        EntryType type = switch (kind) {
+            case ONCE_BATCH -> EntryType.ONCE_BATCH;
+            case SUBMIT_BATCH -> EntryType.COMMAND_BATCH;
+            case ONCE -> EntryType.ONCE;
+            default -> EntryType.COMMAND;
+        };
+        long index = append(type, session, sequence, payload, offset, length);
+        if (index < 0) {
+            return false;
+        }
+        int count = (int) (raft.lastIndex() - index + 1);
+        commandsInTurn += count;
+        stages.framed(index);
+        context.counters()
+                .add(
+                        Counter.COMMAND_BYTES,
+                        isBatch(kind)
+                                ? length - CommandBatch.HEADER_LENGTH - count * CommandBatch.PREFIX_LENGTH
+                                : length);
+        return true;
+    }
+
+    /** Returns as {@link Raft#append} does. */
+    private long append(EntryType type, long session, long sequence, DirectBuffer payload, int offset, int length) {
+        raft.origin(session, sequence, context.clock().nowMs());
+        long index = raft.append(type, payload, offset, length);
+        if (index > 0) {
+            while (pending.lastIndex() >= index) {
+                // An entry of an earlier leadership of this node stood there. It was truncated here, but may live
+                // elsewhere.
+                answers.unknown(pending.removeLast(earlier), Reason.LEADER_LOST);
+            }
+            pending.add(index, raft.term(), from);
+        }
+        return index;
+    }
+
+    private void query(long timeoutMs, DirectBuffer payload, int offset, int length) {
+        long deadlineNs = context.clock().nowNs() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        if (!context.isLeader()) {
+            answers.notAppended(from, Reason.NOT_LEADER);
+        } else if (!queries.add(from, deadlineNs, 0, payload, offset, length)) {
+            answers.notAppended(from, Reason.BUSY);
+        }
+    }
+
+    private void changeSession(DirectBuffer payload, int offset, int length) {
+        boolean isWhole = length >= SessionEntryDecoder.BLOCK_LENGTH;
+        if (isWhole) {
+            sessionRequest.wrap(payload, offset, SessionEntryDecoder.BLOCK_LENGTH, SessionEntryDecoder.SCHEMA_VERSION);
+        }
+        int change = isWhole ? sessionRequest.changeRaw() : 0;
+        boolean isKnown = change >= SessionChange.OPEN.value() && change <= SessionChange.SETTLE.value();
+        if (!context.isLeader()) {
+            answers.notAppended(from, Reason.NOT_LEADER);
+        } else if (!isKnown || (change == SessionChange.OPEN.value() && !mayOpen())) {
+            answers.notAppended(from, isKnown && mayOpenSoon() ? Reason.BUSY : Reason.FAILED);
+        } else if (change == SessionChange.SETTLE.value()
+                && !service.maySettle(sessionRequest.session(), sessionRequest.command())) {
+            answers.notAppended(from, Reason.BUSY);
+        } else {
+            sessionEntry
+                    .wrap(sessionPayload, 0)
+                    .session(sessionRequest.session())
+                    .command(sessionRequest.command())
+                    .timeoutMs(service.sessionTimeoutMs())
+                    .change(sessionRequest.change());
+            long index = append(EntryType.SESSION, 0, 0, sessionPayload, 0, sessionPayload.capacity());
+            if (index < 0) {
+                answers.notAppended(from, index == Raft.BUSY ? Reason.BUSY : Reason.NOT_LEADER);
+            }
+        }
+    }
+
+    /**
+     * A member of an earlier release stops at the first entry about a session. So there is none before all members know sessions, unless the log
+     * began with a leader that knew them.
+     */
+    private boolean mayOpen() {
+        return service.mayOpen()
+                && (service.sessions() > 0
+                        || service.begunWith() >= OwnSession.KNOWN_FROM
+                        || versions.areAllFrom(OwnSession.KNOWN_FROM, raft));
+    }
+
+    /** A new leader has not heard every member yet. One that is away for longer must not keep commands waiting. */
+    private boolean mayOpenSoon() {
+        long nowNs = context.clock().nowNs();
+        if (missedTerm != raft.term()) {
+            missedTerm = raft.term();
+            missedSinceNs = nowNs;
+        }
+        return service.mayOpen()
+                && !versions.isAnyBefore(OwnSession.KNOWN_FROM, raft)
+                && nowNs - missedSinceNs
+                        < SESSION_ELECTION_TIMEOUTS * context.raftConfig().electionTimeoutNs();
+    }
+
+    /** Counts what this turn appended. */
+    public void endTurn() {
+        if (commandsInTurn > 0) {
+            context.counters().add(Counter.BATCHES, 1);
+            context.counters().add(Counter.COMMANDS, commandsInTurn);
+            commandsInTurn = 0;
+        }
+    }
+
+    private static boolean isBatch(RequestKind kind) {
+        return kind == RequestKind.ONCE_BATCH || kind == RequestKind.SUBMIT_BATCH;
+    }
+
+    private static boolean isOnce(RequestKind kind) {
+        return kind == RequestKind.ONCE_BATCH || kind == RequestKind.ONCE;
+    }
+}

@@ -1,0 +1,47 @@
+package io.balsa.internal.statemachine;
+
+import io.balsa.internal.statemachine.RetainedResults.Block;
+import org.jspecify.annotations.Nullable;
+
+/** Blocks of results that sessions have released, by sizes that are powers of two, so that applying commands allocates nothing. Loop thread. */
+final class BlockPool {
+    private static final int SMALLEST_BITS = 4;
+    private static final int LARGEST_BITS = 15;
+
+    /** Beyond this, blocks are left to the garbage collector. */
+    private static final int MAX_BYTES = 16 << 20;
+
+    /** What a block takes beside its results, roughly. */
+    private static final int OVERHEAD = 128;
+
+    private final @Nullable Block[] free = new Block[LARGEST_BITS + 1];
+    private int bytes;
+
+    Block take(int length) {
+        int bits = bitsFor(length);
+        if (bits > LARGEST_BITS) {
+            return new Block(length);
+        }
+        Block block = free[bits];
+        if (block == null) {
+            return new Block(1 << bits);
+        }
+        free[bits] = block.next;
+        block.next = null;
+        bytes -= OVERHEAD + block.bytes.capacity();
+        return block;
+    }
+
+    void give(Block block) {
+        int bits = bitsFor(block.bytes.capacity());
+        if (bits <= LARGEST_BITS && bytes < MAX_BYTES) {
+            block.next = free[bits];
+            free[bits] = block;
+            bytes += OVERHEAD + block.bytes.capacity();
+        }
+    }
+
+    private static int bitsFor(int length) {
+        return Integer.SIZE - Integer.numberOfLeadingZeros(Math.max(length, 1 << SMALLEST_BITS) - 1);
+    }
+}

@@ -1,0 +1,234 @@
+package io.balsa.internal.statemachine;
+
+import io.balsa.api.Command;
+import io.balsa.api.Reason;
+import io.balsa.frame.ResultBlock;
+import io.balsa.jvm.BoundedBuffer;
+import io.balsa.jvm.Interrupts;
+import io.balsa.jvm.ProcessErrors;
+import io.balsa.loop.TimeBudget;
+import io.balsa.node.Counter;
+import io.balsa.node.LoopCounters;
+import io.balsa.node.StateMachineException;
+import io.balsa.spi.CommandBatch;
+import io.balsa.spi.CommandNumber;
+import io.balsa.spi.EntryFrame;
+import io.balsa.spi.TimeStamps;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs entries and queries on the {@link Service}. The embedder's code can read its command or query and nothing beyond, an interrupt that it
+ * leaves behind is put aside, and what it throws ends the node or the query.
+ *
+ * <p>An entry takes three steps: {@link #reach} fires timers, {@link #begin} checks the session once for all commands, and {@link #next} applies
+ * them and returns a block of results, until none is left. The first and the last may take several turns. Loop thread.
+ */
+public final class GuardedStateMachine {
+    /** A block ends with the result that reaches this length, so that most blocks leave in one usual frame. */
+    private static final int BLOCK_LENGTH = 24 * 1024;
+
+    private final CommandBatch commands = new CommandBatch();
+    private final UnsafeBuffer payload = BoundedBuffer.make();
+    private final Command command = new BoundedCommand();
+    private final ResultBlock block = new ResultBlock();
+    private final ResultBlock retained = new ResultBlock();
+    private final ResultBuffer results;
+    private final Service service;
+    private final LoopCounters counters;
+    private final Interrupts interrupts;
+
+    /** Of the entry that has begun; null where it has none. */
+    private @Nullable Session session;
+
+    private boolean isRepeated;
+
+    public GuardedStateMachine(Service service, int maxResultLength, LoopCounters counters, Interrupts interrupts) {
+        this.service = service;
+        this.results = new ResultBuffer(maxResultLength);
+        this.counters = counters;
+        this.interrupts = interrupts;
+    }
+
+    /**
+     * Fires the timers that are due by the time of the next entry, as far as the turn has time for them.
+     *
+     * @return whether all have fired; else the entry must wait, and this is called again in the next turn
+     * @throws StateMachineException when one could not: the node must not go on
+     */
+    public boolean reach(EntryFrame entry, TimeBudget budget) {
+        long timeMs = TimeStamps.millis(entry.clusterTimeMs());
+        if (service.nextTimerMs() > timeMs) {
+            return true;
+        }
+        budget.beginParts();
+        try {
+            boolean isFiring;
+            do {
+                isFiring = service.reachOne(entry.index(), timeMs);
+            } while (isFiring && budget.allowsAnother());
+            return !isFiring;
+        } catch (Exception | StackOverflowError | LinkageError e) {
+            throw new StateMachineException(entry.index(), entry.term(), e);
+        } finally {
+            interrupts.putAside();
+        }
+    }
+
+    /**
+     * Begins the next entry. The commands of a session are applied all or not at all (Rule 38): when all are new. When all were applied before,
+     * their retained results are returned. Anything between is a late copy of a batch that its sender has split or given up.
+     *
+     * @return why the entry is skipped; null when {@link #next} follows
+     * @throws StateMachineException when the time could not be reset: the node must not go on
+     */
+    public @Nullable Reason begin(EntryFrame entry) {
+        try {
+            service.enter(entry);
+        } catch (Exception | StackOverflowError | LinkageError e) {
+            throw new StateMachineException(entry.index(), entry.term(), e);
+        } finally {
+            interrupts.putAside();
+        }
+        session = null;
+        isRepeated = false;
+        if (entry.isOnce()) {
+            Session known = service.touch(entry.session());
+            if (known == null) {
+                return Reason.FORGOTTEN;
+            }
+            long first = CommandNumber.number(entry.sequence());
+            known.results.release(CommandNumber.lowest(entry.sequence()));
+            isRepeated = !known.results.areNew(first, entry.indexCount());
+            if (isRepeated && !known.results.areKept(first, entry.indexCount())) {
+                return Reason.DEADLINE;
+            }
+            session = known;
+        }
+        service.remaining(entry.indexCount());
+        return null;
+    }
+
+    /**
+     * Applies the next commands of the entry that has begun: one, and more up to {@code most} while the turn has time.
+     *
+     * @return their results, valid until the next call
+     * @throws StateMachineException when a command could not be applied: the node must not go on
+     */
+    public ResultBlock next(EntryFrame entry, int most, TimeBudget budget) {
+        int done = entry.indexCount() - service.remaining();
+        long number = CommandNumber.number(entry.sequence()) + done;
+        if (session != null && isRepeated) {
+            block.firstOf(session.results.recall(number, retained), service.remaining(), Integer.MAX_VALUE);
+            block.at(block.index(), block.term(), done > 0);
+        } else if (entry.isOnce() || entry.isCommand()) {
+            int count = apply(entry, done, most, budget);
+            block.prefixed(results.bytes(), 0, results.end(), count).at(entry.index() + done, entry.term(), done > 0);
+            if (session != null) {
+                session.results.keep(number, block);
+            }
+        } else {
+            service.applyOther(entry, results.reset());
+            block.single(results.bytes(), 0, results.end()).at(entry.index(), entry.term(), false);
+        }
+        service.remaining(service.remaining() - block.count());
+        return block;
+    }
+
+    /** The only loop that a replica runs for each command. @return how many it applied */
+    private int apply(EntryFrame entry, int done, int most, TimeBudget budget) {
+        commands.wrap(entry);
+        for (int i = 0; i < done; i++) {
+            commands.next();
+        }
+        results.reset();
+        int limit = Math.min(most, service.remaining());
+        int count = 0;
+        try {
+            do {
+                commands.next();
+                payload.wrap(commands.buffer(), commands.offset(), commands.length());
+                service.apply(command, results.beginPrefixed());
+                results.endPrefixed();
+                interrupts.putAside();
+            } while (++count < limit && results.end() < BLOCK_LENGTH && budget.allowsAnother());
+        } catch (Exception | StackOverflowError | LinkageError e) {
+            interrupts.putAside();
+            throw new StateMachineException(commands.index(), entry.term(), e);
+        }
+        return count;
+    }
+
+    /** A query changes nothing, so one that fails concerns its caller and not the node. @return why it failed, or null */
+    public @Nullable Reason query(DirectBuffer query, int offset, int length, ResultBuffer result) {
+        payload.wrap(query, offset, length);
+        try {
+            service.query(payload, 0, length, result);
+            return null;
+        } catch (ResultBuffer.ResultTooLongException e) {
+            counters.add(Counter.QUERY_FAILURES, 1);
+            return Reason.TOO_LARGE;
+        } catch (Throwable e) {
+            // The caller goes on to the next node, which must not end of it too.
+            ProcessErrors.rethrow(e);
+            counters.queryFailed(e);
+            return Reason.FAILED;
+        } finally {
+            interrupts.putAside();
+        }
+    }
+
+    /** The state that entries and queries run on. */
+    public Service service() {
+        return service;
+    }
+
+    /** A command as the state machine sees it: its buffer holds the payload and nothing of the log around it. */
+    private final class BoundedCommand implements Command {
+        @Override
+        public long index() {
+            return commands.index();
+        }
+
+        @Override
+        public long term() {
+            return commands.term();
+        }
+
+        @Override
+        public long clusterTimeMs() {
+            return commands.clusterTimeMs();
+        }
+
+        @Override
+        public long session() {
+            return commands.session();
+        }
+
+        @Override
+        public long sequence() {
+            return commands.sequence();
+        }
+
+        @Override
+        public DirectBuffer buffer() {
+            return payload;
+        }
+
+        @Override
+        public int offset() {
+            return 0;
+        }
+
+        @Override
+        public int length() {
+            return payload.capacity();
+        }
+
+        @Override
+        public String toString() {
+            return commands.toString();
+        }
+    }
+}

@@ -1,0 +1,301 @@
+package io.balsa.internal.statemachine;
+
+import io.balsa.frame.ResultBlock;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The results of one session's commands by their numbers, from the lowest that its client may ask for again. They are kept in the blocks in which
+ * they were made. Where blocks end differs between replicas, so nothing replicated depends on it: a snapshot lists single commands. Loop thread.
+ */
+final class RetainedResults {
+    /** In a snapshot, instead of the length of a result: the command was not applied, and never will be. */
+    private static final int NEVER = -1;
+
+    private static final int MOST_NUMBERS = 1 << 26;
+    private static final int COMMAND_LENGTH = 3 * Long.BYTES + Integer.BYTES;
+    private static final int FIRST_SLOTS = 4;
+
+    private final BlockPool pool;
+
+    /** From {@link #head} to before {@link #tail}, in the order of their numbers. */
+    private @Nullable Block[] blocks = new Block[FIRST_SLOTS];
+
+    private int head;
+    private int tail;
+
+    /** Blocks that came after one with higher numbers, as retries do. */
+    private @Nullable TreeMap<Long, Block> late;
+
+    private long lowest = 1;
+    private long highest;
+    private long resultBytes;
+
+    /** Commands with consecutive numbers and indexes, and their results as a {@link ResultBlock} lays them out. */
+    static final class Block {
+        final UnsafeBuffer bytes;
+
+        /** In the pool. */
+        @Nullable
+        Block next;
+
+        private long first;
+        private int count;
+        private long index;
+        private long term;
+        private int length;
+
+        Block(int capacity) {
+            bytes = new UnsafeBuffer(new byte[capacity]);
+        }
+
+        private long end() {
+            return first + count;
+        }
+
+        private int resultBytes() {
+            return count == 1 ? Math.max(0, length) : length - count * ResultBlock.PREFIX_LENGTH;
+        }
+
+        private ResultBlock from(long number, ResultBlock view) {
+            view.at(index, term, false);
+            return (count == 1 ? view.single(bytes, 0, Math.max(0, length)) : view.prefixed(bytes, 0, length, count))
+                    .skip((int) (number - first));
+        }
+    }
+
+    RetainedResults(BlockPool pool) {
+        this.pool = pool;
+    }
+
+    /** Of the blocks that are held. */
+    long resultBytes() {
+        return resultBytes;
+    }
+
+    /** Whether no more than {@code most} bytes of results are left once those before a number are released. */
+    boolean fitsAfterRelease(long from, long most) {
+        long bytes = resultBytes;
+        for (int i = head; i < tail && bytes > most && at(i).end() <= from; i++) {
+            bytes -= at(i).resultBytes();
+        }
+        if (late != null) {
+            for (Block block : late.headMap(from).values()) {
+                bytes -= block.end() <= from ? block.resultBytes() : 0;
+            }
+        }
+        return bytes <= most;
+    }
+
+    /** The client asks for no lower number any more. */
+    void release(long from) {
+        if (from <= lowest) {
+            return;
+        }
+        lowest = from;
+        highest = Math.max(highest, from - 1);
+        while (head < tail && at(head).end() <= from) {
+            drop(at(head));
+            blocks[head++] = null;
+        }
+        while (late != null
+                && Objects.requireNonNull(late.firstEntry()).getValue().end() <= from) {
+            drop(Objects.requireNonNull(late.pollFirstEntry()).getValue());
+            late = late.isEmpty() ? null : late;
+        }
+    }
+
+    private void drop(Block block) {
+        resultBytes -= block.resultBytes();
+        pool.give(block);
+    }
+
+    /** Whether nothing is known of any of these commands, so that they are to be applied. */
+    boolean areNew(long first, int count) {
+        if (first > highest) {
+            return true;
+        }
+        Block nearest = floor(first + count - 1);
+        return first >= lowest && (nearest == null || nearest.end() <= first);
+    }
+
+    /** Whether the results of all these commands are known. */
+    boolean areKept(long first, int count) {
+        long number = first;
+        while (number < first + count) {
+            Block block = floor(number);
+            if (number < lowest || block == null || block.end() <= number || block.length == NEVER) {
+                return false;
+            }
+            number = block.end();
+        }
+        return true;
+    }
+
+    /** Shows results from a number on, which {@link #areKept}: at least one, and more as far as its block goes. */
+    ResultBlock recall(long number, ResultBlock view) {
+        return Objects.requireNonNull(floor(number)).from(number, view);
+    }
+
+    /** Whether a command is one of the first {@code most} that the client may ask for. */
+    boolean isAmong(int most, long number) {
+        return number - lowest < most;
+    }
+
+    /** Whether the client said that it asks no more. */
+    boolean isReleased(long number) {
+        return number < lowest;
+    }
+
+    /** The block that begins at the highest number up to this one. */
+    private @Nullable Block floor(long number) {
+        int low = head;
+        int high = tail;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (at(middle).first <= number) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        Block inOrder = low == head ? null : at(low - 1);
+        Map.Entry<Long, Block> other = late == null ? null : late.floorEntry(number);
+        return other != null && (inOrder == null || other.getKey() > inOrder.first) ? other.getValue() : inOrder;
+    }
+
+    private Block at(int slot) {
+        return Objects.requireNonNull(blocks[slot]);
+    }
+
+    /** Remembers the results of new commands, from that number on. */
+    void keep(long first, ResultBlock results) {
+        Block block = pool.take(results.length());
+        block.bytes.putBytes(0, results.buffer(), results.offset(), results.length());
+        block.length = results.length();
+        add(block, first, results.count(), results.index(), results.term());
+    }
+
+    /** A new command is never to be applied. */
+    void refuse(long number, long index, long term) {
+        Block block = pool.take(0);
+        block.length = NEVER;
+        add(block, number, 1, index, term);
+    }
+
+    private void add(Block block, long first, int count, long index, long term) {
+        block.first = first;
+        block.count = count;
+        block.index = index;
+        block.term = term;
+        resultBytes += block.resultBytes();
+        highest = Math.max(highest, block.end() - 1);
+        if (head < tail && at(tail - 1).first > first) {
+            late = late == null ? new TreeMap<>() : late;
+            late.put(first, block);
+            return;
+        }
+        if (tail == blocks.length) {
+            moveTo(2 * (tail - head) > blocks.length ? new Block[2 * blocks.length] : blocks);
+        }
+        blocks[tail++] = block;
+    }
+
+    private void moveTo(@Nullable Block[] slots) {
+        int used = tail - head;
+        System.arraycopy(blocks, head, slots, 0, used);
+        Arrays.fill(slots, used, slots.length, null);
+        blocks = slots;
+        head = 0;
+        tail = used;
+    }
+
+    /** Gives back slots that the client needed earlier. Now and then. */
+    void trim() {
+        int enough = Math.max(FIRST_SLOTS, 2 * (tail - head));
+        if (blocks.length > 2 * enough) {
+            moveTo(new Block[enough]);
+        }
+    }
+
+    private List<Block> inOrder() {
+        List<Block> all = new ArrayList<>(tail - head);
+        for (int i = head; i < tail; i++) {
+            all.add(at(i));
+        }
+        if (late != null) {
+            all.addAll(late.values());
+            all.sort(Comparator.comparingLong(block -> block.first));
+        }
+        return all;
+    }
+
+    /** Most bytes that {@link #write} takes. */
+    long maxLength() {
+        return 2 * Long.BYTES + Integer.BYTES + (long) commands(inOrder()) * COMMAND_LENGTH + resultBytes;
+    }
+
+    private int commands(List<Block> all) {
+        return all.stream()
+                .mapToInt(block -> (int) (block.end() - Math.max(block.first, lowest)))
+                .sum();
+    }
+
+    /** In the order of the numbers, so that all replicas write the same. */
+    void write(ByteBuffer into) {
+        List<Block> all = inOrder();
+        into.putLong(lowest).putLong(highest).putInt(commands(all));
+        ResultBlock rest = new ResultBlock();
+        ResultBlock one = new ResultBlock();
+        for (Block block : all) {
+            long number = Math.max(block.first, lowest);
+            for (block.from(number, rest); number < block.end(); rest.skip(1), number++) {
+                one.firstOf(rest, 1, 0);
+                into.putLong(number).putLong(one.index()).putLong(one.term());
+                into.putInt(block.length == NEVER ? NEVER : one.length());
+                one.buffer().getBytes(one.offset(), into, one.length());
+            }
+        }
+    }
+
+    /**
+     * Reads what {@link #write} wrote, before anything else is done.
+     *
+     * @throws java.nio.BufferUnderflowException when these bytes are no commands; so does an {@link IllegalArgumentException} say
+     */
+    void read(ByteBuffer from) {
+        lowest = from.getLong();
+        long highestThen = from.getLong();
+        int commands = from.getInt();
+        for (int i = 0; i < commands; i++) {
+            readCommand(from);
+        }
+        highest = highestThen;
+    }
+
+    private void readCommand(ByteBuffer from) {
+        long number = from.getLong();
+        long index = from.getLong();
+        long term = from.getLong();
+        int length = from.getInt();
+        if (length < NEVER
+                || length > from.remaining()
+                || number <= highest
+                || number < lowest
+                || number - lowest > MOST_NUMBERS) {
+            throw new IllegalArgumentException("command " + number + " with a result of " + length + " bytes");
+        }
+        Block block = pool.take(Math.max(0, length));
+        block.bytes.putBytes(0, from, Math.max(0, length));
+        block.length = length;
+        add(block, number, 1, index, term);
+    }
+}
