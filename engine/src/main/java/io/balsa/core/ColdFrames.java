@@ -28,6 +28,7 @@ final class ColdFrames {
         final UnsafeBuffer frames = new UnsafeBuffer(0, 0);
         long nextIndex;
         long lastIndex;
+        long indexCount;
         int length;
         int offset;
 
@@ -39,6 +40,7 @@ final class ColdFrames {
             length = count;
             nextIndex = first;
             lastIndex = last;
+            indexCount = last - first + 1;
             offset = 0;
         }
 
@@ -132,6 +134,11 @@ final class ColdFrames {
                                         .frameLength()
                         <= maxBytes);
         return last;
+    }
+
+    /** Bytes that so many indexes take, if they are like those that are here; 0 when none are. */
+    long estimateBytes(long indexes) {
+        return present.length == 0 ? 0 : (long) ((double) indexes * present.length / present.indexCount);
     }
 
     int runEntries() {

@@ -152,7 +152,7 @@ final class Follower extends Role {
 
     private void take(AppendEntriesDecoder append, long prevIndex) {
         if (state.incoming.hasBatches()) {
-            state.log.onBatches();
+            state.log.requireBatches();
         }
         boolean isTakenWhole = prevIndex == state.log.lastIndex() && state.log.appendAll(state.incoming);
         long lastVerified = isTakenWhole ? state.log.lastIndex() : takeOneByOne(prevIndex);

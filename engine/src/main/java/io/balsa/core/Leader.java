@@ -50,7 +50,7 @@ final class Leader extends Role {
         progress = new ProgressTracker(state.nodeId, state.config);
         replicator = new Replicator(state, progress, reads);
         transfer = new Transfer(state, progress);
-        reconfiguration = new Reconfiguration(state, progress, transfer, reads);
+        reconfiguration = new Reconfiguration(state, progress, transfer, reads, replicator);
         lease = new Lease(state, progress);
         naming = new HistoryNaming(state);
     }
@@ -62,8 +62,8 @@ final class Leader extends Role {
             state.log.beginHistory(HistoryId.tentative(state.drawName()), state.term());
         }
         progress.reset(state.membership(), state.log.lastIndex(), state.nowNs());
-        replicator.beginLeadership();
         openingIndex = state.configurations.isFromLog() ? appendNoOp() : reconfiguration.append(state.membership());
+        replicator.beginLeadership();
         journalProgress = state.log.durablePosition();
         journalSeenNs = state.nowNs();
         journalStalledNs = 0;
@@ -183,6 +183,7 @@ final class Leader extends Role {
         }
         peer.onHeard(state.nowNs(), reply.readRound());
         peer.version = reply.actingVersion();
+        peer.hasReplied = true;
         peer.storesBatches = reply.storesBatchesRaw() == BooleanType.TRUE.value();
         replicator.considerBatches();
         if (peer.roundTrip().onReply(replyTo, state.nowNs())) {
@@ -240,6 +241,7 @@ final class Leader extends Role {
             count();
         }
         reconfiguration.poll();
+        replicator.considerBatches();
         if (state.history.id() == HistoryId.UNNAMED) {
             naming.poll(progress.all());
         }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Learners {
     private final RaftState state;
     private final ProgressTracker progress;
+    private final Replicator replicator;
     private final List<Learner> learners = new ArrayList<>();
     private long sinceNs;
     private boolean needLaterRelease;
@@ -32,9 +33,10 @@ final class Learners {
         }
     }
 
-    Learners(RaftState state, ProgressTracker progress) {
+    Learners(RaftState state, ProgressTracker progress, Replicator replicator) {
         this.state = state;
         this.progress = progress;
+        this.replicator = replicator;
     }
 
     /** These begin to catch up. Nobody else does any more. {@code leavesLearners}: whether the configuration will have any. */
@@ -103,6 +105,11 @@ final class Learners {
         return needLaterRelease && wasHeard(peer) && peer.version < Members.GENERATIONS_FROM;
     }
 
+    /** It would stop at the next batch entry (Rule 37). */
+    private boolean lacksBatches(Progress peer) {
+        return peer.hasReplied && !peer.storesBatches && replicator.maxBatchLength() > 0;
+    }
+
     /** Why they are given up, or null. */
     @Nullable
     ClusterRefusal failure() {
@@ -112,7 +119,7 @@ final class Learners {
             if (peer != null && nowNs - peer.heardAtNs() > patienceNs(peer)) {
                 return ClusterRefusal.SILENT_MEMBER;
             }
-            if (peer != null && isTooEarly(peer)) {
+            if (peer != null && (isTooEarly(peer) || lacksBatches(peer))) {
                 return ClusterRefusal.EARLIER_RELEASE;
             }
         }

@@ -25,6 +25,8 @@ final class Progress {
     int version;
     /** Whether it said in this leadership that it takes batch entries. */
     boolean storesBatches;
+    /** In this leadership. */
+    boolean hasReplied;
 
     /** How often it was to lead for its priority, and has not led since. Outlives a leadership. */
     int vainPreferences;
@@ -60,6 +62,7 @@ final class Progress {
     /** The member takes part from now on: nothing is known of it but that it has {@link #heardAtNs one timeout} to answer. */
     void reset(long lastIndex, long nowNs) {
         storesBatches = false;
+        hasReplied = false;
         matchIndex = 0;
         sentCommit = 0;
         sentRound = 0;

@@ -245,7 +245,7 @@ public final class Raft {
 
     /** The state machine, or its snapshot, has had a batch entry: every member takes them (Rule 37). */
     public void onBatchApplied() {
-        state.log.onBatches();
+        state.log.onBatchApplied();
     }
 
     /** Longest batch that the leader takes, as far as this node knows; 0 while it takes only single commands. */

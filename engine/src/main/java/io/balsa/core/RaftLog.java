@@ -23,6 +23,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * when {@link #persist} is called, once a turn, and become durable when the journal says so.
  */
 final class RaftLog {
+    private static final long NO_BATCH = Long.MAX_VALUE;
+
     private final Journal journal;
     private final History history;
     private final LogTail tail;
@@ -44,7 +46,8 @@ final class RaftLog {
     /** Something was written since the journal was last told to make all durable. */
     private boolean isFlushOwed;
 
-    private boolean hasBatches;
+    /** A batch entry is known to be here as long as the log has this index; {@link #NO_BATCH} while none is. */
+    private long batchIndex = NO_BATCH;
 
     RaftLog(Journal journal, RaftConfig config, History history) {
         Recovered recovered = journal.recovered();
@@ -171,7 +174,7 @@ final class RaftLog {
         int at = tail.claim(frameLength, count, writtenIndex + 1);
         long index = lastIndex + 1;
         lastIndex += count;
-        hasBatches |= isBatch;
+        noteBatch(isBatch);
         writer.begin(target, at, type, index, term, length);
         target.putBytes(at + EntryFrame.HEADER_LENGTH, payload, offset, length);
         writer.finish(target, at, frameLength);
@@ -185,6 +188,7 @@ final class RaftLog {
         Check.that(frame.index() == lastIndex + 1, "the log has no gap", frame.index(), lastIndex + 1);
         int at = tail.claim(frameLength, frame.indexCount(), writtenIndex + 1);
         lastIndex = frame.lastIndex();
+        noteBatch(frame.isBatch());
         tail.buffer().putBytes(at, frame.buffer(), frame.frameOffset(), frameLength);
         terms.append(frame.index(), frame.term());
         reachTime(frame.clusterTimeMs());
@@ -201,27 +205,42 @@ final class RaftLog {
         }
         terms.append(lastIndex + 1, batch.lastTerm());
         lastIndex = batch.lastIndexOf(batch.count() - 1);
+        noteBatch(batch.hasBatches());
         reachTime(batch.latestTimeMs());
         return true;
+    }
+
+    private void noteBatch(boolean wasAppended) {
+        if (wasAppended && batchIndex == NO_BATCH) {
+            batchIndex = lastIndex;
+        }
     }
 
     boolean storesBatches() {
         return journal.storesBatches();
     }
 
-    /** Whether a leader of this cluster is known to have written a batch entry (Rule 37). */
+    /**
+     * Whether this log is known to have a batch entry, or to have had a committed one (Rule 37). One that was truncated does not count: a later
+     * leader without it may have added a member that takes none.
+     */
     boolean hasBatches() {
-        return hasBatches;
+        return batchIndex != NO_BATCH;
+    }
+
+    /** A batch entry was committed. */
+    void onBatchApplied() {
+        requireBatches();
+        batchIndex = 0;
     }
 
     /** @throws JournalException when the journal cannot take what the cluster writes from now on */
-    void onBatches() {
+    void requireBatches() {
         if (!journal.storesBatches()) {
             throw new JournalException("the cluster writes batch entries, and the journal of this node, "
                     + journal.getClass().getName()
                     + ", does not store them: use one whose storesBatches() is true, as the other members do");
         }
-        hasBatches = true;
     }
 
     private void requireRoom(int frameLength) {
@@ -238,6 +257,7 @@ final class RaftLog {
         terms.truncateFrom(index);
         tail.truncateFrom(index);
         lastIndex = index - 1;
+        batchIndex = index <= batchIndex ? NO_BATCH : batchIndex;
         if (index <= writtenIndex) {
             wrote(journal.truncateFrom(index));
             writtenIndex = index - 1;
@@ -265,6 +285,7 @@ final class RaftLog {
         wrote(journal.beginAfter(head));
         flush();
         marks.clear();
+        batchIndex = batchIndex == 0 ? 0 : NO_BATCH;
         terms.truncateFrom(0);
         terms.append(head.index(), head.term());
         tail.beginAfter(head.index());

@@ -45,11 +45,12 @@ final class Reconfiguration {
     private long decidedTerm;
     private long settledIndex;
 
-    Reconfiguration(RaftState state, ProgressTracker progress, Transfer transfer, ReadRounds rounds) {
+    Reconfiguration(
+            RaftState state, ProgressTracker progress, Transfer transfer, ReadRounds rounds, Replicator replicator) {
         this.state = state;
         this.progress = progress;
         this.transfer = transfer;
-        this.learners = new Learners(state, progress);
+        this.learners = new Learners(state, progress, replicator);
         this.quorumCheck = new QuorumCheck(state, progress, rounds);
         this.readmission = new Readmission(state, progress, quorumCheck);
     }

@@ -1,9 +1,13 @@
 package io.balsa.core;
 
+import io.balsa.api.PeerState;
 import io.balsa.api.RoleName;
 
-/** How far a leader's entries got, and how fast, for who measures it; -1 on any other node. Called as {@link Raft} is. */
+/** How far a leader's entries got, and how fast; -1 on any other node, unless noted. Called as {@link Raft} is. */
 public final class Replication {
+    /** Version of the schema from which on a member copes with the offer of a snapshot that it does not need. */
+    private static final int OPTIONAL_SNAPSHOTS_FROM = 6;
+
     private final Roles roles;
 
     Replication(Roles roles) {
@@ -23,6 +27,17 @@ public final class Replication {
     /** Nanoseconds that a member takes to acknowledge an append, its disk included; -1 also when not known. */
     public long roundTripNs(int member) {
         return isLeader() ? roles.leader.roundTripNs(member) : -1;
+    }
+
+    /**
+     * An estimate of the bytes of log that a snapshot up to {@code index} would spare a member, from the entries that were read for it last.
+     * 0 unless it agrees with this log and is sent entries that have left memory, and for a member of an earlier release.
+     */
+    public long bytesSparedBySnapshot(int member, long index) {
+        Progress peer = isLeader() ? roles.leader.progress().find(member) : null;
+        return peer == null || peer.state() != PeerState.REPLICATE || peer.version < OPTIONAL_SNAPSHOTS_FROM
+                ? 0
+                : peer.cold().estimateBytes(Math.max(0, index + 1 - peer.nextIndex()));
     }
 
     private boolean isLeader() {

@@ -31,9 +31,12 @@ final class Replicator {
         considerBatches();
     }
 
-    /** Rule 37: the first batch entry is written only once every member has said that it takes them. Senders rely on that for the rest of the term. */
+    /**
+     * Rule 37: the first batch entry is written only once every member has said that it takes them. Senders rely on that for the rest of the term.
+     * The configuration has to be committed: else a truncation could bring back a member that was not asked.
+     */
     void considerBatches() {
-        if (!haveAllAgreedToBatches) {
+        if (!haveAllAgreedToBatches && state.configurations.index() <= state.commitIndex()) {
             boolean all = state.log.storesBatches();
             for (Progress peer : progress.all()) {
                 all &= peer.storesBatches;

@@ -14,6 +14,7 @@ class CoreUnderFaultsTest {
     void staysSafeUnderFaultsAndSettlesAfterThem(int size) {
         long reads = 0;
         long coldReads = 0;
+        long batches = 0;
         for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
             FaultyCluster cluster = new FaultyCluster(seed, size);
             try {
@@ -31,7 +32,9 @@ class CoreUnderFaultsTest {
                     .isPositive();
             reads += cluster.readsAnswered;
             coldReads += cluster.coldReads;
+            batches += cluster.batches;
         }
+        assertThat(batches).as("batches were appended").isPositive();
         assertThat(reads).as("reads were answered").isPositive();
         assertThat(coldReads > 0 || size == 1).as("cold reads happened").isTrue();
     }

@@ -4,6 +4,7 @@ import io.balsa.codec.EntryType;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -21,7 +22,7 @@ final class DiskImage {
         record Beginning(long after, long term) implements Write {}
     }
 
-    /** Entries from {@code first}. */
+    /** For each index from {@code first}, the entry that covers it. */
     private final List<byte[]> entries = new ArrayList<>();
 
     private long first = 1;
@@ -32,8 +33,13 @@ final class DiskImage {
     void apply(Write write) {
         switch (write) {
             case Write.Frames frames -> add(frames.bytes());
-            case Write.Truncate truncate ->
+            case Write.Truncate truncate -> {
+                long edge = truncate.from() > last()
+                        ? truncate.from()
+                        : entryAt(truncate.from()).index();
+                Check.that(edge == truncate.from(), "a batch is truncated whole", truncate.from(), edge);
                 entries.subList((int) (truncate.from() - first), entries.size()).clear();
+            }
             case Write.Purge purge -> {
                 termBeforeFirst = entryAt(purge.before() - 1).term();
                 entries.subList(0, (int) (purge.before() - first)).clear();
@@ -65,7 +71,7 @@ final class DiskImage {
             Check.that(frame.index() == last() + 1, "the journal has no gap", frame.index(), last());
             byte[] copy = new byte[frame.frameLength()];
             buffer.getBytes(at, copy);
-            entries.add(copy);
+            entries.addAll(Collections.nCopies(frame.indexCount(), copy));
         }
     }
 

@@ -35,6 +35,7 @@ final class FaultyCluster {
     long readsAnswered;
     long changesBegun;
     long coldReads;
+    long batches;
     private final long[] clockOffsetsNs;
     private final double[] clockRates;
 

@@ -39,6 +39,7 @@ final class FaultyNode implements Transport, JournalEvents, RaftObserver {
         NodeIdentity identity = new NodeIdentity("test", 0, id);
         raft = new Raft(new Setup(
                 identity, cluster.initialMembersOf(id), cluster.config, journal, this, cluster.random::nextLong, this));
+        raft.limitBatches(1 << 10);
         checkedCommit = raft.commitIndex();
         lastTerm = raft.term();
     }
@@ -79,9 +80,14 @@ final class FaultyNode implements Transport, JournalEvents, RaftObserver {
 
     private void serve(long localNs) {
         for (int i = cluster.random.nextInt(3); i > 0; i--) {
-            UnsafeBuffer payload = new UnsafeBuffer(new byte[cluster.random.nextInt(100)]);
+            int length = cluster.random.nextInt(100);
+            boolean isBatch = length % 2 == 0 && raft.maxBatchLength() > 0;
+            UnsafeBuffer payload = new UnsafeBuffer(
+                    isBatch ? Message.Entry.batch(1, 1, 1 + length / 10).bytes() : new byte[length]);
             raft.origin(id, ++cluster.sequence, cluster.nowNs);
-            raft.append(EntryType.COMMAND, payload, 0, payload.capacity());
+            long index =
+                    raft.append(isBatch ? EntryType.COMMAND_BATCH : EntryType.COMMAND, payload, 0, payload.capacity());
+            cluster.batches += isBatch && index > 0 ? 1 : 0;
         }
         if (cluster.changesMembers && cluster.random.nextInt(50) == 0) {
             changeMembersOrLeader();

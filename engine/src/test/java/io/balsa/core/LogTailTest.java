@@ -2,6 +2,7 @@ package io.balsa.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.EntryType;
@@ -9,6 +10,7 @@ import io.balsa.frame.AppendBatch;
 import io.balsa.frame.Envelope;
 import io.balsa.spi.EntryFrame;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -106,6 +108,77 @@ class LogTailTest {
         }
     }
 
+    /** As above, with entries that cover many indexes: every index leads to its entry, and only whole entries come and go. */
+    @Test
+    void agreesWithAMapOfBatches() {
+        for (long seed = 0; seed < 60; seed++) {
+            Random random = new Random(seed);
+            long last = random.nextInt(3) * (1L << 33);
+            LogTail tail = new LogTail(4 * CAPACITY, 1 << 1 + random.nextInt(6), last);
+            TreeMap<Long, Message.Entry> model = new TreeMap<>();
+            for (int step = 1; step <= 100; step++) {
+                if (random.nextInt(8) > 0 || model.isEmpty()) {
+                    Message.Entry entry = random.nextInt(3) == 0
+                            ? Message.Entry.command(last + 1, step)
+                            : Message.Entry.batch(last + 1, step, 1 + random.nextInt(random.nextBoolean() ? 3 : 20));
+                    put(tail, entry, random.nextBoolean());
+                    model.put(entry.index(), entry);
+                    last += entry.indexCount();
+                } else {
+                    long from = model.floorKey(Math.max(model.firstKey(), last - random.nextInt(25)));
+                    tail.truncateFrom(from);
+                    model.tailMap(from, true).clear();
+                    last = from - 1;
+                }
+                assertThat(tail.contains(last + 1)).isFalse();
+                assertThat(tail.firstIndex() == last + 1 || model.containsKey(tail.firstIndex()))
+                        .isTrue();
+                if (tail.firstIndex() <= last) {
+                    compareBatches(tail, model, random.nextLong(tail.firstIndex(), last + 1), random.nextInt(CAPACITY));
+                }
+            }
+        }
+    }
+
+    private static void put(LogTail tail, Message.Entry entry, boolean asReceived) {
+        Message.Append append =
+                Message.Append.of(entry.term()).after(entry.index() - 1, 0).with(List.of(entry));
+        AppendBatch batch = received(append);
+        long stays = tail.firstIndexAfter(batch.length());
+        if (!asReceived || !tail.putAll(batch, Long.MAX_VALUE)) {
+            putOneByOne(tail, batch);
+        }
+        assertThat(tail.firstIndex()).isEqualTo(stays);
+    }
+
+    private void compareBatches(LogTail tail, TreeMap<Long, Message.Entry> model, long from, int maxBytes) {
+        for (Message.Entry entry : model.tailMap(tail.firstIndex()).values()) {
+            for (long index = entry.index(); index < entry.index() + entry.indexCount(); index++) {
+                assertEquals(entry.index(), tail.entryAt(index, view).index());
+                assertEquals(tail.bytesFrom(entry.index()), tail.bytesFrom(index));
+            }
+        }
+        long last = tail.run(from, maxBytes);
+        int end = tail.runOffset() + tail.runLength();
+        assertThat(Wire.entries(tail.buffer(), tail.runOffset(), end))
+                .isEqualTo(
+                        List.copyOf(model.subMap(model.floorKey(from), last + 1).values()))
+                .hasSize(tail.runEntries());
+        assertThat(tail.entryAt(last, view).lastIndex()).isEqualTo(last);
+        assertThat(tail.runLength() <= maxBytes || tail.runEntries() == 1).isTrue();
+        if (tail.contains(last + 1) && tail.offsetOf(last + 1) == end) {
+            assertThat(tail.runLength() + tail.entryAt(last + 1, view).frameLength())
+                    .isGreaterThan(maxBytes);
+        }
+    }
+
+    @Test
+    void refusesToTruncateInsideABatch() {
+        LogTail tail = new LogTail(CAPACITY, ENTRIES, 0);
+        put(tail, Message.Entry.batch(1, 1, 3), false);
+        assertThatThrownBy(() -> tail.truncateFrom(2)).isInstanceOf(BrokenInvariantException.class);
+    }
+
     /** The newest entries stay as long as bytes and slots allow: a small one pushes out no more than it must. */
     @Test
     void pushesOutOnlyWhatItMust() {
@@ -159,7 +232,11 @@ class LogTailTest {
     private static AppendBatch batchAfter(long index, int count) {
         long[] terms = new long[count];
         Arrays.fill(terms, 1);
-        byte[] frame = Wire.encode(2, 1, Message.Append.of(1).after(index, 1).entries(terms));
+        return received(Message.Append.of(1).after(index, 1).entries(terms));
+    }
+
+    private static AppendBatch received(Message.Append message) {
+        byte[] frame = Wire.encode(2, 1, message);
         AppendEntriesDecoder append = new AppendEntriesDecoder();
         append.wrap(
                 new UnsafeBuffer(frame),
@@ -173,7 +250,7 @@ class LogTailTest {
 
     private static void putOneByOne(LogTail tail, AppendBatch batch) {
         for (EntryFrame entry = batch.first(); entry != null; entry = batch.next(entry)) {
-            int at = tail.claim(entry.frameLength(), 1, Long.MAX_VALUE);
+            int at = tail.claim(entry.frameLength(), entry.indexCount(), Long.MAX_VALUE);
             tail.buffer().putBytes(at, entry.buffer(), entry.frameOffset(), entry.frameLength());
         }
     }

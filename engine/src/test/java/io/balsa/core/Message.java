@@ -4,8 +4,13 @@ import io.balsa.api.Membership;
 import io.balsa.codec.AppendResult;
 import io.balsa.codec.EntryType;
 import io.balsa.codec.VoteKind;
+import io.balsa.spi.CommandBatch;
+import io.balsa.spi.EntryBatch;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /** What members say to each other, as values that a test can write down, read and compare. */
 sealed interface Message {
@@ -89,7 +94,7 @@ sealed interface Message {
         }
 
         long lastIndex() {
-            return prevLogIndex + entries.size();
+            return prevLogIndex + entries.stream().mapToLong(Entry::indexCount).sum();
         }
 
         AppendReply accepted() {
@@ -144,6 +149,22 @@ sealed interface Message {
     record Entry(long index, long term, EntryType type, String payload) {
         static Entry command(long index, long term) {
             return new Entry(index, term, EntryType.COMMAND, index + "@" + term);
+        }
+
+        /** Of so many commands. */
+        static Entry batch(long index, long term, int count) {
+            String[] commands = new String[count];
+            Arrays.setAll(commands, at -> (index + at) + "@" + term);
+            String payload = new String(EntryBatch.payloadOf(commands), StandardCharsets.ISO_8859_1);
+            return new Entry(index, term, EntryType.COMMAND_BATCH, payload);
+        }
+
+        byte[] bytes() {
+            return payload.getBytes(StandardCharsets.ISO_8859_1);
+        }
+
+        int indexCount() {
+            return type == EntryType.COMMAND_BATCH ? CommandBatch.count(new UnsafeBuffer(bytes()), 0) : 1;
         }
     }
 }

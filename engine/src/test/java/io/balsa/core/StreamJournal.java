@@ -45,6 +45,7 @@ final class StreamJournal implements Journal {
     private int readCount;
     private boolean failing;
     private boolean isReady = true;
+    private boolean storesBatches = true;
     private int longestRun;
 
     StreamJournal() {
@@ -135,6 +136,17 @@ final class StreamJournal implements Journal {
         return MAX_READY_LENGTH;
     }
 
+    /** As a journal that was written for an earlier release. */
+    StreamJournal withoutBatches() {
+        storesBatches = false;
+        return this;
+    }
+
+    @Override
+    public boolean storesBatches() {
+        return storesBatches;
+    }
+
     /** Bytes of the longest run that was appended. */
     int longestRun() {
         return longestRun;
@@ -157,7 +169,9 @@ final class StreamJournal implements Journal {
         frames.getBytes(offset, copy);
         long position = write(new DiskImage.Write.Frames(copy));
         Check.that(written.last() == lastIndex, "the run ends where it says", written.last(), lastIndex);
-        for (long index = firstIndex; index <= lastIndex; index++) {
+        for (long index = firstIndex;
+                index <= lastIndex;
+                index = written.entryAt(index).lastIndex() + 1) {
             long before = index > written.first() ? written.entryAt(index - 1).term() : 0;
             listener.onEntry(written.entryAt(index), before);
         }
@@ -218,7 +232,10 @@ final class StreamJournal implements Journal {
     private void report(Read read, JournalEvents events) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(512);
         int length = 0;
-        long index = read.from();
+        long first = read.from() > written.last()
+                ? read.from()
+                : written.entryAt(read.from()).index();
+        long index = first;
         while (index <= Math.min(read.to(), written.last())) {
             byte[] entry = written.bytesAt(index);
             if (length > 0 && length + entry.length > read.maxBytes()) {
@@ -226,9 +243,9 @@ final class StreamJournal implements Journal {
             }
             buffer.putBytes(length, entry);
             length += entry.length;
-            index++;
+            index += written.entryAt(index).indexCount();
         }
-        events.onRead(read.token(), read.from(), index - 1, buffer, 0, length);
+        events.onRead(read.token(), first, index - 1, buffer, 0, length);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.balsa.codec.CampaignNowDecoder;
 import io.balsa.codec.CampaignNowEncoder;
 import io.balsa.codec.IntroductionEncoder;
 import io.balsa.codec.MessageHeaderDecoder;
+import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.codec.VoteReplyEncoder;
 import io.balsa.codec.VoteRequestDecoder;
@@ -19,6 +20,7 @@ import io.balsa.spi.EntryFrame;
 import io.balsa.spi.NodeIdentity;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -46,6 +48,26 @@ final class Wire {
         byte[] bytes = new byte[BODY + length];
         frame.getBytes(0, bytes);
         return bytes;
+    }
+
+    /** A reply of a member that takes batch entries. Those of {@link #encode} say that it does not. */
+    static byte[] storingBatches(int from, int to, Message.AppendReply reply) {
+        byte[] frame = encode(from, to, reply);
+        new AppendReplyEncoder().wrap(new UnsafeBuffer(frame), BODY).storesBatches(BooleanType.TRUE);
+        return frame;
+    }
+
+    /** The frame as a release of an earlier schema version sends it, whose block ends after so many bytes. */
+    static byte[] inVersion(byte[] frame, int version, int blockLength) {
+        int blockEnd = BODY
+                + new MessageHeaderDecoder().wrap(new UnsafeBuffer(frame), 0).blockLength();
+        byte[] earlier = Arrays.copyOf(frame, BODY + blockLength + frame.length - blockEnd);
+        System.arraycopy(frame, blockEnd, earlier, BODY + blockLength, frame.length - blockEnd);
+        new MessageHeaderEncoder()
+                .wrap(new UnsafeBuffer(earlier), 0)
+                .version(version)
+                .blockLength(blockLength);
+        return earlier;
     }
 
     private static int templateOf(Message message) {

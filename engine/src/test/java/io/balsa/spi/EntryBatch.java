@@ -1,7 +1,11 @@
 package io.balsa.spi;
 
 import io.balsa.codec.EntryType;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -34,6 +38,33 @@ public final class EntryBatch {
             add(EntryType.COMMAND, term, payload.getBytes(StandardCharsets.UTF_8));
         }
         return this;
+    }
+
+    /** One batch entry of that term, with a command for each payload. */
+    public EntryBatch batch(long term, String... payloads) {
+        add(EntryType.COMMAND_BATCH, term, payloadOf(payloads));
+        nextIndex += payloads.length - 1;
+        return this;
+    }
+
+    /** The payload of a batch entry. */
+    public static byte[] payloadOf(String... commands) {
+        ExpandableArrayBuffer batch = new ExpandableArrayBuffer();
+        int end = CommandBatch.HEADER_LENGTH;
+        for (String command : commands) {
+            end += batch.putStringUtf8(end, command, ByteOrder.LITTLE_ENDIAN);
+        }
+        CommandBatch.seal(batch, 0, end, commands.length, new Checksum());
+        return Arrays.copyOf(batch.byteArray(), end);
+    }
+
+    /** The commands of an entry of any type, as text. */
+    public static List<String> commandsOf(EntryFrame entry) {
+        List<String> texts = new ArrayList<>();
+        for (CommandBatch commands = new CommandBatch().wrap(entry); commands.next(); ) {
+            texts.add(commands.buffer().getStringWithoutLengthUtf8(commands.offset(), commands.length()));
+        }
+        return texts;
     }
 
     public EntryBatch add(EntryType type, long term, byte[] payload) {

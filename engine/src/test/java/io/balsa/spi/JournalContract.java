@@ -2,6 +2,7 @@ package io.balsa.spi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.codec.EntryType;
 import java.util.List;
@@ -200,6 +201,81 @@ public abstract class JournalContract extends ShortenedLogContract {
 
         read(1, 3, Integer.MAX_VALUE);
         assertThat(seen.bytes).isEqualTo(batch.bytes());
+    }
+
+    private void assumeBatches() {
+        assumeTrue(journal.storesBatches(), "this journal is never given a batch entry");
+    }
+
+    @Test
+    void batchEntriesComeBackInTheNextLife() {
+        assumeBatches();
+        EntryBatch run = EntryBatch.from(1)
+                .batch(1, "a", "", "c".repeat(900))
+                .add(EntryType.CONFIGURATION, 1, new byte[] {'d'})
+                .batch(2, "e", "f");
+        run.appendTo(journal);
+        reopen();
+
+        Recovered recovered = journal.recovered();
+        assertThat(recovered.lastIndex()).isEqualTo(6);
+        assertThat(recovered.runs()).containsExactly(new Recovered.TermRun(1, 1), new Recovered.TermRun(5, 2));
+        assertThat(recovered.configurations())
+                .extracting(Recovered.ConfigurationEntry::index)
+                .containsExactly(4L);
+        assertThat(read(1, 6, Integer.MAX_VALUE)).containsExactly("a", "", "c".repeat(900), "d", "e", "f");
+        assertThat(seen.bytes).isEqualTo(run.bytes());
+    }
+
+    @Test
+    void aReadNeverCutsABatchEntry() {
+        assumeBatches();
+        EntryBatch.from(1)
+                .commands(1, "a")
+                .batch(1, "b", "c", "d")
+                .batch(1, "e", "f")
+                .commands(1, "g")
+                .appendTo(journal);
+
+        assertThat(readCovering(3, 3, Integer.MAX_VALUE)).containsExactly("b", "c", "d");
+        assertThat(seen.firstIndex).isEqualTo(2);
+        assertThat(readCovering(4, 5, Integer.MAX_VALUE)).containsExactly("b", "c", "d", "e", "f");
+        assertThat(readCovering(6, 7, 1)).containsExactly("e", "f");
+        assertThat(seen.firstIndex).isEqualTo(5);
+    }
+
+    @Test
+    void batchEntriesAreTruncatedWholeAndReplacedByOthers() {
+        assumeBatches();
+        EntryBatch.from(1).batch(1, "a", "b").batch(1, "c", "d", "e").appendTo(journal);
+        journal.truncateFrom(3);
+        EntryBatch.from(3).commands(2, "x").batch(2, "y", "z", "!").appendTo(journal);
+
+        assertThat(payloads(1, 6)).containsExactly("a", "b", "x", "y", "z", "!");
+        reopen();
+        assertThat(payloads(1, 6)).containsExactly("a", "b", "x", "y", "z", "!");
+        assertThat(readCovering(5, 6, 1)).containsExactly("y", "z", "!");
+    }
+
+    @Test
+    void aPurgeNeverCutsABatchEntry() {
+        assumeBatches();
+        EntryBatch.from(1).batch(1, "a", "b").batch(1, "c", "d", "e").appendTo(journal);
+        reopen();
+        EntryBatch.from(6).batch(1, "f", "g", "h").appendTo(journal);
+        journal.purgeBefore(7);
+
+        assertThat(journal.firstIndex()).isIn(1L, 3L, 6L);
+        assertThat(payloads(journal.firstIndex(), 8)).endsWith("f", "g", "h");
+    }
+
+    @Test
+    void entriesThatBeginInsideTheLastBatchAreRefused() {
+        assumeBatches();
+        EntryBatch.from(1).batch(1, "a", "b").appendTo(journal);
+
+        assertThatThrownBy(() -> EntryBatch.from(2).commands(1, "b").appendTo(journal))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test

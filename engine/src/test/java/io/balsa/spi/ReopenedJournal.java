@@ -64,10 +64,16 @@ abstract class ReopenedJournal {
     }
 
     protected final List<String> read(long fromIndex, long toIndex, int maxBytes) {
+        List<String> payloads = readCovering(fromIndex, toIndex, maxBytes);
+        assertThat(seen.firstIndex).isEqualTo(fromIndex);
+        return payloads;
+    }
+
+    /** May begin before {@code fromIndex}, where that lies inside a batch. */
+    protected final List<String> readCovering(long fromIndex, long toIndex, int maxBytes) {
         seen.token = 0;
         journal.read(fromIndex, fromIndex, toIndex, maxBytes);
         pollUntil(() -> seen.token == fromIndex);
-        assertThat(seen.firstIndex).isEqualTo(fromIndex);
         return List.copyOf(seen.payloads);
     }
 
@@ -97,7 +103,7 @@ abstract class ReopenedJournal {
                 assertThat(frame.wrap(frames, at).isValid(offset + length - at, new Checksum()))
                         .isTrue();
                 assertThat(frame.index()).isEqualTo(firstIndex + payloads.size());
-                payloads.add(frames.getStringWithoutLengthUtf8(frame.offset(), frame.length()));
+                payloads.addAll(EntryBatch.commandsOf(frame));
             }
             assertThat(lastIndex).isEqualTo(firstIndex + payloads.size() - 1);
         }
