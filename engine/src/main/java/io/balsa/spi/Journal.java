@@ -35,7 +35,7 @@ public interface Journal extends AutoCloseable {
 
     /**
      * Appends entries: a run of templates {@code Entry}, back to back, consecutive in index, beginning right after the last
-     * index of the journal.
+     * index of the journal. Each has a right checksum, on which the journal may rely to detect damage.
      *
      * @param frames     buffer that holds them; not kept beyond the call
      * @param offset     of the first
@@ -65,7 +65,7 @@ public interface Journal extends AutoCloseable {
     }
 
     /**
-     * Removes every entry from {@code fromIndex} on; nothing removed may ever come back.
+     * Removes every entry from {@code fromIndex} on, which is never inside a batch; nothing removed may ever come back.
      *
      * @return the position after the write
      */

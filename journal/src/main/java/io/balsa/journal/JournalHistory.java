@@ -1,12 +1,16 @@
 package io.balsa.journal;
 
 import io.balsa.codec.EntriesRecordDecoder;
+import io.balsa.codec.EntryType;
 import io.balsa.codec.TruncateRecordDecoder;
 import io.balsa.codec.VoteRecordDecoder;
+import io.balsa.spi.CommandBatch;
+import io.balsa.spi.CommandNumber;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.NodeIdentity;
 import java.io.IOException;
+import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +26,10 @@ public final class JournalHistory {
         /** A life of the directory began, or goes on in another file; with what the node knew then. */
         default void onLife(long incarnation, long term, int votedFor, long nextIndex) {}
 
-        /** An entry was appended. It is valid only during the call. */
+        /**
+         * An entry was appended. It is valid only during the call. Each has one index: a batch is reported as the entries that its commands
+         * would have been alone.
+         */
         default void onEntry(EntryFrame entry) {}
 
         /** All that {@link #onEntry} told since the last such call was written at once. */
@@ -58,6 +65,10 @@ public final class JournalHistory {
         private final TruncateRecordDecoder truncate = new TruncateRecordDecoder();
         private final VoteRecordDecoder vote = new VoteRecordDecoder();
         private final EntryFrame entry = new EntryFrame();
+        private final CommandBatch commands = new CommandBatch();
+        private final EntryFrame.Writer writer = new EntryFrame.Writer();
+        private final ExpandableArrayBuffer copy = new ExpandableArrayBuffer();
+        private final EntryFrame single = new EntryFrame();
 
         Teller(Listener listener) {
             this.listener = listener;
@@ -101,12 +112,31 @@ public final class JournalHistory {
             int block = EntriesRecordDecoder.BLOCK_LENGTH;
             entries.wrap(record.buffer(), record.bodyOffset(), block, EntriesRecordDecoder.SCHEMA_VERSION);
             int offset = record.bodyOffset() + block;
-            for (long index = entries.firstIndex(); index <= entries.lastIndex(); index++) {
+            for (long index = entries.firstIndex(); index <= entries.lastIndex(); ) {
                 entry.wrap(record.buffer(), offset);
-                listener.onEntry(entry);
+                index += entry.indexCount();
                 offset += entry.frameLength();
+                if (entry.isBatch()) {
+                    expandBatch();
+                } else {
+                    listener.onEntry(entry);
+                }
             }
             listener.onBatch();
+        }
+
+        private void expandBatch() {
+            EntryType type = entry.isOnce() ? EntryType.ONCE : EntryType.COMMAND;
+            for (commands.wrap(entry); commands.next(); ) {
+                long sequence = entry.isOnce()
+                        ? CommandNumber.pack(commands.sequence(), CommandNumber.lowest(entry.sequence()))
+                        : commands.sequence();
+                writer.origin(entry.session(), sequence, entry.clusterTimeMs());
+                int length = writer.begin(copy, 0, type, commands.index(), entry.term(), commands.length());
+                copy.putBytes(EntryFrame.HEADER_LENGTH, commands.buffer(), commands.offset(), commands.length());
+                writer.finish(copy, 0, length);
+                listener.onEntry(single.wrap(copy, 0));
+            }
         }
     }
 }

@@ -2,7 +2,6 @@ package io.balsa.journal;
 
 import io.balsa.codec.RecordHeaderDecoder;
 import io.balsa.codec.RecordType;
-import io.balsa.spi.Checksum;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -17,8 +16,11 @@ final class RecordView {
      */
     static final int MAGIC = 0x4c41_4244;
 
-    /** Of the records of a segment that has a salt. */
-    static final byte FORMAT_VERSION = 3;
+    /** Of the records of a segment that has a salt. Long entries are left to their own checksums, see {@link RecordChecksum}. */
+    static final byte FORMAT_VERSION = 4;
+
+    /** With a salt, and a checksum over every byte. Only read. */
+    static final byte FIRST_SALTED_VERSION = 3;
 
     static final byte UNSALTED_VERSION = 2;
     static final int HEADER_LENGTH = RecordHeaderDecoder.BLOCK_LENGTH;
@@ -32,7 +34,7 @@ final class RecordView {
     private static final int LONG = 1 << 20;
 
     private final RecordHeaderDecoder header = new RecordHeaderDecoder();
-    private final Checksum checksum = new Checksum();
+    private final RecordChecksum checksum = new RecordChecksum();
     private DirectBuffer buffer = new UnsafeBuffer(0, 0);
     private Salt salt = Salt.NONE;
     private int at;
@@ -132,13 +134,15 @@ final class RecordView {
 
     private boolean isIntact() {
         int end = header.length() - TRAILER_LENGTH;
-        int computed = salt.checksum(checksum.of(buffer, at + CHECKED_FROM, end - CHECKED_FROM));
-        return computed == header.checksum() && computed == buffer.getInt(at + end);
+        int computed = salt.checksum(checksum.verify(buffer, at, end));
+        return computed == header.checksum() && computed == buffer.getInt(at + end) && checksum.areEntriesIntact();
     }
 
     /** Whether this version of the code can read it. */
     boolean isKnownFormat() {
-        return formatVersion == FORMAT_VERSION || formatVersion == UNSALTED_VERSION;
+        return formatVersion == FORMAT_VERSION
+                || formatVersion == FIRST_SALTED_VERSION
+                || formatVersion == UNSALTED_VERSION;
     }
 
     RecordType type() {

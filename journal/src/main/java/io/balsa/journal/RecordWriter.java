@@ -2,13 +2,12 @@ package io.balsa.journal;
 
 import io.balsa.codec.RecordHeaderEncoder;
 import io.balsa.codec.RecordType;
-import io.balsa.spi.Checksum;
 import org.agrona.MutableDirectBuffer;
 
 /** Writes records in place into a store, each chained to the one before. Loop thread. */
 final class RecordWriter {
     private final RecordHeaderEncoder header = new RecordHeaderEncoder();
-    private final Checksum checksum = new Checksum();
+    private final RecordChecksum checksum = new RecordChecksum();
     private final RecordStore store;
     private final Salt salt;
     private long position;
@@ -79,7 +78,7 @@ final class RecordWriter {
             header.saltHigh(salt.high()).saltLow(salt.low());
             applied = Salt.NONE;
         }
-        chain = applied.checksum(checksum.of(buffer, claimed + RecordView.CHECKED_FROM, end - RecordView.CHECKED_FROM));
+        chain = applied.checksum(checksum.compute(buffer, claimed, end));
         header.checksum(chain);
         buffer.putInt(claimed + end, chain);
         java.lang.invoke.VarHandle.releaseFence();

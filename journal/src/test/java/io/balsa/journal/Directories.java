@@ -1,6 +1,7 @@
 package io.balsa.journal;
 
 import io.balsa.journal.chronicle.ChronicleRecordStore;
+import io.balsa.spi.EntryBatch;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.JournalEvents;
 import io.balsa.spi.NodeIdentity;
@@ -148,7 +149,7 @@ final class Directories {
         public void onRead(long token, long firstIndex, long lastIndex, DirectBuffer frames, int offset, int length) {
             for (int at = offset; at < offset + length; at += frame.frameLength()) {
                 frame.wrap(frames, at);
-                all.add(frames.getStringWithoutLengthUtf8(frame.offset(), frame.length()));
+                all.addAll(EntryBatch.commandsOf(frame));
             }
             last = lastIndex;
         }

@@ -4,6 +4,7 @@ import io.balsa.spi.EntryBatch;
 import io.balsa.spi.Journal;
 import io.balsa.spi.SnapshotHead;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
@@ -19,6 +20,9 @@ final class ModelLog {
             return entries.subList((int) (index - firstIndex), entries.size());
         }
     }
+
+    /** Begins each command of a batch but the first, so that every state knows the edges of its entries. */
+    private static final String CONTINUES = "+";
 
     private final List<State> history = new ArrayList<>();
     private long purged = 1;
@@ -69,8 +73,19 @@ final class ModelLog {
 
     private void truncate(Journal journal, Random random) {
         long from = Math.max(lowest(), last().lastIndex() - random.nextInt(8));
+        from = edgeAtOrBefore(from);
         long position = journal.truncateFrom(from);
         remember(last().firstIndex(), last().entries().subList(0, (int) (from - last().firstIndex())), position);
+    }
+
+    private long edgeAtOrBefore(long index) {
+        long edge = index;
+        while (edge > last().firstIndex()
+                && edge <= last().lastIndex()
+                && last().entriesFrom(edge).getFirst().startsWith(CONTINUES)) {
+            edge--;
+        }
+        return edge;
     }
 
     private void append(Journal journal, Random random) {
@@ -79,8 +94,14 @@ final class ModelLog {
         for (int count = 1 + random.nextInt(4); count > 0; count--) {
             // Zeros at the end of sectors are what a torn record looks like too.
             String payload = (random.nextBoolean() ? "x" : "\0").repeat(random.nextInt(700)) + random.nextInt(1000);
-            batch.commands(last().term(), payload);
-            entries.add(payload);
+            String[] commands = new String[random.nextBoolean() ? 1 : 1 + random.nextInt(6)];
+            Arrays.setAll(commands, at -> at == 0 ? payload : CONTINUES + "\0".repeat(random.nextInt(40)));
+            if (commands.length == 1) {
+                batch.commands(last().term(), commands);
+            } else {
+                batch.batch(last().term(), commands);
+            }
+            entries.addAll(List.of(commands));
         }
         remember(last().firstIndex(), entries, batch.appendTo(journal));
     }
@@ -105,7 +126,7 @@ final class ModelLog {
                 .min()
                 .orElse(0);
         if (safe > purged) {
-            purged = purged + random.nextInt((int) (safe - purged) + 1);
+            purged = edgeAtOrBefore(purged + random.nextInt((int) (safe - purged) + 1));
             journal.purgeBefore(purged);
         }
     }

@@ -2,6 +2,7 @@ package io.balsa.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.spi.EntryBatch;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.JournalEvents;
 import io.balsa.spi.NodeIdentity;
@@ -176,7 +177,7 @@ class RandomCrashTest {
             EntryFrame frame = new EntryFrame();
             for (int at = offset; at < offset + length; at += frame.frameLength()) {
                 frame.wrap(frames, at);
-                payloads.add(frames.getStringWithoutLengthUtf8(frame.offset(), frame.length()));
+                payloads.addAll(EntryBatch.commandsOf(frame));
             }
         }
     }

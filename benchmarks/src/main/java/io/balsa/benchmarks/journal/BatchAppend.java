@@ -71,7 +71,7 @@ public final class BatchAppend implements JournalEvents, AutoCloseable {
         }
     }
 
-    /** The entries' own checksums are wrong after this; the journal covers its records with one of its own. */
+    /** The entries' own checksums are wrong after this. Only a reader would notice, and this journal is never read. */
     private void number(long first) {
         for (int i = 0; i < batch; i++) {
             frames.putLong(i * frameLength + EntryDecoder.indexEncodingOffset(), first + i, EntryDecoder.BYTE_ORDER);
