@@ -64,6 +64,11 @@ public final class SnapshotFetch {
     /** After a failure no offer counts for so long; 0 while all is well. */
     private long pauseNs;
 
+    /** In the store, although the state machine could not restore it; null for none. */
+    private @Nullable SnapshotHead unrestored;
+
+    private long appliedAtFailure;
+
     /** What is fetched, and from whom. */
     private record Fetched(SnapshotHead head, long length, int source, SnapshotStore.Receiving file) {}
 
@@ -204,10 +209,33 @@ public final class SnapshotFetch {
                     return SnapshotRestore.restore(store, present.head(), service);
                 },
                 restored -> install(present, restored),
-                this::failed);
+                e -> {
+                    unrestored = present.head();
+                    appliedAtFailure = target.appliedIndex();
+                    failed(e);
+                });
+    }
+
+    /** The log gets on without that snapshot, and the next start would fail at it. No fetch begins meanwhile: it might be of the same one. */
+    private void putAside(SnapshotHead head) {
+        unrestored = null;
+        state = State.BUSY;
+        errands.send(
+                () -> {
+                    if (store.list().stream().anyMatch(head::isSame)) {
+                        store.reject(head);
+                    }
+                    return head;
+                },
+                gone -> state = State.IDLE,
+                e -> {
+                    state = State.IDLE;
+                    Warnings.warn(LOG, "a snapshot that was not restored could not be moved out of the way: " + e, e);
+                });
     }
 
     private void install(Fetched present, Runnable restored) {
+        unrestored = null;
         pauseNs = 0;
         giveUp();
         if (present.head().index() > target.appliedIndex()) {
@@ -247,6 +275,13 @@ public final class SnapshotFetch {
     public void poll(long nowNs) {
         turnedAtNs = nowNs;
         Fetched present = fetched;
+        if (present != null && state == State.ASKING && present.head().index() <= target.appliedIndex()) {
+            // The log was faster.
+            giveUp();
+        }
+        if (unrestored != null && state == State.IDLE && target.appliedIndex() > appliedAtFailure) {
+            putAside(unrestored);
+        }
         if (present != null && state == State.VERIFIED && !target.isWritingSnapshot()) {
             discardAndRestore(present);
         }

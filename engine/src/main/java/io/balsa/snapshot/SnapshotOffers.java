@@ -2,6 +2,7 @@ package io.balsa.snapshot;
 
 import io.balsa.api.Member;
 import io.balsa.codec.SnapshotOfferEncoder;
+import io.balsa.config.SnapshotConfig;
 import io.balsa.core.Raft;
 import io.balsa.frame.Envelope;
 import io.balsa.loop.Errands;
@@ -17,11 +18,16 @@ import org.agrona.collections.Long2LongHashMap;
 
 /**
  * A leader names a snapshot to members whose log ended before its own begins, again and again until they have it: its newest, or the one that
- * a member has in part. Loop thread.
+ * a member has in part.
+ *
+ * <p>It also offers one that is much shorter than the log that it would spare a member. That member is sent the log all the same, and goes on from
+ * whichever arrives first. So nothing depends on whether it can use the snapshot. Loop thread.
  */
 public final class SnapshotOffers {
     private static final System.Logger LOG = System.getLogger(SnapshotOffers.class.getName());
     private static final long UNKNOWN = -1;
+    /** So many times longer than a snapshot the log has to be that it replaces. Also the share of min-log-bytes that is worth a restore. */
+    private static final int SHORTER_BY = 4;
 
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(512);
     private final SnapshotOfferEncoder offer = new SnapshotOfferEncoder();
@@ -31,6 +37,7 @@ public final class SnapshotOffers {
     private final SnapshotSource source;
     private final UsableSnapshots usable;
     private final long intervalNs;
+    private final long minSparedBytes;
     /** Of snapshots that were offered, by their ids. */
     private final Long2LongHashMap lengths = new Long2LongHashMap(UNKNOWN);
 
@@ -44,13 +51,15 @@ public final class SnapshotOffers {
             Links links,
             SnapshotSource source,
             UsableSnapshots usable,
-            long intervalNs) {
+            long intervalNs,
+            SnapshotConfig config) {
         this.store = store;
         this.errands = errands;
         this.links = links;
         this.source = source;
         this.usable = usable;
         this.intervalNs = intervalNs;
+        this.minSparedBytes = Math.max(1, config.minLogBytes() / SHORTER_BY);
     }
 
     /** Once a turn. */
@@ -70,14 +79,29 @@ public final class SnapshotOffers {
             if (raft.needsSnapshot(member)) {
                 SnapshotHead begun = source.fetchedBy(member);
                 offer(begun == null ? newest : begun, links.to(member), raft.term());
+            } else {
+                offerIfShorter(raft, member, newest);
             }
+        }
+    }
+
+    private void offerIfShorter(Raft raft, int member, SnapshotHead newest) {
+        long sparedBytes = raft.members().replication().bytesSparedBySnapshot(member, newest.index());
+        if (sparedBytes < minSparedBytes) {
+            return;
+        }
+        long length = lengths.get(newest.id());
+        if (length == UNKNOWN) {
+            measure(newest, true);
+        } else if (length <= sparedBytes / SHORTER_BY) {
+            offer(newest, links.to(member), raft.term());
         }
     }
 
     private void offer(SnapshotHead head, NodeLink link, long term) {
         long length = lengths.get(head.id());
         if (length == UNKNOWN) {
-            measure(head);
+            measure(head, false);
             return;
         }
         link.envelope(frame, SnapshotOfferEncoder.TEMPLATE_ID, SnapshotOfferEncoder.BLOCK_LENGTH);
@@ -93,7 +117,8 @@ public final class SnapshotOffers {
         link.send(frame, 0, offer.limit());
     }
 
-    private void measure(SnapshotHead head) {
+    /** @param isRacingLog whether the offer should follow in the next turn, and not after the interval */
+    private void measure(SnapshotHead head, boolean isRacingLog) {
         if (isMeasuring) {
             return;
         }
@@ -103,6 +128,7 @@ public final class SnapshotOffers {
                 length -> {
                     isMeasuring = false;
                     lengths.put(head.id(), (long) length);
+                    nextAtNs -= isRacingLog ? intervalNs : 0;
                 },
                 e -> {
                     isMeasuring = false;

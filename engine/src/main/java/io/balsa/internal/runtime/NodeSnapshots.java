@@ -54,7 +54,7 @@ final class NodeSnapshots implements SnapshotFetch.Target {
         taker = new SnapshotTaker(store, service, errands, setup.config(), usable);
         source = new SnapshotSource(
                 store, errands, context.links(), usable, setup.config().transferRate(), taker::want);
-        offers = new SnapshotOffers(store, errands, context.links(), source, usable, heartbeatNs);
+        offers = new SnapshotOffers(store, errands, context.links(), source, usable, heartbeatNs, setup.config());
         fetch = new SnapshotFetch(
                 new SnapshotFetch.Parts(store, service, errands, context.links()),
                 this,
