@@ -174,7 +174,7 @@
         <field name="history" id="40" type="int64" sinceVersion="5"/>
     </sbe:message>
 
-    <sbe:message name="SnapshotOffer" id="7" description="The leader's log begins after what the receiver needs: a snapshot that the sender has">
+    <sbe:message name="SnapshotOffer" id="7" description="A snapshot that the sender has: the leader's log begins after what the receiver needs, or is much longer than this">
         <field name="term" id="1" type="int64" description="Of the leader"/>
         <field name="index" id="2" type="int64" description="Last index that the snapshot reflects"/>
         <field name="indexTerm" id="3" type="int64" description="Term of the entry at that index"/>
@@ -361,14 +361,14 @@
 
     <sbe:message name="RecordHeader" id="30" blockLength="40" description="Before every record; `magic` is stored last where it is stored through a mapping">
         <field name="magic" id="1" type="int32" description="Fixed in SEGMENT records and with formatVersion 2; else `saltLow` of the segment"/>
-        <field name="checksum" id="2" type="int32" description="CRC32C of the bytes from `length` to before the trailer; mixed with the segment's salt where the magic is not fixed"/>
+        <field name="checksum" id="2" type="int32" description="CRC32C of the bytes from `length` to before the trailer. With formatVersion 4 it leaves out what follows the first 64 bytes of each entry above 512 bytes, and each piece is covered after the CRC so far. Mixed with the segment's salt where the magic is not fixed"/>
         <field name="length" id="3" type="int32" description="Of the whole record with header and trailer"/>
         <field name="previous" id="4" type="int32" description="Checksum of the record before this one"/>
         <field name="position" id="5" type="int64" description="Of the stream, before this record"/>
         <field name="durable" id="6" type="int64" description="Position of the stream that was durable when this was written"/>
         <field name="recordType" id="7" type="RecordType"/>
         <field name="formatVersion" id="8" type="uint8"/>
-        <field name="saltHigh" id="9" type="uint16" sinceVersion="5" description="SEGMENT with formatVersion 3: bits 32 to 47 of the salt of the segment's other records; else 0"/>
+        <field name="saltHigh" id="9" type="uint16" sinceVersion="5" description="SEGMENT from formatVersion 3: bits 32 to 47 of the salt of the segment's other records; else 0"/>
         <field name="saltLow" id="10" type="int32" sinceVersion="5" description="Its bits 0 to 31"/>
     </sbe:message>
 
