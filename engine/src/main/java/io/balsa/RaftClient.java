@@ -93,7 +93,8 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
     @Override
     public boolean submitAll(
             DirectBuffer commands, int offset, int length, long firstCorrelationId, OutcomeHandler handler) {
-        return forms.callAll(SUBMIT, commands, offset, length, forms.defaultTimeoutNs(), firstCorrelationId, handler);
+        return forms.commands(SUBMIT)
+                .submitAll(commands, offset, length, forms.defaultTimeoutNs(), firstCorrelationId, handler);
     }
 
     @Override
@@ -104,18 +105,19 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
             Duration timeout,
             long firstCorrelationId,
             OutcomeHandler handler) {
-        return forms.callAll(SUBMIT, commands, offset, length, timeout.toNanos(), firstCorrelationId, handler);
+        return forms.commands(SUBMIT)
+                .submitAll(commands, offset, length, timeout.toNanos(), firstCorrelationId, handler);
     }
 
     @Override
     public boolean tryClaim(int length, long correlationId, OutcomeHandler handler, CommandClaim claim) {
-        return forms.claim(SUBMIT, length, forms.defaultTimeoutNs(), correlationId, handler, claim);
+        return forms.commands(SUBMIT).tryClaim(length, forms.defaultTimeoutNs(), correlationId, handler, claim);
     }
 
     @Override
     public boolean tryClaim(
             int length, Duration timeout, long correlationId, OutcomeHandler handler, CommandClaim claim) {
-        return forms.claim(SUBMIT, length, timeout.toNanos(), correlationId, handler, claim);
+        return forms.commands(SUBMIT).tryClaim(length, timeout.toNanos(), correlationId, handler, claim);
     }
 
     @Override

@@ -116,14 +116,8 @@ public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
     public boolean submitAll(
             DirectBuffer commands, int offset, int length, long firstCorrelationId, OutcomeHandler handler) {
         return threads.calls()
-                .callAll(
-                        SUBMIT,
-                        commands,
-                        offset,
-                        length,
-                        threads.calls().defaultTimeoutNs(),
-                        firstCorrelationId,
-                        handler);
+                .commands(SUBMIT)
+                .submitAll(commands, offset, length, threads.calls().defaultTimeoutNs(), firstCorrelationId, handler);
     }
 
     @Override
@@ -135,18 +129,21 @@ public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
             long firstCorrelationId,
             OutcomeHandler handler) {
         return threads.calls()
-                .callAll(SUBMIT, commands, offset, length, timeout.toNanos(), firstCorrelationId, handler);
+                .commands(SUBMIT)
+                .submitAll(commands, offset, length, timeout.toNanos(), firstCorrelationId, handler);
     }
 
     @Override
     public boolean tryClaim(int length, long correlationId, OutcomeHandler handler, CommandClaim claim) {
-        return threads.calls().claim(SUBMIT, length, threads.calls().defaultTimeoutNs(), correlationId, handler, claim);
+        return threads.calls()
+                .commands(SUBMIT)
+                .tryClaim(length, threads.calls().defaultTimeoutNs(), correlationId, handler, claim);
     }
 
     @Override
     public boolean tryClaim(
             int length, Duration timeout, long correlationId, OutcomeHandler handler, CommandClaim claim) {
-        return threads.calls().claim(SUBMIT, length, timeout.toNanos(), correlationId, handler, claim);
+        return threads.calls().commands(SUBMIT).tryClaim(length, timeout.toNanos(), correlationId, handler, claim);
     }
 
     @Override

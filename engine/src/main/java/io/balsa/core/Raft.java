@@ -11,6 +11,7 @@ import io.balsa.codec.EntryType;
 import io.balsa.codec.IntroductionDecoder;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.codec.VoteRequestDecoder;
+import io.balsa.config.RaftConfig;
 import io.balsa.frame.Envelope;
 import io.balsa.frame.MessageCheck;
 import io.balsa.frame.Outbox;
@@ -240,7 +241,10 @@ public final class Raft {
 
     /** As leader this node takes batches of at most so many bytes, once the cluster may write them. It takes none unless told. */
     public void limitBatches(int maxLength) {
-        state.batchLimit = maxLength;
+        RaftConfig config = state.config;
+        // A batch fits a usual append, and leaves room for others among what may be uncommitted.
+        long frameLength = Math.min(config.maxAppendBytes(), config.maxUncommittedBytes() / 4);
+        state.batchLimit = Math.clamp(frameLength - EntryFrame.HEADER_LENGTH - EntryFrame.ALIGNMENT, 0, maxLength);
     }
 
     /** The state machine, or its snapshot, has had a batch entry: every member takes them (Rule 37). */

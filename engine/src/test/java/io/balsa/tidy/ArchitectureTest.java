@@ -39,7 +39,7 @@ class ArchitectureTest {
         "message, api jvm",
         "internal.client, api codec config spi incarnation frame jvm loop membership message",
         "node, api jvm internal.client",
-        "internal.statemachine, api codec config spi frame jvm message node",
+        "internal.statemachine, api codec config spi frame jvm loop message node",
         "snapshot, api codec config spi frame core jvm loop presence metrics internal.statemachine",
         "listener, api spi metrics",
         "internal.request, api codec config spi frame core jvm loop presence metrics membership message node"

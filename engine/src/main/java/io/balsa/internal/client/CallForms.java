@@ -1,9 +1,5 @@
 package io.balsa.internal.client;
 
-import static io.balsa.spi.CommandBatch.PREFIX_LENGTH;
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
-import io.balsa.api.CommandClaim;
 import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
@@ -15,7 +11,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,9 +36,6 @@ public final class CallForms {
     /** A call for a query that an older state may answer: 8 bytes of an index and 8 of an age are before it. */
     public static final int READ = 32;
 
-    /** Sums of times must not overflow. */
-    private static final long FOREVER_NS = Long.MAX_VALUE / 4;
-
     private static final long FIRST_PAUSE_NS = 20_000;
     private static final long LONGEST_PAUSE_NS = 1_000_000;
 
@@ -54,6 +46,8 @@ public final class CallForms {
     private final NanoClock clock;
     private final Doubts doubts;
     private final CallEvents events;
+    private final CommandForms withSession;
+    private final CommandForms withoutSession;
     private final int maxLength;
     private final long defaultTimeoutNs;
 
@@ -67,6 +61,8 @@ public final class CallForms {
         this.events = events;
         this.maxLength = limits.maxCommandLength();
         this.defaultTimeoutNs = limits.submitTimeoutNs();
+        this.withSession = new CommandForms(this, queue, SUBMIT);
+        this.withoutSession = new CommandForms(this, queue, PLAIN);
     }
 
     /** Of a call that names none. */
@@ -83,10 +79,9 @@ public final class CallForms {
     public CompletableFuture<Outcome> call(int kind, DirectBuffer payload, int offset, int length, long timeoutNs) {
         Objects.checkFromIndexSize(offset, length, payload.capacity());
         CompletableFuture<Outcome> future = new OutcomeFuture<>(queue.wakeup());
-        long nowNs = clock.nanoTime();
         Reason refusal = length > maxLength
                 ? Reason.TOO_LARGE
-                : queue.add(kind, payload, offset, length, nowNs, deadlineNs(nowNs, timeoutNs), new Waiter(future), 0);
+                : queue.add(kind, payload, offset, length, timeoutNs, new Waiter(future), 0);
         return refusal == null ? future : CompletableFuture.completedFuture(refused(refusal));
     }
 
@@ -115,87 +110,17 @@ public final class CallForms {
         if (kind != SESSION) {
             checkLength(length);
         }
-        long nowNs = clock.nanoTime();
-        Reason refusal =
-                queue.add(kind, payload, offset, length, nowNs, deadlineNs(nowNs, timeoutNs), handler, correlationId);
+        Reason refusal = queue.add(kind, payload, offset, length, timeoutNs, handler, correlationId);
         return refusal == null || refuse(refusal, 1, correlationId, handler);
     }
 
-    /** Many commands with a length before each, all or none. Returns and throws as the form for one does. */
-    public boolean callAll(
-            int kind,
-            DirectBuffer commands,
-            int offset,
-            int length,
-            long timeoutNs,
-            long firstCorrelationId,
-            OutcomeHandler handler) {
-        Objects.requireNonNull(handler, "handler");
-        int count = count(commands, offset, length);
-        if (!queue.couldTake(count, length)) {
-            throw new IllegalArgumentException(
-                    count + " commands of " + length + " bytes in all are more than balsa.limits.max-pending-calls or"
-                            + " balsa.limits.submit-ring-bytes allow: submit fewer at a"
-                            + " time");
-        }
-        long nowNs = clock.nanoTime();
-        Reason refusal = count == 0
-                ? null
-                : queue.addAll(
-                        kind,
-                        commands,
-                        offset,
-                        length,
-                        count,
-                        nowNs,
-                        deadlineNs(nowNs, timeoutNs),
-                        handler,
-                        firstCorrelationId);
-        return refusal == null || refuse(refusal, count, firstCorrelationId, handler);
-    }
-
-    private int count(DirectBuffer commands, int offset, int length) {
-        Objects.checkFromIndexSize(offset, length, commands.capacity());
-        int end = offset + length;
-        int count = 0;
-        for (int at = offset; at < end; count++) {
-            int commandLength = end - at < PREFIX_LENGTH ? -1 : commands.getInt(at, LITTLE_ENDIAN);
-            if (commandLength < 0 || commandLength > end - at - PREFIX_LENGTH) {
-                throw new IllegalArgumentException(
-                        "the command at offset " + at + " does not end within the given bytes:"
-                                + " put the length of each command before it, as a little-endian int");
-            }
-            checkLength(commandLength);
-            at += PREFIX_LENGTH + commandLength;
-        }
-        return count;
-    }
-
-    /** Room for a command in the open batch. Returns and throws as the form with a handler does. */
-    public boolean claim(
-            int kind, int length, long timeoutNs, long correlationId, OutcomeHandler handler, CommandClaim claim) {
-        Objects.requireNonNull(handler, "handler");
-        claim.requireClosed();
-        if (length < 0) {
-            throw new IllegalArgumentException("cannot claim " + length + " bytes: the length must not be negative");
-        }
-        checkLength(length);
-        long nowNs = clock.nanoTime();
-        Reason refusal = queue.claim(kind, length, nowNs, deadlineNs(nowNs, timeoutNs), handler, correlationId, claim);
-        if (refusal == Reason.CLOSED) {
-            // A caller that tries until it has room would never stop. It learns the reason when it commits.
-            claim.open(new UnsafeBuffer(new byte[length]), 0, length, (offset, isCommitted) -> {
-                if (isCommitted) {
-                    refuse(Reason.CLOSED, 1, correlationId, handler);
-                }
-            });
-            return true;
-        }
-        return refusal == null || refuse(refusal, 1, correlationId, handler);
+    /** The further forms for commands of that kind, {@link #SUBMIT} or {@link #PLAIN}. */
+    public CommandForms commands(int kind) {
+        return kind == PLAIN ? withoutSession : withSession;
     }
 
     /** @return whether the handler was called */
-    private boolean refuse(Reason reason, int count, long firstCorrelationId, OutcomeHandler handler) {
+    boolean refuse(Reason reason, int count, long firstCorrelationId, OutcomeHandler handler) {
         for (int i = 0; i < count; i++) {
             events.onRefused(reason);
             if (reason != Reason.BUSY) {
@@ -216,13 +141,13 @@ public final class CallForms {
         if (length > maxLength) {
             return refused(Reason.TOO_LARGE);
         }
-        long deadlineNs = deadlineNs(clock.nanoTime(), timeoutNs);
+        long deadlineNs = CallQueue.deadlineNs(clock.nanoTime(), timeoutNs);
         // A caller that finds others waiting for room waits behind them.
         for (boolean queues = crowd.isLocked(); ; queues = true) {
             Waiter waiter = new Waiter(null);
             Reason refusal = queues
                     ? addInTurn(kind, payload, offset, length, deadlineNs, waiter)
-                    : queue.add(kind, payload, offset, length, clock.nanoTime(), deadlineNs, waiter, 0);
+                    : queue.add(kind, payload, offset, length, deadlineNs - clock.nanoTime(), waiter, 0);
             if (refusal == null) {
                 Outcome outcome = waiter.await(clock, deadlineNs + GRACE_NS, doubts);
                 if (!(outcome instanceof Outcome.NotAppended no && no.reason() == Reason.BUSY)) {
@@ -244,7 +169,7 @@ public final class CallForms {
         }
         try {
             for (long pauseNs = FIRST_PAUSE_NS; ; pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS)) {
-                Reason refusal = queue.add(kind, payload, offset, length, clock.nanoTime(), deadlineNs, waiter, 0);
+                Reason refusal = queue.add(kind, payload, offset, length, deadlineNs - clock.nanoTime(), waiter, 0);
                 if (refusal != Reason.BUSY || isOver(deadlineNs)) {
                     return refusal;
                 }
@@ -280,15 +205,11 @@ public final class CallForms {
         return answer;
     }
 
-    private void checkLength(int length) {
+    void checkLength(int length) {
         if (length > maxLength) {
             throw new IllegalArgumentException(
                     length + " bytes are more than balsa.limits.max-command-length = " + maxLength);
         }
-    }
-
-    private static long deadlineNs(long nowNs, long timeoutNs) {
-        return nowNs + Math.clamp(timeoutNs, 0, FOREVER_NS);
     }
 
     private Outcome refused(Reason reason) {

@@ -1,9 +1,7 @@
 package io.balsa.internal.client;
 
 import static io.balsa.spi.CommandBatch.PREFIX_LENGTH;
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.balsa.api.CommandClaim;
 import io.balsa.api.Reason;
 import io.balsa.config.LimitsConfig;
 import io.balsa.frame.Envelope;
@@ -12,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.StampedLock;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,9 +26,13 @@ final class CallQueue {
     /** A batch has one deadline, the latest of its commands. So a command joins only when its own is that near. */
     private static final long DEADLINE_TOLERANCE_NS = 1_000_000;
 
+    /** Sums of times must not overflow. */
+    private static final long FOREVER_NS = Long.MAX_VALUE / 4;
+
     private static final int LOCK_TRIES = 64;
 
     private final StampedLock lock = new StampedLock();
+    private final NanoClock clock;
     private final int maxPendingCalls;
     private final int maxQueuedBytes;
     private final long maxBytes;
@@ -59,7 +62,8 @@ final class CallQueue {
     private volatile int congested;
     private volatile boolean isClosed;
 
-    CallQueue(LimitsConfig limits) {
+    CallQueue(LimitsConfig limits, NanoClock clock) {
+        this.clock = clock;
         maxPendingCalls = limits.maxPendingCalls();
         maxQueuedBytes = limits.submitRingBytes();
         maxBytes = (long) maxQueuedBytes + limits.backlogs().maxHeldBytes();
@@ -84,19 +88,13 @@ final class CallQueue {
      */
     @Nullable
     Reason add(
-            int kind,
-            DirectBuffer payload,
-            int offset,
-            int length,
-            long nowNs,
-            long deadlineNs,
-            Object caller,
-            long correlationId) {
-        long stamp = lock.writeLock();
+            int kind, DirectBuffer payload, int offset, int length, long timeoutNs, Object caller, long correlationId) {
+        long nowNs = nowNs();
+        long stamp = lock();
         try {
             Reason refusal = refusal(kind, 1, PREFIX_LENGTH + length);
             if (refusal == null) {
-                Request request = requestFor(kind, length, nowNs, deadlineNs);
+                Request request = requestFor(kind, length, nowNs, timeoutNs);
                 request.bytes().putBytes(request.reserve(length), payload, offset, length);
                 added(request, length, caller, correlationId);
             }
@@ -106,54 +104,21 @@ final class CallQueue {
         }
     }
 
-    /** Queues {@code count} commands with a length before each, all or none. Returns as {@link #add} does. */
-    @Nullable
-    Reason addAll(
-            int kind,
-            DirectBuffer commands,
-            int offset,
-            int length,
-            int count,
-            long nowNs,
-            long deadlineNs,
-            Object caller,
-            long firstCorrelationId) {
-        long stamp = lock.writeLock();
-        try {
-            Reason refusal = refusal(kind, count, length);
-            for (int i = 0, at = offset; refusal == null && i < count; i++) {
-                int commandLength = commands.getInt(at, LITTLE_ENDIAN);
-                Request request = requestFor(kind, commandLength, nowNs, deadlineNs);
-                request.bytes().putBytes(request.reserve(commandLength), commands, at + PREFIX_LENGTH, commandLength);
-                added(request, commandLength, caller, firstCorrelationId + i);
-                at += PREFIX_LENGTH + commandLength;
-            }
-            return refusal;
-        } finally {
-            unlock(stamp);
-        }
+    long nowNs() {
+        return clock.nanoTime();
     }
 
-    /** Queues a command whose bytes the caller writes after this returns, without the lock. Returns as {@link #add} does. */
-    @Nullable
-    Reason claim(
-            int kind, int length, long nowNs, long deadlineNs, Object caller, long correlationId, CommandClaim claim) {
-        long stamp = lock.writeLock();
-        try {
-            Reason refusal = refusal(kind, 1, PREFIX_LENGTH + length);
-            if (refusal == null) {
-                Request request = requestFor(kind, length, nowNs, deadlineNs);
-                request.claim(request.reserve(length), length, claim);
-                added(request, length, caller, correlationId);
-            }
-            return refusal;
-        } finally {
-            unlock(stamp);
-        }
+    static long deadlineNs(long nowNs, long timeoutNs) {
+        return nowNs + Math.clamp(timeoutNs, 0, FOREVER_NS);
+    }
+
+    /** For a caller that takes the steps of {@link #add} itself. @return what {@link #unlock} needs */
+    long lock() {
+        return lock.writeLock();
     }
 
     /** The loop sleeps only after one more turn: that finds the lock free and the call there, or this thread sees it asleep. */
-    private void unlock(long stamp) {
+    void unlock(long stamp) {
         lock.unlockWrite(stamp);
         wake();
     }
@@ -162,7 +127,9 @@ final class CallQueue {
         wakeup.wake();
     }
 
-    private @Nullable Reason refusal(int kind, int calls, int bytes) {
+    /** Why so many calls of so many bytes are refused, or null. Under the lock. */
+    @Nullable
+    Reason refusal(int kind, int calls, int bytes) {
         if (kind == CallForms.SESSION) {
             // There are few, and calls that were taken before wait for them.
             return isEnded ? Reason.CLOSED : null;
@@ -183,7 +150,9 @@ final class CallQueue {
         return calls <= maxPendingCalls && bytes <= maxQueuedBytes;
     }
 
-    private Request requestFor(int kind, int length, long nowNs, long deadlineNs) {
+    /** The open batch, or a new request. Under the lock. */
+    Request requestFor(int kind, int length, long nowNs, long timeoutNs) {
+        long deadlineNs = deadlineNs(nowNs, timeoutNs);
         Request batch = open;
         if (batch != null
                 && batch.kind == kind
@@ -201,8 +170,8 @@ final class CallQueue {
         return request;
     }
 
-    /** After the payload is in place: a buffer that throws leaves nothing behind. */
-    private void added(Request request, int length, Object caller, long correlationId) {
+    /** After the payload is in place: a buffer that throws leaves nothing behind. Under the lock. */
+    void added(Request request, int length, Object caller, long correlationId) {
         request.add(length, caller, correlationId);
         placedBytes.setRelease(placedBytes.getPlain() + PREFIX_LENGTH + length);
         placedCalls += request.kind == CallForms.SESSION ? 0 : 1;

@@ -64,7 +64,7 @@ public final class PendingCalls {
     public PendingCalls(LimitsConfig limits, NanoClock clock, int chance, CallEvents events) {
         this.events = events;
         firstGeneration = chance;
-        queue = new CallQueue(limits);
+        queue = new CallQueue(limits, clock);
         completions = new Completions(queue);
         forms = new CallForms(queue, limits, clock, doubts, events);
     }

@@ -56,8 +56,8 @@ public final class PlainCalls implements ReplicatedStateMachine {
     @Override
     public boolean submitAll(
             DirectBuffer commands, int offset, int length, long firstCorrelationId, OutcomeHandler handler) {
-        return calls.callAll(
-                CallForms.PLAIN, commands, offset, length, calls.defaultTimeoutNs(), firstCorrelationId, handler);
+        return calls.commands(CallForms.PLAIN)
+                .submitAll(commands, offset, length, calls.defaultTimeoutNs(), firstCorrelationId, handler);
     }
 
     @Override
@@ -68,18 +68,20 @@ public final class PlainCalls implements ReplicatedStateMachine {
             Duration timeout,
             long firstCorrelationId,
             OutcomeHandler handler) {
-        return calls.callAll(CallForms.PLAIN, commands, offset, length, timeout.toNanos(), firstCorrelationId, handler);
+        return calls.commands(CallForms.PLAIN)
+                .submitAll(commands, offset, length, timeout.toNanos(), firstCorrelationId, handler);
     }
 
     @Override
     public boolean tryClaim(int length, long correlationId, OutcomeHandler handler, CommandClaim claim) {
-        return calls.claim(CallForms.PLAIN, length, calls.defaultTimeoutNs(), correlationId, handler, claim);
+        return calls.commands(CallForms.PLAIN)
+                .tryClaim(length, calls.defaultTimeoutNs(), correlationId, handler, claim);
     }
 
     @Override
     public boolean tryClaim(
             int length, Duration timeout, long correlationId, OutcomeHandler handler, CommandClaim claim) {
-        return calls.claim(CallForms.PLAIN, length, timeout.toNanos(), correlationId, handler, claim);
+        return calls.commands(CallForms.PLAIN).tryClaim(length, timeout.toNanos(), correlationId, handler, claim);
     }
 
     @Override

@@ -93,6 +93,12 @@ class BacklogsTest {
         assertThat(changed).isNotDone();
     }
 
+    /** A command that needs a reply of its own: its timeout keeps it out of the batch of the one before. */
+    private static CompletableFuture<Outcome> alone(Node node, int kind, int number) {
+        long timeoutNs = TestConfigs.SUBMIT_TIMEOUT_NS + number % 2 * 10_000_000L;
+        return node.calls.call(kind, new UnsafeBuffer(Adder.add(1)), 0, Long.BYTES, timeoutNs);
+    }
+
     /** So many commands of a follower are applied while it takes no answers. */
     private List<CompletableFuture<Outcome>> appliedUnheard(int kind, int count) {
         Node leader = cluster.leader();
@@ -100,7 +106,7 @@ class BacklogsTest {
         cluster.openSession(follower);
         List<CompletableFuture<Outcome>> calls = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            calls.add(follower.calls.call(kind, new UnsafeBuffer(Adder.add(1)), 0, Long.BYTES));
+            calls.add(alone(follower, kind, i));
         }
         follower.turn();
         cluster.network.link(leader.id, follower.id).limitTo(0);
@@ -148,7 +154,7 @@ class BacklogsTest {
         Node follower = large.follower();
         List<CompletableFuture<Outcome>> calls = new ArrayList<>();
         for (int i = 0; i < many; i++) {
-            calls.add(follower.calls.call(CallForms.PLAIN, new UnsafeBuffer(Adder.add(1)), 0, Long.BYTES));
+            calls.add(alone(follower, CallForms.PLAIN, i));
         }
         large.network.link(leader.id, follower.id).limitTo(0);
         large.until("all are applied", () -> leader.adder.sum() == many);
@@ -168,7 +174,7 @@ class BacklogsTest {
         Node follower = roomy.follower();
         List<CompletableFuture<Outcome>> calls = new ArrayList<>();
         for (int i = 0; i < many; i++) {
-            calls.add(follower.add(1));
+            calls.add(alone(follower, CallForms.SUBMIT, i));
         }
         assertThat(calls).allMatch(call -> roomy.outcome(call).isApplied());
         assertThat(roomy.leader().adder.sum()).isEqualTo(many);

@@ -42,8 +42,8 @@ class FrameLimitsTest {
         assertThatThrownBy(() -> loop(fits, 100))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("balsa.limits.max-command-length = " + fits)
-                .hasMessageContaining("lower it to 2096977,");
-        assertThat(loop(2_096_977, 100).status().lastIndex()).isZero();
+                .hasMessageContaining("lower it to 2096973,");
+        assertThat(loop(2_096_973, 100).status().lastIndex()).isZero();
     }
 
     @Test

@@ -1,0 +1,117 @@
+package io.balsa.internal.client;
+
+import static io.balsa.spi.CommandBatch.PREFIX_LENGTH;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.balsa.api.CommandClaim;
+import io.balsa.api.OutcomeHandler;
+import io.balsa.api.Reason;
+import java.util.Objects;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The forms that only commands have: many in one call, and a claim. Both return and throw as {@link CallForms} does for a call with a handler.
+ * Any thread.
+ */
+public final class CommandForms {
+    private final CallForms forms;
+    private final CallQueue queue;
+    private final int kind;
+
+    /** @param kind {@link CallForms#SUBMIT} or {@link CallForms#PLAIN} */
+    CommandForms(CallForms forms, CallQueue queue, int kind) {
+        this.forms = forms;
+        this.queue = queue;
+        this.kind = kind;
+    }
+
+    /** Queues commands with a length before each, all or none. */
+    public boolean submitAll(
+            DirectBuffer commands,
+            int offset,
+            int length,
+            long timeoutNs,
+            long firstCorrelationId,
+            OutcomeHandler handler) {
+        Objects.requireNonNull(handler, "handler");
+        int count = count(commands, offset, length);
+        long nowNs = queue.nowNs();
+        Reason refusal;
+        long stamp = queue.lock();
+        try {
+            refusal = count == 0 ? null : queue.refusal(kind, count, length);
+            for (int i = 0, at = offset; refusal == null && i < count; i++) {
+                int commandLength = commands.getInt(at, LITTLE_ENDIAN);
+                Request request = queue.requestFor(kind, commandLength, nowNs, timeoutNs);
+                request.bytes().putBytes(request.reserve(commandLength), commands, at + PREFIX_LENGTH, commandLength);
+                queue.added(request, commandLength, handler, firstCorrelationId + i);
+                at += PREFIX_LENGTH + commandLength;
+            }
+        } finally {
+            queue.unlock(stamp);
+        }
+        return refusal == null || forms.refuse(refusal, count, firstCorrelationId, handler);
+    }
+
+    private int count(DirectBuffer commands, int offset, int length) {
+        Objects.checkFromIndexSize(offset, length, commands.capacity());
+        int end = offset + length;
+        int count = 0;
+        for (int at = offset; at < end; count++) {
+            int commandLength = end - at < PREFIX_LENGTH ? -1 : commands.getInt(at, LITTLE_ENDIAN);
+            if (commandLength < 0 || commandLength > end - at - PREFIX_LENGTH) {
+                throw new IllegalArgumentException(
+                        "the command at offset " + at + " does not end within the given bytes:"
+                                + " put the length of each command before it, as a little-endian int");
+            }
+            forms.checkLength(commandLength);
+            at += PREFIX_LENGTH + commandLength;
+        }
+        if (!queue.couldTake(count, length)) {
+            throw new IllegalArgumentException(
+                    count + " commands of " + length + " bytes in all are more than balsa.limits.max-pending-calls or"
+                            + " balsa.limits.submit-ring-bytes allow: submit fewer at a"
+                            + " time");
+        }
+        return count;
+    }
+
+    /** Queues a command whose bytes the caller writes after this returns, without the lock. */
+    public boolean tryClaim(
+            int length, long timeoutNs, long correlationId, OutcomeHandler handler, CommandClaim claim) {
+        Objects.requireNonNull(handler, "handler");
+        claim.requireClosed();
+        if (length < 0) {
+            throw new IllegalArgumentException("cannot claim " + length + " bytes: the length must not be negative");
+        }
+        forms.checkLength(length);
+        long nowNs = queue.nowNs();
+        Reason refusal;
+        long stamp = queue.lock();
+        try {
+            refusal = queue.refusal(kind, 1, PREFIX_LENGTH + length);
+            if (refusal == null) {
+                Request request = queue.requestFor(kind, length, nowNs, timeoutNs);
+                request.claim(request.reserve(length), length, claim);
+                queue.added(request, length, handler, correlationId);
+            }
+        } finally {
+            queue.unlock(stamp);
+        }
+        if (refusal == Reason.CLOSED) {
+            claimInVain(length, correlationId, handler, claim);
+            return true;
+        }
+        return refusal == null || forms.refuse(refusal, 1, correlationId, handler);
+    }
+
+    /** A caller that tries until it has room would never stop. So it gets room, and learns the reason when it commits. */
+    private void claimInVain(int length, long correlationId, OutcomeHandler handler, CommandClaim claim) {
+        claim.open(new UnsafeBuffer(new byte[length]), 0, length, (offset, isCommitted) -> {
+            if (isCommitted) {
+                forms.refuse(Reason.CLOSED, 1, correlationId, handler);
+            }
+        });
+    }
+}
