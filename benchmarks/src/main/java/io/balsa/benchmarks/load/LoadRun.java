@@ -89,7 +89,7 @@ final class LoadRun {
             warmUp(client);
             for (Pace pace : options.paces()) {
                 boolean mayFail = pace.isOpen() && pace != options.paces().getFirst();
-                Measured measured = mayFail ? climb(client, pace) : measure(client, pace);
+                Measured measured = mayFail ? climb(cluster, client, pace) : measure(cluster, client, pace);
                 onMeasured.accept(measured);
                 if (measured.isLost()) {
                     requireAlike(cluster);
@@ -109,9 +109,10 @@ final class LoadRun {
                 : LoadClient.connectMany(cluster, spec, options.clients());
     }
 
-    private Measured measure(LoadClient client, Pace pace) throws IOException, InterruptedException {
+    private Measured measure(Cluster cluster, LoadClient client, Pace pace) throws IOException, InterruptedException {
         // A large window would write faster than the disk takes it.
         awaitWriteBack(client, pace.isOpen() ? pace : Pace.closed(1));
+        cluster.onWriteBack();
         if (pace.isOpen()) {
             isWarm = awaitCompiled(client, List.of(pace));
         } else {
@@ -139,9 +140,9 @@ final class LoadRun {
      * One rung after another. Where a command is refused or lost, it is beyond what can be kept, and so is every later one; on
      * the first nothing may be lost.
      */
-    private Measured climb(LoadClient client, Pace pace) throws IOException, InterruptedException {
+    private Measured climb(Cluster cluster, LoadClient client, Pace pace) throws IOException, InterruptedException {
         try {
-            return measure(client, pace);
+            return measure(cluster, client, pace);
         } catch (CommandsLostException e) {
             System.getLogger(LoadRun.class.getName())
                     .log(System.Logger.Level.WARNING, pace.word() + ": " + e.getMessage());

@@ -18,6 +18,7 @@ public final class ClientDriver implements AutoCloseable {
     /** Of each direction of a client's link, in bytes: Balsa's default. */
     public static final int TERM_LENGTH = 256 * 1024;
 
+    private static final int MAX_SENDS = 256;
     private static final int MTU = 32 * 1024;
     private static final int SOCKET_BUFFER = 2 << 20;
 
@@ -53,7 +54,7 @@ public final class ClientDriver implements AutoCloseable {
 
     private void run() {
         while (isThreaded) {
-            YieldingIdleStrategy.INSTANCE.idle(driver.doWork());
+            YieldingIdleStrategy.INSTANCE.idle(work());
         }
     }
 
@@ -68,11 +69,16 @@ public final class ClientDriver implements AutoCloseable {
 
     /** Sends and receives, unless its thread does. @return whether something may have arrived */
     boolean poll() {
-        if (thread != null) {
-            return true;
+        return thread != null || work() > 0;
+    }
+
+    private int work() {
+        // The status messages of all links come to one socket, from which each call reads one.
+        int sends = 0;
+        while (driver.send() > 0 && sends < MAX_SENDS) {
+            sends++;
         }
-        driver.send();
-        return driver.receive() > 0;
+        return driver.receive();
     }
 
     /** Where clients find the driver. */

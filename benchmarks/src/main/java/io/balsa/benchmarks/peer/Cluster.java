@@ -23,6 +23,9 @@ public interface Cluster extends AutoCloseable {
     /** Over the commands that each node applied, see {@link Tape#hash}. Asked after {@link #applied}. */
     long[] hashes() throws IOException, InterruptedException;
 
+    /** The page cache was just written to the disk, before a measurement. */
+    default void onWriteBack() {}
+
     /** Processor time that nodes outside of this process used so far; 0 when there are none. */
     default long cpuNs() throws IOException, InterruptedException {
         return 0;

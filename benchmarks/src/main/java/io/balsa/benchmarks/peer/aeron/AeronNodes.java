@@ -87,7 +87,6 @@ final class AeronNodes implements Cluster {
         List<SharedAeronSession> sessions = new ArrayList<>();
         for (int client = 0; client < count; client++) {
             sessions.add(many.add(replies -> new SharedAeronSession(context.clone(), replies)));
-            many.poll();
         }
         many.awaitConnected(() -> sessions.stream().allMatch(SharedAeronSession::isConnected));
     }

@@ -4,6 +4,7 @@ import io.balsa.RaftClient;
 import io.balsa.RaftNode;
 import io.balsa.api.Command;
 import io.balsa.api.NodeStatus;
+import io.balsa.api.Outcome;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.RoleName;
 import io.balsa.api.StateMachine;
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -43,11 +45,17 @@ final class BalsaCluster implements Cluster {
     private static final int FEW_CALLS = 64;
     private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(2);
 
-    /** Hundreds of clients that connect at once to a cold JVM take longer than the default allows, and would start over for ever. */
+    /** One thread polls all clients, so that a busy machine delays them more than the defaults allow. */
     private static final Duration LINK_TIMEOUT = Duration.ofSeconds(20);
 
     /** As the sessions of Aeron Cluster. */
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(1);
+
+    /** The clients close one after the other, and the nodes right after them: nothing is gained by ending each session. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(1);
+
+    /** On a busy machine, hundreds of links that begin at once outlast the transport's liveness timeout and start over. */
+    private static final int CONNECTING_AT_ONCE = 10;
 
     private final Spec spec;
     private final List<Integer> ports;
@@ -108,6 +116,7 @@ final class BalsaCluster implements Cluster {
         // The default queues are for thousands of commands in flight, and would take gigabytes here.
         int maxCommandLength = BitUtil.findNextPositivePowerOfTwo(Math.max(spec.payload(), SMALL_COMMAND));
 
+        List<CompletableFuture<Outcome>> firstQueries = new ArrayList<>();
         for (int client = 0; client < count; client++) {
             RaftClient.Builder builder = RaftClient.builder(addresses)
                     .cluster(ClusterSettings.CLUSTER_NAME)
@@ -115,9 +124,15 @@ final class BalsaCluster implements Cluster {
                     .maxCommandLength(maxCommandLength)
                     .queueBytes(FEW_CALLS * maxCommandLength)
                     .maxPendingCalls(FEW_CALLS)
+                    .submitTimeout(LINK_TIMEOUT)
+                    .closeTimeout(CLOSE_TIMEOUT)
                     .linkTimeouts(LINK_TIMEOUT, KEEP_ALIVE, LINK_TIMEOUT);
             BalsaSession session = many.add(replies -> BalsaSession.polled(builder, replies));
-            many.awaitConnected(session.query(CONNECT_TIMEOUT)::isDone);
+            firstQueries.add(session.query(CONNECT_TIMEOUT));
+            if (firstQueries.size() == CONNECTING_AT_ONCE || client == count - 1) {
+                many.awaitConnected(() -> firstQueries.stream().allMatch(CompletableFuture::isDone));
+                firstQueries.clear();
+            }
         }
     }
 

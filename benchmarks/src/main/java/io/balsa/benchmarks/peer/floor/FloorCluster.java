@@ -27,6 +27,7 @@ final class FloorCluster implements Cluster {
     private final Spec spec;
     private final Path drivers;
     private final List<Tape> tapes = new ArrayList<>();
+    private final List<Journal> journals = new ArrayList<>();
 
     /** In the order in which they are closed: the newest first. */
     private final List<AutoCloseable> resources = new ArrayList<>();
@@ -74,6 +75,7 @@ final class FloorCluster implements Cluster {
         Journal journal = own(new Journal(file, spec.mode().equals(FloorPeer.MAPPED), spec.fsync()));
         Tape tape = new Tape();
         tapes.add(tape);
+        journals.add(journal);
         return new Log(journal, tape, spec.payload());
     }
 
@@ -135,6 +137,11 @@ final class FloorCluster implements Cluster {
         if (failure != null) {
             throw new IllegalStateException("a node of the floor failed", failure);
         }
+    }
+
+    @Override
+    public void onWriteBack() {
+        journals.forEach(Journal::touchPages);
     }
 
     @Override

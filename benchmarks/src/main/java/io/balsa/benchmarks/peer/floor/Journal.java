@@ -44,6 +44,7 @@ final class Journal implements AutoCloseable {
             throw e;
         }
         syncer = fsync ? Thread.ofPlatform().daemon().name("floor-sync").start(this::syncUntilClosed) : null;
+        touchPages();
     }
 
     private void fillWithZeros(int pieceLength) throws IOException {
@@ -56,11 +57,19 @@ final class Journal implements AutoCloseable {
     private UnsafeBuffer map() throws IOException {
         long address =
                 file.map(FileChannel.MapMode.READ_WRITE, 0, FILE_LENGTH, arena).address();
-        UnsafeBuffer mapped = new UnsafeBuffer(address, FILE_LENGTH);
-        for (int offset = 0; offset < FILE_LENGTH; offset += PAGE_LENGTH) {
-            mapped.putByte(offset, (byte) 0);
+        return new UnsafeBuffer(address, FILE_LENGTH);
+    }
+
+    /**
+     * Takes the page faults of the mapping off the node's thread. The first store into a page faults, and again after each write-back. With
+     * {@code fsync} that is every sync, so nothing is gained. Any thread: adding zero atomically changes nothing.
+     */
+    void touchPages() {
+        if (mapping != null && syncer == null) {
+            for (int offset = 0; offset < FILE_LENGTH; offset += PAGE_LENGTH) {
+                mapping.getAndAddInt(offset, 0);
+            }
         }
-        return mapped;
     }
 
     void write(ByteBuffer bytes, int offset, int length) throws IOException {

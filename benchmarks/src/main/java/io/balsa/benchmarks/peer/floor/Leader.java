@@ -24,8 +24,8 @@ final class Leader implements Agent {
     /** Bytes that the slower follower may lag. */
     private static final int MAX_IN_FLIGHT = Log.TAIL_LENGTH / 2;
 
-    /** The next batch usually carries the commit position. After so many turns without work it is sent by itself. */
-    private static final int IDLE_TURNS_BEFORE_COMMIT_NOTICE = 1000;
+    /** The next batch usually carries the commit position. After so long without work it is sent by itself. */
+    private static final long COMMIT_NOTICE_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final long SEND_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
@@ -44,7 +44,8 @@ final class Leader implements Agent {
     private final UnsafeBuffer commitNotice = new UnsafeBuffer(new byte[Batch.HEADER_LENGTH]);
     private long commit;
     private long commitSent;
-    private int idleTurns;
+    private boolean isIdle;
+    private long idleSinceNs;
 
     Leader(Endpoint endpoint, Log log, Subscription requests, FollowerLink first, FollowerLink second) {
         this.endpoint = endpoint;
@@ -78,7 +79,7 @@ final class Leader implements Agent {
             work += applied;
         }
         if (work > 0) {
-            idleTurns = 0;
+            isIdle = false;
         } else {
             onIdle();
         }
@@ -109,7 +110,10 @@ final class Leader implements Agent {
         for (NewClient client = newClients.poll(); client != null; client = newClients.poll()) {
             clients.add(endpoint.publish(client.address(), client.termLength()));
         }
-        if (commit > commitSent && ++idleTurns >= IDLE_TURNS_BEFORE_COMMIT_NOTICE) {
+        if (!isIdle) {
+            isIdle = true;
+            idleSinceNs = System.nanoTime();
+        } else if (commit > commitSent && System.nanoTime() - idleSinceNs >= COMMIT_NOTICE_DELAY_NS) {
             replicate(commitNotice, 0, Batch.HEADER_LENGTH);
         }
     }
