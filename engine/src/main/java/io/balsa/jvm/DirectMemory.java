@@ -17,13 +17,12 @@ public final class DirectMemory {
     }
 
     static void check(BalsaConfig config, long limitBytes) {
-        long neededBytes = config.raft().tailBytes() + (long) config.limits().submitRingBytes() + REST_BYTES;
+        long neededBytes = config.raft().tailBytes() + REST_BYTES;
         if (neededBytes > limitBytes) {
             throw new IllegalStateException("the node takes " + mib(neededBytes)
                     + " MiB of direct memory, and this JVM has no more than " + mib(limitBytes)
                     + " MiB: start it with -XX:MaxDirectMemorySize=" + mib(neededBytes)
-                    + "m or more (without that flag it is what -Xmx says), or lower balsa.raft.tail-bytes and"
-                    + " balsa.limits.submit-ring-bytes");
+                    + "m or more (without that flag it is what -Xmx says), or lower balsa.raft.tail-bytes");
         }
     }
 
@@ -31,8 +30,7 @@ public final class DirectMemory {
     public static IllegalStateException notFound(OutOfMemoryError e) {
         return new IllegalStateException(
                 "there is not enough memory to start the node (" + e.getMessage()
-                        + "): give the JVM more with -Xmx or -XX:MaxDirectMemorySize, or lower balsa.raft.tail-bytes"
-                        + " and balsa.limits.submit-ring-bytes",
+                        + "): give the JVM more with -Xmx or -XX:MaxDirectMemorySize, or lower balsa.raft.tail-bytes",
                 e);
     }
 

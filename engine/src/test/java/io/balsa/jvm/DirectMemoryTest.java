@@ -18,8 +18,8 @@ class DirectMemoryTest {
     void whatIsMissingIsToldWithTheFlagThatGivesIt() {
         assertThatThrownBy(() -> DirectMemory.check(config, 60 << 20))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContainingAll("84 MiB", "60 MiB", "-XX:MaxDirectMemorySize=84m", "balsa.raft.tail-bytes");
-        assertThatCode(() -> DirectMemory.check(config, 84 << 20)).doesNotThrowAnyException();
+                .hasMessageContainingAll("68 MiB", "60 MiB", "-XX:MaxDirectMemorySize=68m", "balsa.raft.tail-bytes");
+        assertThatCode(() -> DirectMemory.check(config, 68 << 20)).doesNotThrowAnyException();
         assertThatCode(() -> DirectMemory.check(config)).doesNotThrowAnyException();
     }
 }

@@ -1,14 +1,18 @@
 package io.balsa.benchmarks.node;
 
+import io.balsa.api.OutcomeHandler;
+import io.balsa.api.Reason;
+import io.balsa.config.LimitsConfig;
+import io.balsa.frame.ResultBlock;
+import io.balsa.internal.client.CallEvents;
+import io.balsa.internal.client.CallForms;
+import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.client.Request;
 import java.util.concurrent.TimeUnit;
-import org.agrona.BitUtil;
-import org.agrona.BufferUtil;
-import org.agrona.MutableDirectBuffer;
-import org.agrona.concurrent.AtomicBuffer;
-import org.agrona.concurrent.MessageHandler;
+import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
-import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import org.openjdk.jmh.annotations.AuxCounters;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -22,8 +26,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The callers' ring as the engine uses it: claim, an id and 256 bytes, commit; the loop drains what is there in one call.
- * One thread does both, so this is what the ring costs in itself; {@code commands} is the time for each command.
+ * The callers' queue of a node or client: commands of 256 bytes are written into the open batch, and the loop takes and completes them. One
+ * thread does both, so this is what the queue costs in itself; {@code commands} is the time for each command.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -31,17 +35,18 @@ import org.openjdk.jmh.annotations.Warmup;
 @Warmup(iterations = 3, time = 1)
 @Measurement(iterations = 5, time = 1)
 @Fork(1)
-public class SubmitRingBenchmark implements MessageHandler {
-    private static final int RING_BYTES = 16 * 1024 * 1024;
+public class SubmitRingBenchmark implements OutcomeHandler {
     private static final int PAYLOAD_LENGTH = 256;
-    private static final int MESSAGE_TYPE = 1;
 
     /** Commands between two turns of the loop. */
     @Param({"1", "16", "256"})
     private int batch;
 
-    private final ManyToOneRingBuffer ring = new ManyToOneRingBuffer(new UnsafeBuffer(BufferUtil.allocateDirectAligned(
-            RING_BYTES + RingBufferDescriptor.TRAILER_LENGTH, BitUtil.CACHE_LINE_LENGTH)));
+    private final PendingCalls calls =
+            new PendingCalls(LimitsConfig.builder().build(), SystemNanoClock.INSTANCE, 0, CallEvents.logged());
+    private final UnsafeBuffer emptyResults = new UnsafeBuffer(new byte[PAYLOAD_LENGTH * ResultBlock.PREFIX_LENGTH]);
+    private final ResultBlock results = new ResultBlock();
+    private final Consumer<Request> completer = this::complete;
     private final UnsafeBuffer command = new UnsafeBuffer(new byte[PAYLOAD_LENGTH]);
     private long sum;
 
@@ -56,25 +61,26 @@ public class SubmitRingBenchmark implements MessageHandler {
     @Benchmark
     public long placeAndDrain(Drained drained) {
         for (int i = 0; i < batch; i++) {
-            place(i);
+            calls.forms().call(CallForms.SUBMIT, command, 0, PAYLOAD_LENGTH, i, this);
         }
-        drained.commands += ring.read(this, batch);
+        drained.commands += calls.take(System.nanoTime(), completer);
         return sum;
     }
 
-    private void place(int id) {
-        int index = ring.tryClaim(MESSAGE_TYPE, Integer.BYTES + PAYLOAD_LENGTH);
-        if (index < 0) {
-            throw new IllegalStateException("the ring is full");
-        }
-        AtomicBuffer target = ring.buffer();
-        target.putInt(index, id);
-        target.putBytes(index + Integer.BYTES, command, 0, PAYLOAD_LENGTH);
-        ring.commit(index);
+    private void complete(Request request) {
+        calls.applied(
+                request,
+                results.prefixed(emptyResults, 0, request.count() * ResultBlock.PREFIX_LENGTH, request.count()));
     }
 
     @Override
-    public void onMessage(int type, MutableDirectBuffer buffer, int index, int length) {
-        sum += buffer.getInt(index) + length;
+    public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
+        sum += correlationId;
     }
+
+    @Override
+    public void onNotAppended(long correlationId, Reason reason) {}
+
+    @Override
+    public void onUnknown(long correlationId, Reason reason) {}
 }

@@ -47,6 +47,7 @@ class ExamplesTest {
             StateMachine stateMachine;
             DirectBuffer buffer;
             byte[] command;
+            OutcomeHandler handler;
             long id;
             long number;
             void example() throws Exception {
