@@ -143,6 +143,20 @@
             <groupId>net.openhft</groupId>
             <artifactId>chronicle-analytics</artifactId>
           </exclusion>
+          <!-- Native bindings for thread affinity and msync, which the journal does not use. Chronicle does without them, and
+               otherwise unpacks and links them when it loads, which doubles that time. -->
+          <exclusion>
+            <groupId>net.openhft</groupId>
+            <artifactId>affinity</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>net.java.dev.jna</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.github.jnr</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
         </exclusions>
       </dependency>
       <dependency>
@@ -401,14 +415,6 @@
                       <exclude>librocksdbjni-linux32*</exclude>
                       <exclude>librocksdbjni-linux-ppc64le*</exclude>
                       <exclude>librocksdbjni-linux-s390x*</exclude>
-                    </excludes>
-                  </filter>
-                  <filter>
-                    <!-- The licenses of jna, a second time. -->
-                    <artifact>net.java.dev.jna:jna-platform</artifact>
-                    <excludes>
-                      <exclude>META-INF/AL2.0</exclude>
-                      <exclude>META-INF/LGPL2.1</exclude>
                     </excludes>
                   </filter>
                   <filter>

@@ -23,6 +23,14 @@ public final class ChronicleJournal {
         return open(identity, config.section(JournalConfig.class));
     }
 
+    /**
+     * Starts to load Chronicle Queue's classes on another thread, and returns at once. Optional: a program that calls this first thing has them
+     * loaded while it reads its configuration, and its node starts sooner.
+     */
+    public static void preload() {
+        ChronicleRecordStore.preload();
+    }
+
     /** Whether the values fit together, before anything is opened. @throws JournalException as {@link #open} does */
     public static void check(BalsaConfig config) {
         JournalConfig journal = config.section(JournalConfig.class);
@@ -43,6 +51,7 @@ public final class ChronicleJournal {
      *     room; the message names the directory
      */
     public static Journal open(NodeIdentity identity, JournalConfig config) {
+        preload();
         NewDirectory.requireNoneBegun(config.directory());
         ChronicleRecordStore store = ChronicleRecordStore.open(config, identity.nodeId());
         try {

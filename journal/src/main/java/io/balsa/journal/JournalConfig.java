@@ -12,7 +12,7 @@ import java.nio.file.Path;
  * @param segmentSize     bytes of one file, after which the next begins; whole files are purged
  * @param maxRecordLength bytes of one record; longer batches become several records; at most a quarter of a segment
  * @param prepareAhead    bytes that are allocated ahead of the writes, where that is done
- * @param prepareBelow    bytes that a sync covers on average from which on nothing is allocated ahead, where records need not be
+ * @param prepareBelow    bytes that a sync covers on average from which on space is allocated when it is written, not ahead
  * @param prepareLimit    most bytes of disk that files made ahead of the present one take; one is made in any case
  * @param poolSize        most bytes of disk that purged files take, which are kept to be written again; 0 for none
  * @param indexEntries    most entries of the in-memory index that cold reads start from; when full it becomes coarser
@@ -201,7 +201,7 @@ public record JournalConfig(
     public static final class Builder {
         private Path directory;
         private Durability durability = Durability.FSYNC;
-        private WriteMode writeMode = WriteMode.CHANNEL;
+        private WriteMode writeMode = WriteMode.MAPPED;
         private int segmentSize = 64 * MIB;
         private int maxRecordLength = 8 * MIB;
         private int prepareAhead = 4 * MIB;

@@ -15,7 +15,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -58,7 +57,8 @@ class ChannelWriterTest {
     @ParameterizedTest
     @EnumSource
     void aRecordWhoseWriteWasCutShortIsDropped(Durability durability) throws IOException {
-        JournalConfig config = Directories.config(data()).withDurability(durability);
+        JournalConfig config =
+                Directories.config(data()).withDurability(durability).withWriteMode(WriteMode.CHANNEL);
         Path image = directory.resolve("image");
         boolean[] last = new boolean[1];
         HookedStore store = new HookedStore(ChronicleRecordStore.open(config), step -> {
@@ -89,10 +89,11 @@ class ChannelWriterTest {
     }
 
     /** Channels close when who uses them is interrupted. */
-    @Test
-    void aLoopThatIsInterruptedGoesOnWritingAndIsToldOfItAfterwards() {
+    @ParameterizedTest
+    @MethodSource("io.balsa.journal.Directories#configs")
+    void aLoopThatIsInterruptedGoesOnWritingAndIsToldOfItAfterwards(JournalConfig any) {
         List<Boolean> told = new ArrayList<>();
-        try (Journal journal = ChronicleJournal.open(Directories.IDENTITY, Directories.config(data()))) {
+        try (Journal journal = ChronicleJournal.open(Directories.IDENTITY, any.in(data()))) {
             for (int index = 1; index <= 20; index++) {
                 Thread.currentThread().interrupt();
                 EntryBatch.from(index).commands(1, LONG).appendTo(journal);

@@ -43,7 +43,8 @@ final class Directories {
         Stream<JournalConfig> all = Arrays.stream(Durability.values())
                 .map(usual::withDurability)
                 .flatMap(config -> Arrays.stream(WriteMode.values()).map(config::withWriteMode));
-        return Stream.concat(all, Stream.of(usual.withPrepareBelow(10_000))).toList();
+        return Stream.concat(all, Arrays.stream(WriteMode.values()).map(usual.withPrepareBelow(10_000)::withWriteMode))
+                .toList();
     }
 
     /** What a directory holds: what recovery says, and every payload. */

@@ -48,7 +48,7 @@ class JournalKeysTest extends ReferenceKeys {
     void toBuilderKeepsEveryValue() {
         JournalConfig config = BalsaConfig.parse(MINIMAL + """
             balsa.journal {
-              directory = elsewhere, durability = page-cache, write-mode = mapped, segment-size = 1MiB
+              directory = elsewhere, durability = page-cache, write-mode = channel, segment-size = 1MiB
               max-record-length = 65KiB, prepare-ahead = 66KiB, prepare-below = 67KiB, prepare-limit = 68KiB
               pool-size = 73KiB
               index-entries = 69, stall-wait = 70ms, close-wait = 71ms, lock-wait = 72ms

@@ -57,11 +57,12 @@ class ReportedErrorsTest {
 
     @Test
     void aFileThatCannotBeMadeIsReportedBeforeItIsNeeded() throws IOException {
-        Path obstacle = directory.resolve("life-0000000001/19700101-000002.cq4");
+        Path obstacle = directory.resolve("life-0000000001/19700101-000003.cq4");
         JournalConfig config = Directories.config(directory);
         try (ChronicleRecordStore store = ChronicleRecordStore.open(config)) {
-            Files.createDirectories(obstacle);
             store.begin(1);
+            Files.createDirectories(obstacle);
+            store.begin(2);
 
             Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> hasLine(obstacle + ": exists already"));
         }

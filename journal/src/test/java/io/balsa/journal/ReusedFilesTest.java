@@ -57,7 +57,7 @@ class ReusedFilesTest {
                 purge(journal);
             }
             // The folder is made for the first file, which the helper may have taken already.
-            assertThat(config.directory().resolve("pool").toFile().exists()).isEqualTo(reuses(config));
+            assertThat(config.directory().resolve("pool")).exists();
             Awaitility.await().until(() -> {
                 write(journal, BIG);
                 return pooled(config).isEmpty();
@@ -66,10 +66,6 @@ class ReusedFilesTest {
         Directories.Held held = Directories.inspect(config.directory());
         assertThat(held.recovered().lastIndex()).isEqualTo(written.size());
         requireWritten(held);
-    }
-
-    private static boolean reuses(JournalConfig config) {
-        return config.writeMode() == WriteMode.CHANNEL || config.durability() == Durability.PAGE_CACHE;
     }
 
     private static List<String> pooled(JournalConfig config) {

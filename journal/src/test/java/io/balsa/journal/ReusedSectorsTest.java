@@ -15,8 +15,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A power cut brings back the old bytes of a real file that is written again, in the middle of a record that nobody synced. */
 class ReusedSectorsTest {
@@ -36,9 +37,12 @@ class ReusedSectorsTest {
 
     private record Former(Path name, byte[] bytes) {}
 
-    @Test
-    void theRecordIsTornAndNotDamaged() throws IOException {
-        JournalConfig config = Directories.config(directory.resolve("live")).withDurability(Durability.FSYNC);
+    @ParameterizedTest
+    @EnumSource
+    void theRecordIsTornAndNotDamaged(WriteMode mode) throws IOException {
+        JournalConfig config = Directories.config(directory.resolve("live"))
+                .withDurability(Durability.FSYNC)
+                .withWriteMode(mode);
         Path image = directory.resolve("image");
         ChronicleRecordStore store = ChronicleRecordStore.open(config);
         try (RecordJournal journal = new RecordJournal(store, Directories.IDENTITY, config, threads)) {

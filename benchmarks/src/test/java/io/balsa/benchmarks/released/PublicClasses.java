@@ -34,11 +34,12 @@ final class PublicClasses {
             "io.balsa.simulator",
             "io.balsa.simulator.check");
 
-    /** Classes of other packages that a released member returns, takes or throws. */
+    /** Classes of other packages that a released member returns, takes or throws, or that the manual shows. */
     private static final Set<String> CLASSES = Set.of(
             "io.balsa.codec.EntryType",
             "io.balsa.core.BrokenInvariantException",
             "io.balsa.core.Raft",
+            "io.balsa.journal.chronicle.SegmentRollCycle",
             "io.balsa.metrics.Durations",
             "io.balsa.metrics.Metric",
             "io.balsa.metrics.Metric$Kind",

@@ -1,17 +1,22 @@
 package io.balsa.journal.chronicle;
 
 import io.balsa.spi.JournalException;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
+import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueStore;
+import net.openhft.chronicle.wire.Wires;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Cycle files written through their channel, a record at a time: no page has to be zeroed, faulted in, and write-protected by
- * each sync, and none of Chronicle Queue's classes is loaded.
+ * each sync. Chronicle Queue writes the metadata and the header of the first file, which the other files get too.
  */
 final class ChannelWriter implements CycleWriter {
     private static final int FIRST_BUFFER = 64 * 1024;
@@ -20,7 +25,11 @@ final class ChannelWriter implements CycleWriter {
 
     private static final int GAP = CycleFile.GAP;
 
-    private final ByteBuffer head;
+    private final ByteBuffer head = ByteBuffer.allocate(CycleFile.FIRST_RECORD - GAP);
+    private final ChronicleQueues.Clock clock = new ChronicleQueues.Clock();
+    /** Open until the first file has its header. */
+    private final SingleChronicleQueue queue;
+
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
     private ByteBuffer bytes = ByteBuffer.allocateDirect(0);
     private @Nullable PreparedFile file;
@@ -28,9 +37,9 @@ final class ChannelWriter implements CycleWriter {
     /** Up to here pages of the file were written in this life, as a whole. */
     private int whole;
 
-    ChannelWriter() {
-        byte[] first = QueueHeads.ofCycle();
-        head = ByteBuffer.allocateDirect(first.length).put(first);
+    /** Creates a queue in a folder that has no cycle file yet. */
+    ChannelWriter(Path folder, int segmentSize) {
+        queue = ChronicleQueues.open(folder, segmentSize, clock);
         grow(FIRST_BUFFER);
     }
 
@@ -43,7 +52,9 @@ final class ChannelWriter implements CycleWriter {
     public void roll(PreparedFile next) {
         PreparedFile before = file;
         file = next;
-        if (before != null) {
+        if (before == null) {
+            takeHeadFrom(next);
+        } else {
             bytes.putInt(0, CycleFile.END_OF_DATA);
             write(before, GAP);
         }
@@ -52,6 +63,37 @@ final class ChannelWriter implements CycleWriter {
         buffer.putBytes(0, head, 0, head.capacity());
         write(next, head.capacity());
         end = head.capacity();
+    }
+
+    private void takeHeadFrom(PreparedFile first) {
+        // Chronicle writes through a mapping, so the page must be allocated.
+        buffer.setMemory(0, PAGE, (byte) 0);
+        write(first, bytes.clear().limit(PAGE), 0);
+        clock.advanceTo(first.segment());
+        try (queue;
+                SingleChronicleQueueStore store = queue.storeForCycle(queue.cycle(), 0, true, null)) {
+            while (head.hasRemaining()) {
+                if (first.channel().read(head, head.position()) < 0) {
+                    throw new EOFException("it was cut by another program");
+                }
+            }
+        } catch (IOException cause) {
+            throw new JournalException(first.path() + " cannot be read (" + cause.getMessage() + ")", cause);
+        }
+        if (endOfHeaders() != head.capacity()) {
+            throw new IllegalStateException("Chronicle Queue's header does not end at offset " + head.capacity());
+        }
+    }
+
+    /** Follows the lengths of the documents in the header. */
+    private int endOfHeaders() {
+        head.order(ByteOrder.LITTLE_ENDIAN);
+        int at = 0;
+        while (at < head.capacity() && head.getInt(at) != 0) {
+            at += GAP + Wires.lengthOf(head.getInt(at));
+            at += -at & GAP - 1;
+        }
+        return at;
     }
 
     @Override
@@ -118,5 +160,7 @@ final class ChannelWriter implements CycleWriter {
     }
 
     @Override
-    public void close() {}
+    public void close() {
+        queue.close();
+    }
 }

@@ -87,6 +87,11 @@ public final class ChronicleRecordStore implements RecordStore {
         }
     }
 
+    /** Starts to load Chronicle Queue's classes on another thread. */
+    public static void preload() {
+        ChronicleQueues.loadInBackground();
+    }
+
     /** Disk space of purged files, which go when others need it. */
     public SpareRoom spareRoom() {
         return new SpareRoom(pool::bytes, pool::clear);
@@ -97,8 +102,7 @@ public final class ChronicleRecordStore implements RecordStore {
         this.syncs = syncs;
         this.rewritten = new RewrittenFiles(syncs);
         this.lock = lock;
-        this.pool =
-                new FilePool(config.directory(), FilePool.sizeFor(config), CycleWriter.blockSize(config.segmentSize()));
+        this.pool = new FilePool(config.directory(), config.poolSize(), CycleWriter.blockSize(config.segmentSize()));
         this.files = new SegmentFiles(config.directory(), syncs, pool);
         this.mark = new MarkFile(config.directory(), syncs);
         this.firstLength = CycleWriter.firstLength(config.segmentSize(), nodeId);
@@ -164,9 +168,12 @@ public final class ChronicleRecordStore implements RecordStore {
         PreparedFile begun = filesAhead().take(segment);
         unforced.put(segment, begun);
         file = begun;
-        space().begin(begun);
+        space().begin(begun, segment == firstSegment ? firstLength : CycleWriter.blockSize(config.segmentSize()));
         writer().roll(begun);
         currentSegment = segment;
+        if (before != null && before.isMapped()) {
+            pool.remember(before);
+        }
         if (before != null && config.durability() == Durability.PAGE_CACHE) {
             // Nobody syncs it before the journal closes, which opens it again.
             unforced.remove(before.segment());
@@ -176,30 +183,34 @@ public final class ChronicleRecordStore implements RecordStore {
 
     private void beginLife(long segment) {
         Path life = files.lifeOf(segment);
+        CycleWriter opened;
         try {
             pool.trim();
-            files.beginLife(life, metadata(segment));
+            // Chronicle writes the metadata through a mapping; where that is really allocated, it meets no full disk.
+            files.beginLife(life, new byte[METADATA_LENGTH]);
+            opened = config.writeMode() == WriteMode.CHANNEL
+                    ? new ChannelWriter(life, config.segmentSize())
+                    : new MappedWriter(life, config.segmentSize(), config.durability());
         } catch (IOException failure) {
-            throw new JournalException(
-                    "the journal cannot begin in " + life + " (" + FileErrors.describe(failure) + "); "
-                            + DiskAdvice.on(failure),
-                    failure);
+            throw cannotBegin(life, failure);
+        } catch (RuntimeException | InternalError ofChronicle) {
+            throw cannotBegin(life, new IOException(ofChronicle));
         }
         FilesAhead made = new FilesAhead(files, pool, life, config, this::onReady);
         SpaceAhead ahead = new SpaceAhead(files.directoryName(), made, syncs, config, this::onReady);
         firstSegment = segment;
-        writer = config.writeMode() == WriteMode.CHANNEL
-                ? new ChannelWriter()
-                : new MappedWriter(life, config.segmentSize());
+        writer = opened;
         filesAhead = made;
         space = ahead;
         made.start(segment);
         ahead.start();
     }
 
-    /** Chronicle writes its own through a mapping; where that is really allocated, it meets no full disk. */
-    private byte[] metadata(long segment) {
-        return config.writeMode() == WriteMode.CHANNEL ? QueueHeads.ofQueue(segment) : new byte[METADATA_LENGTH];
+    private static JournalException cannotBegin(Path life, IOException failure) {
+        return new JournalException(
+                "the journal cannot begin in " + life + " (" + FileErrors.describe(failure) + "); "
+                        + DiskAdvice.on(failure),
+                failure);
     }
 
     @Override
@@ -252,11 +263,7 @@ public final class ChronicleRecordStore implements RecordStore {
         int end = (int) endOf(writer(), length);
         space().require(present, end);
         filesAhead().used(end);
-        int offset = writer().claim(length);
-        if (offset == CycleFile.FIRST_RECORD && writer() instanceof MappedWriter mapped) {
-            space().mapped(mapped.address());
-        }
-        return offset;
+        return writer().claim(length);
     }
 
     @Override
@@ -290,6 +297,7 @@ public final class ChronicleRecordStore implements RecordStore {
             if (segment != currentSegment) {
                 unforced.remove(segment);
                 written.close(-1);
+                written.unmap();
             }
             return;
         }
@@ -388,9 +396,15 @@ public final class ChronicleRecordStore implements RecordStore {
         }
         space().stop();
         writer().close();
-        filesAhead().stop();
-        for (PreparedFile left : unforced.values()) {
-            left.close(left == file ? writer().end() : -1);
+        try {
+            filesAhead().stop();
+            for (PreparedFile left : unforced.values()) {
+                left.close(left == file ? writer().end() : -1);
+            }
+        } finally {
+            unforced.values().forEach(PreparedFile::unmap);
+            pool.forgetAll();
+            ChronicleQueues.awaitReleases();
         }
     }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * neither those headers nor Chronicle's index, so that damage to them does no harm.
  */
 final class CycleFile implements SegmentBytes {
-    /** Where Chronicle puts the first excerpt with the settings of {@link MappedWriter}; checked whenever one is written. */
+    /** Where Chronicle puts the first excerpt with the settings of {@link SegmentRollCycle}; checked by both writers. */
     static final int FIRST_RECORD = 404;
 
     /** Bytes of Chronicle's header before each excerpt. */

@@ -1,8 +1,5 @@
 package io.balsa.journal.chronicle;
 
-import io.balsa.journal.Durability;
-import io.balsa.journal.JournalConfig;
-import io.balsa.journal.WriteMode;
 import io.balsa.journal.errors.RepeatedWarning;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +30,7 @@ final class FilePool {
             FilePool.class, "a purged journal file could not be deleted and stays until the next start");
     private final RepeatedWarning notKept =
             new RepeatedWarning(FilePool.class, "a purged journal file could not be kept for reuse and is deleted");
+    private final RecentFiles recent;
     private volatile @Nullable Path life;
     private int named;
 
@@ -46,6 +44,8 @@ final class FilePool {
         this.folder = directory.resolve(FOLDER);
         this.fileSize = fileSize;
         this.most = size / fileSize;
+        // The files here, and as many in the log.
+        this.recent = new RecentFiles(2 * most, System::nanoTime);
         if (Files.isDirectory(folder)) {
             try (Stream<Path> paths = Files.list(folder)) {
                 paths.filter(file -> file.toString().endsWith(SUFFIX)).sorted().forEach(files::add);
@@ -53,10 +53,20 @@ final class FilePool {
         }
     }
 
-    /** None with {@code mapped} and {@code fsync}: a node commits half as much in files that it writes again that way as in new ones. */
-    static long sizeFor(JournalConfig config) {
-        boolean isSlower = config.writeMode() == WriteMode.MAPPED && config.durability() == Durability.FSYNC;
-        return isSlower ? 0 : config.poolSize();
+    /** The loop has left a mapped file. If that comes here soon, it is written again without zeros, and through the mapping that it has. */
+    void remember(PreparedFile full) {
+        recent.add(full);
+    }
+
+    /** What a file from {@link #take} was as a segment, if that is known and was recently; the caller's from now on. */
+    @Nullable
+    PreparedFile recall(Path taken) {
+        return recent.take(taken);
+    }
+
+    /** Releases all mappings. */
+    void forgetAll() {
+        recent.clear();
     }
 
     /**
@@ -79,10 +89,11 @@ final class FilePool {
 
     /** Deletes what is too much: after the limit was lowered, and where the disk has less room than the pool takes. */
     void trim() throws IOException {
+        recent.trim();
         while (!files.isEmpty() && files.size() > roomFor(folder)) {
             Path oldest = files.poll();
             if (oldest != null) {
-                Files.deleteIfExists(oldest);
+                remove(oldest);
             }
         }
     }
@@ -97,10 +108,18 @@ final class FilePool {
 
     private void delete(Path file) {
         try {
-            Files.deleteIfExists(file);
+            remove(file);
         } catch (IOException stays) {
             notDeleted.report(stays);
         }
+    }
+
+    /** Deletes a file. Its space is free on return, which takes that it is not mapped. */
+    void remove(Path file) throws IOException {
+        if (recent.forget(file)) {
+            ChronicleQueues.awaitReleases();
+        }
+        Files.deleteIfExists(file);
     }
 
     /** How many files may be here: no more than the limit, nor than the disk has room for beside them, because others need it too. */
@@ -120,12 +139,14 @@ final class FilePool {
         try {
             if (mayKeep(file)) {
                 Files.createDirectories(folder);
-                return Files.move(file, freeName(), StandardCopyOption.ATOMIC_MOVE);
+                Path moved = Files.move(file, freeName(), StandardCopyOption.ATOMIC_MOVE);
+                recent.rename(file, moved);
+                return moved;
             }
         } catch (IOException unusable) {
             notKept.report(unusable);
         }
-        Files.deleteIfExists(file);
+        remove(file);
         return null;
     }
 

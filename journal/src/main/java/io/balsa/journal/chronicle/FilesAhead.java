@@ -3,6 +3,7 @@ package io.balsa.journal.chronicle;
 import io.balsa.journal.Durability;
 import io.balsa.journal.Joining;
 import io.balsa.journal.JournalConfig;
+import io.balsa.journal.WriteMode;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.errors.RepeatedWarning;
 import io.balsa.spi.JournalException;
@@ -27,6 +28,9 @@ final class FilesAhead {
     /** Each keeps a file descriptor. */
     static final int MOST_FILES = 64;
 
+    /** Chronicle's appender stores its position at the beginning of the file, so each sync writes the first folio. */
+    private static final int FIRST_FOLIO = 4096;
+
     private static final long LOOK_NS = 20_000;
 
     private final SegmentFiles files;
@@ -36,6 +40,7 @@ final class FilesAhead {
     private final Runnable onReady;
     private final long segmentSize;
     private final boolean allocates;
+    private final boolean maps;
     private final int most;
     private final RollPace pace;
     private final ReadyFiles ready = new ReadyFiles();
@@ -65,6 +70,7 @@ final class FilesAhead {
         this.life = life;
         this.config = config;
         this.allocates = SpaceAhead.allocates(config);
+        this.maps = config.writeMode() == WriteMode.MAPPED;
         this.onReady = onReady;
         this.segmentSize = CycleWriter.blockSize(config.segmentSize());
         this.most = Math.clamp(config.prepareLimit() / segmentSize, 1, MOST_FILES);
@@ -277,39 +283,60 @@ final class FilesAhead {
     private PreparedFile fileOf(long segment) throws IOException {
         Path path = files.pathOf(life, segment);
         PreparedFile file = fileAt(segment, path);
-        if (!file.fillSlice(segmentSize)) {
-            IOException cause = file.failure();
+        try {
+            if (!file.fillSlice(maps ? PreparedFile.SLICE : segmentSize, maps ? FIRST_FOLIO : PreparedFile.SLICE)) {
+                IOException cause = file.failure();
+                throw cause == null ? new IOException("no room") : cause;
+            }
+            if (maps) {
+                file.map(segmentSize);
+            }
+        } catch (IOException failure) {
             discard(file);
-            throw cause == null ? new IOException("no room") : cause;
+            throw failure;
         }
         files.add(segment, path);
         return file;
     }
 
     private PreparedFile fileAt(long segment, Path path) throws IOException {
-        long fileLength = segmentSize + segmentSize / 4;
         Path used = pool.take();
         if (used != null) {
             // One that the loop has left may be this one, and nobody may write to it any more.
             closeLeft();
+            PreparedFile earlier = pool.recall(used);
             try {
-                return reuse(used, segment, path, fileLength);
+                // Pages that are read from the disk again get folios that are far too large for a sync.
+                if (!maps || earlier != null || config.durability() == Durability.PAGE_CACHE) {
+                    return reuse(used, earlier, segment, path);
+                }
             } catch (IOException unusable) {
                 notReused.report(unusable);
-                Files.deleteIfExists(used);
+            } finally {
+                if (earlier != null) {
+                    earlier.unmap();
+                }
             }
+            Files.deleteIfExists(used);
         }
-        return PreparedFile.create(segment, path, fileLength, allocates);
+        return PreparedFile.create(segment, path, fileLength(), allocates);
     }
 
     /** With fsync recovery has to know what a power cut may bring back there, before the first record. */
-    private PreparedFile reuse(Path used, long segment, Path path, long fileLength) throws IOException {
-        if (config.durability() == Durability.PAGE_CACHE) {
-            return PreparedFile.reuse(used, segment, path, fileLength, config.writeMode());
+    private PreparedFile reuse(Path used, @Nullable PreparedFile earlier, long segment, Path path) throws IOException {
+        PreparedFile file = PreparedFile.reuse(used, segment, path, fileLength(), maps);
+        if (earlier != null) {
+            file.inherit(earlier);
         }
-        FormerSectors.note(used, segmentSize, fileLength);
-        PreparedFile file = PreparedFile.reuse(used, segment, path, fileLength, config.writeMode());
+        if (config.durability() == Durability.PAGE_CACHE) {
+            return file;
+        }
         try {
+            if (maps) {
+                // A hole that is read would get large folios too.
+                file.tryFillTo(segmentSize, segmentSize, PreparedFile.SLICE);
+            }
+            FormerSectors.note(path, segmentSize, fileLength());
             files.syncSpace(file);
             return file;
         } catch (IOException failure) {
@@ -318,7 +345,13 @@ final class FilesAhead {
         }
     }
 
+    /** Chronicle maps a quarter more than its block size. */
+    private long fileLength() {
+        return segmentSize + segmentSize / 4;
+    }
+
     private void discard(PreparedFile file) {
+        file.unmap();
         try {
             file.close(-1);
             files.deleteUnused(file.segment(), file.path());

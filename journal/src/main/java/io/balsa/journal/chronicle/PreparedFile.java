@@ -1,6 +1,5 @@
 package io.balsa.journal.chronicle;
 
-import io.balsa.journal.WriteMode;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -8,6 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +17,16 @@ import org.jspecify.annotations.Nullable;
  * make a later sync cheap: it has no allocation to commit.
  */
 final class PreparedFile {
-    /** Bytes written at a time. */
+    /** Bytes allocated at a time, usually. */
     static final int SLICE = 64 * 1024;
 
-    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(SLICE);
+    /** A folio of this size is mapped as one huge page. */
+    static final int HUGE_SLICE = 2 << 20;
+
+    /** A sync of fewer bytes has only a page or two to protect. */
+    private static final int DETACH_FROM = 4096;
+
+    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(HUGE_SLICE);
 
     private final long segment;
     private final Path path;
@@ -32,6 +38,11 @@ final class PreparedFile {
     private final Object syncing = new Object();
     private volatile long filled;
     private volatile @Nullable IOException failure;
+    private final AtomicReference<@Nullable FileMapping> mapping = new AtomicReference<>();
+    /** Up to here a helper has taken the page faults of the mapping. */
+    private volatile long populated;
+
+    private long syncedTo;
 
     private PreparedFile(long segment, Path path, FileChannel channel, boolean allocates, boolean isReused) {
         this.segment = segment;
@@ -64,11 +75,12 @@ final class PreparedFile {
     }
 
     /**
-     * Gives a file that was written before another name, and zeros at its beginning, so that it holds no record. Its space is allocated.
+     * Gives a file that was written before another name, and zeros at its beginning, so that it holds no record.
      *
-     * @param mode with {@code mapped} zeros are written ahead all the same: Chronicle Queue takes other bytes for the header of its next record
+     * @param allocates whether zeros are written ahead all the same, where the file may have holes or pages that are not in memory
      */
-    static PreparedFile reuse(Path used, long segment, Path path, long fileLength, WriteMode mode) throws IOException {
+    static PreparedFile reuse(Path used, long segment, Path path, long fileLength, boolean allocates)
+            throws IOException {
         RandomAccessFile file = new RandomAccessFile(used.toFile(), "rw");
         boolean isMoved = false;
         try {
@@ -77,11 +89,11 @@ final class PreparedFile {
             }
             Files.move(used, path, StandardCopyOption.ATOMIC_MOVE);
             isMoved = true;
-            ByteBuffer zeros = ZEROS.duplicate();
+            ByteBuffer zeros = ZEROS.duplicate().limit(SLICE);
             while (zeros.hasRemaining()) {
                 file.getChannel().write(zeros, zeros.position());
             }
-            return new PreparedFile(segment, path, file.getChannel(), mode == WriteMode.MAPPED, true);
+            return new PreparedFile(segment, path, file.getChannel(), allocates, true);
         } catch (IOException failure) {
             file.close();
             if (isMoved) {
@@ -114,6 +126,65 @@ final class PreparedFile {
         return allocates;
     }
 
+    /** Maps the file, unless it has a mapping. Before the loop gets it. */
+    void map(long blockSize) throws IOException {
+        if (!isMapped()) {
+            mapping.set(FileMapping.of(path, blockSize));
+        }
+    }
+
+    /** Takes over the space that the same file had allocated as an earlier segment, and the mapping if it still has one. */
+    void inherit(PreparedFile earlier) {
+        skipTo(earlier.filled);
+        mapping.set(earlier.mapping.getAndSet(null));
+    }
+
+    boolean isMapped() {
+        return mapping.get() != null;
+    }
+
+    FileMapping mapping() {
+        FileMapping present = mapping.get();
+        if (present == null) {
+            throw new IllegalStateException(path + " is not mapped");
+        }
+        return present;
+    }
+
+    /** Releases the mapping, if there is one. Any thread, once the loop has left the file. */
+    void unmap() {
+        FileMapping present = mapping.getAndSet(null);
+        if (present != null) {
+            present.release();
+        }
+    }
+
+    /** Up to here the mapping's page faults were taken. Any thread. */
+    long populated() {
+        return populated;
+    }
+
+    /** Takes the page faults of the mapping up to there, which is allocated. One thread. */
+    void populateTo(long end) {
+        FileMapping present = mapping.get();
+        if (present != null && end > populated) {
+            present.populate(populated & -SLICE, end);
+        }
+        populated = Math.max(populated, end);
+    }
+
+    /**
+     * A sync of the records up to there begins. It would write-protect each mapped page by itself, with an interrupt of the other processors
+     * for each. Detaching the pages first takes one interrupt for all. The thread that syncs.
+     */
+    void beforeSync(long end) {
+        FileMapping present = mapping.get();
+        if (present != null && end - syncedTo >= DETACH_FROM) {
+            present.detach(syncedTo & -SLICE, (end | SLICE - 1) + 1);
+        }
+        syncedTo = end;
+    }
+
     /** Hands out space that is not allocated yet: the records' own writes do that. Any thread; waits for a slice that is being filled. */
     void skipTo(long end) {
         filling.lock();
@@ -137,6 +208,20 @@ final class PreparedFile {
         }
     }
 
+    /** Allocates up to {@code end}, or notes a failure; see {@link #fillSlice(long, int)}. Does nothing while another thread fills a slice. */
+    void tryFillTo(long end, long limit, int folio) {
+        if (filling.tryLock()) {
+            try {
+                boolean hasRoom = true;
+                while (hasRoom && filled < Math.min(end, limit)) {
+                    hasRoom = fillNext(limit, folio);
+                }
+            } finally {
+                filling.unlock();
+            }
+        }
+    }
+
     /** Everything below is allocated, or may be written without that. Any thread. */
     long filled() {
         return filled;
@@ -148,36 +233,38 @@ final class PreparedFile {
         return failure;
     }
 
+    /** Allocates one more slice in one piece. */
+    boolean fillSlice(long limit) {
+        return fillSlice(limit, SLICE);
+    }
+
     /**
      * Allocates one more slice, at most up to {@code limit}. Any thread, one after the other: the loop may begin a file that the
      * helper is at, and zeros must fall on nothing that was handed out.
+     *
+     * @param folio bytes of each write, a power of two: the page cache makes its folios as large as the write that creates them. A slice is at
+     *     least one folio
      */
-    boolean fillSlice(long limit) {
+    boolean fillSlice(long limit, int folio) {
         filling.lock();
         try {
-            return fillNext(limit);
+            return fillNext(limit, folio);
         } finally {
             filling.unlock();
         }
     }
 
-    private boolean fillNext(long limit) {
+    private boolean fillNext(long limit, int folio) {
         if (!allocates) {
             filled = Math.max(filled, limit);
             return true;
         }
-        long from = filled;
-        int length = (int) Math.min(SLICE, limit - from);
-        if (length <= 0) {
-            return true;
-        }
+        long to = Math.min(limit, (filled | Math.max(SLICE, folio) - 1) + 1);
         try {
-            zeros.clear().limit(length);
-            while (zeros.hasRemaining()) {
-                channel.write(zeros, from + zeros.position());
+            for (long at = filled; at < to; filled = at) {
+                at += channel.write(zeros.clear().limit((int) (Math.min(to, (at | folio - 1) + 1) - at)), at);
             }
             failure = null;
-            filled = from + length;
             return true;
         } catch (IOException cause) {
             failure = cause;

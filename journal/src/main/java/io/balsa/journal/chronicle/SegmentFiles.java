@@ -152,7 +152,7 @@ final class SegmentFiles {
         } catch (IOException failure) {
             if (kept != null) {
                 // It is not there when this is tried again.
-                Files.deleteIfExists(kept);
+                pool.remove(kept);
             }
             throw failure;
         }

@@ -12,14 +12,12 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps allocated space ahead of the writes on a thread of its own: in the current file, and once half of that is used, in the
- * next at the pace at which the other half fills, for a burst would take a processor from the loops. A platform thread, for
- * it blocks on the disk. The files themselves come from {@link FilesAhead}.
+ * Keeps allocated space ahead of the writes on a thread of its own. With fsync that is in the current file, and once half of that is used, in
+ * the next at the pace at which the other half fills: a sync of records then has no zeros to write. With page-cache it stays a fixed distance
+ * ahead, and takes the page faults of the mapping too. When it falls behind, the loop allocates what it needs. A platform thread, for it blocks
+ * on the disk. The files themselves come from {@link FilesAhead}.
  */
 final class SpaceAhead {
-    /** Bytes that the next file may lag behind its pace before the helper is woken. */
-    private static final int LAG_OF_NEXT = 4 * PreparedFile.SLICE;
-
     /** Bytes between syncs of allocation: each commits the file system's journal, which the disk's other syncs wait for. */
     private static final int FORCE_EACH = 1 << 20;
 
@@ -34,9 +32,9 @@ final class SpaceAhead {
     private final JournalConfig config;
     private final long segmentSize;
     private final boolean forces;
-    private final boolean maySkip;
+    private final boolean isMapped;
+    private final boolean populates;
     private final SyncSize syncSize;
-    private final TouchAhead touch;
     private final RepeatedWarning noRoom = new RepeatedWarning(
             SpaceAhead.class,
             "space for the journal could not be allocated; this is retried, and the node stops if it needs that space"
@@ -44,10 +42,9 @@ final class SpaceAhead {
     private final Thread thread;
     private volatile @Nullable PreparedFile current;
     private volatile int used;
-    /** Somebody asked for space there, up to {@link #askedEnd}: more than is kept ahead, for it is a long record. */
-    private volatile @Nullable PreparedFile asked;
+    /** What is used of the current file at most. */
+    private volatile int length;
 
-    private volatile long askedEnd;
     private volatile boolean parked;
     private volatile boolean stopping;
 
@@ -59,9 +56,10 @@ final class SpaceAhead {
         this.onReady = onReady;
         this.segmentSize = CycleWriter.blockSize(config.segmentSize());
         this.forces = config.durability() == Durability.FSYNC;
-        this.maySkip = config.writeMode() == WriteMode.CHANNEL;
-        this.touch = new TouchAhead(!maySkip && !forces);
-        this.syncSize = new SyncSize(maySkip ? config.prepareBelow() : Integer.MAX_VALUE);
+        this.isMapped = config.writeMode() == WriteMode.MAPPED;
+        // With fsync the next sync would write the pages that this makes dirty, and protect them again.
+        this.populates = isMapped && !forces;
+        this.syncSize = new SyncSize(config.prepareBelow());
         this.thread =
                 Thread.ofPlatform().daemon().name("balsa-journal-space-" + name).unstarted(this::run);
     }
@@ -76,31 +74,42 @@ final class SpaceAhead {
     }
 
     /** That file is written from now on; its beginning is allocated. Loop thread. */
-    void begin(PreparedFile file) {
+    void begin(PreparedFile file, int usableLength) {
         used = 0;
-        touch.begins();
-        asked = null;
+        length = usableLength;
         current = file;
         wake();
     }
 
     /** Whether everything below {@code end} of a file can be written without waiting, or not at all: then {@link #require} says why. */
     boolean isReady(PreparedFile file, long end) {
-        if (file.filled() >= end || file.failure() != null) {
-            return true;
-        }
-        if (maySkip) {
-            return skips(file, end);
-        }
-        askedEnd = end;
-        asked = file;
-        wake();
-        return false;
+        return file.filled() >= end || allocatesNow(file, end) || file.failure() != null;
     }
 
-    /** Leaves it to the records to allocate what comes next. */
-    private boolean skips(PreparedFile file, long end) {
-        return file.trySkipTo(Math.min(segmentSize, end + PreparedFile.SLICE));
+    /** Allocates on the loop, unless the helper is at it. A write through the channel does that itself; a mapping needs zeros first. */
+    private boolean allocatesNow(PreparedFile file, long end) {
+        if (!isMapped) {
+            return file.trySkipTo(Math.min(segmentSize, end + PreparedFile.SLICE));
+        }
+        // An interrupt would close the channel.
+        boolean interrupted = Thread.interrupted();
+        try {
+            file.tryFillTo(end, segmentSize, folio());
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        return file.filled() >= end;
+    }
+
+    /** Without syncs, large folios have only advantages: fewer page faults, and less to do for each. */
+    private int folio() {
+        if (populates) {
+            return Math.clamp(
+                    Integer.highestOneBit(config.prepareAhead() / 2), PreparedFile.SLICE, PreparedFile.HUGE_SLICE);
+        }
+        return isMapped ? syncSize.folio() : PreparedFile.SLICE;
     }
 
     /** Returns once everything below {@code end} of the current file may be written. Loop thread. */
@@ -117,7 +126,7 @@ final class SpaceAhead {
     private void await(PreparedFile file, int end) {
         long deadline = System.nanoTime() + config.stallNs();
         while (file.filled() < end) {
-            if (maySkip && skips(file, end)) {
+            if (allocatesNow(file, end)) {
                 return;
             }
             if (file.failure() != null) {
@@ -143,12 +152,12 @@ final class SpaceAhead {
 
     /** A sync of the current file begins. One thread at a time. */
     void syncs() {
-        syncSize.syncs(used);
-    }
-
-    /** The current file is mapped there. Touching makes pages dirty, which the next sync would have to write. Loop thread. */
-    void mapped(long address) {
-        touch.mapped(forces ? 0 : address);
+        PreparedFile file = current;
+        int end = used;
+        syncSize.syncs(end);
+        if (file != null && forces) {
+            file.beforeSync(end);
+        }
     }
 
     void wake() {
@@ -188,28 +197,29 @@ final class SpaceAhead {
     private boolean isBehind(PreparedFile file) {
         boolean isLarge = syncSize.isLarge();
         long half = (long) used + config.prepareAhead() / 2;
-        return missesWhatWasAsked(asked)
-                || !isLarge && file.filled() < Math.min(segmentSize, half)
-                || isNextBehind(isLarge ? 0 : forces ? FORCE_EACH : LAG_OF_NEXT)
-                || touch.isBehind(used, file.filled());
+        return !isLarge && prepared(file) < Math.min(segmentSize, half)
+                || isNextBehind(isLarge ? 0 : forces ? FORCE_EACH : config.prepareAhead() / 2);
     }
 
-    private boolean missesWhatWasAsked(@Nullable PreparedFile file) {
-        return file != null && file.filled() < askedEnd;
+    private long prepared(PreparedFile file) {
+        return populates ? file.populated() : file.filled();
     }
 
     private boolean isNextBehind(int lag) {
         long wanted = wantedOfNext() - lag;
         PreparedFile next = wanted > 0 ? files.next() : null;
-        return next != null && next.filled() < wanted;
+        return next != null && prepared(next) < wanted;
     }
 
     private long wanted() {
         return syncSize.isLarge() ? 0 : Math.min(segmentSize, (long) used + config.prepareAhead());
     }
 
-    /** All of it when the current file is full, nothing before that is half full; but its beginning where the rest is not allocated. */
+    /** With fsync all of it when the current file is full, nothing before that is half full; but its beginning where the rest is not allocated. */
     private long wantedOfNext() {
+        if (!forces) {
+            return Math.clamp((long) used + config.prepareAhead() - length, 0, segmentSize);
+        }
         return Math.clamp(2L * used - segmentSize, 0, syncSize.isLarge() ? PreparedFile.SLICE : segmentSize);
     }
 
@@ -219,29 +229,27 @@ final class SpaceAhead {
         if (file == null) {
             return false;
         }
-        PreparedFile urgent = asked;
-        if (urgent != null && missesWhatWasAsked(urgent)) {
-            return fillSome(urgent, askedEnd);
-        }
-        if (file.filled() < wanted()) {
+        if (prepared(file) < wanted()) {
             return fillSome(file, wanted());
         }
-        if (touch.touchSome(used, file.filled())) {
-            return true;
-        }
         PreparedFile next = wantedOfNext() > 0 ? files.next() : null;
-        return next != null && next.filled() < wantedOfNext() && fillSome(next, wantedOfNext());
+        return next != null && prepared(next) < wantedOfNext() && fillSome(next, wantedOfNext());
     }
 
     /** Allocates a slice, or as much as is synced at once: allocation that is durable already does not slow down the sync of a record. */
     private boolean fillSome(PreparedFile file, long limit) {
+        if (populates && file.populated() < file.filled()) {
+            file.populateTo(Math.min(file.filled(), (file.populated() | folio() - 1) + 1));
+            return true;
+        }
         long from = file.filled();
         do {
-            if (!file.fillSlice(segmentSize)) {
+            boolean hasRoom = file.fillSlice(segmentSize, folio());
+            onReady.run();
+            if (!hasRoom) {
                 reportNoRoom(file);
                 return false;
             }
-            onReady.run();
         } while (forces && file.filled() < limit && file.filled() - from < FORCE_EACH);
         return !forces || isForced(file);
     }

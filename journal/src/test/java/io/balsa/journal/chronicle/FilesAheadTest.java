@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.journal.Durability;
 import io.balsa.journal.JournalConfig;
+import io.balsa.journal.WriteMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,8 @@ import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A busy node has several new files ready by the time that it purges one. */
 @SuppressWarnings("NullAway.Init") // each test begins with makeSeveralFiles
@@ -29,8 +32,14 @@ class FilesAheadTest {
     private long used;
 
     private void makeSeveralFiles(Durability durability) throws IOException {
-        JournalConfig config =
-                JournalConfig.of(directory).withSizes(SEGMENT, 4096, 64 * 1024).withDurability(durability);
+        makeSeveralFiles(durability, WriteMode.CHANNEL);
+    }
+
+    private void makeSeveralFiles(Durability durability, WriteMode mode) throws IOException {
+        JournalConfig config = JournalConfig.of(directory)
+                .withSizes(SEGMENT, 4096, 64 * 1024)
+                .withDurability(durability)
+                .withWriteMode(mode);
         pool = new FilePool(directory, config.poolSize(), SEGMENT);
         files = new SegmentFiles(directory, new Syncs(ForceFile.DATA), pool);
         ahead = new FilesAhead(files, pool, Files.createDirectory(files.lifeOf(1)), config, () -> {});
@@ -69,13 +78,15 @@ class FilesAheadTest {
             assertThat(files.find(segment)).isEqualTo(file.path()).exists();
             reused.add(file.isReused());
             file.close(-1);
+            file.unmap();
         }
         return reused;
     }
 
-    @Test
-    void purgedFilesAreWrittenBeforeNewOnes() throws IOException {
-        makeSeveralFiles(Durability.PAGE_CACHE);
+    @ParameterizedTest
+    @EnumSource
+    void purgedFilesAreWrittenBeforeNewOnes(WriteMode mode) throws IOException {
+        makeSeveralFiles(Durability.PAGE_CACHE, mode);
         offer(purged());
         offer(purged());
 
@@ -99,6 +110,22 @@ class FilesAheadTest {
             assertThat(file.isReused()).isEqualTo(segment > FilesAhead.MOST_FILES);
             file.close(-1);
         }
+    }
+
+    /** Its pages would be read into large folios, and each sync would write a whole one. */
+    @Test
+    void withFsyncAnUnknownFileIsNotMappedAgain() throws IOException {
+        makeSeveralFiles(Durability.FSYNC, WriteMode.MAPPED);
+        Path unknown = purged();
+        pool.add(unknown);
+
+        for (long segment = 1; segment <= FilesAhead.MOST_FILES + 1; segment++) {
+            PreparedFile file = ahead.take(segment);
+            assertThat(file.isReused()).isFalse();
+            file.close(-1);
+            file.unmap();
+        }
+        assertThat(unknown).doesNotExist();
     }
 
     /** A folder that is not empty can be neither written nor deleted. */

@@ -3,7 +3,6 @@ package io.balsa.journal.chronicle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.balsa.journal.WriteMode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -82,7 +81,7 @@ class PreparedFileTest {
         byte[] old = new byte[LENGTH];
         Arrays.fill(old, (byte) 1);
         Path used = Files.write(directory.resolve("used"), old);
-        PreparedFile file = PreparedFile.reuse(used, 1, directory.resolve("file"), LENGTH, WriteMode.MAPPED);
+        PreparedFile file = PreparedFile.reuse(used, 1, directory.resolve("file"), LENGTH, true);
 
         file.fillSlice(LENGTH);
         file.fillSlice(LENGTH);
@@ -101,7 +100,7 @@ class PreparedFileTest {
         Path path = directory.resolve("file");
         Thread.currentThread().interrupt();
         try {
-            assertThatIOException().isThrownBy(() -> PreparedFile.reuse(used, 1, path, LENGTH, WriteMode.CHANNEL));
+            assertThatIOException().isThrownBy(() -> PreparedFile.reuse(used, 1, path, LENGTH, false));
         } finally {
             assertThat(Thread.interrupted()).isTrue();
         }

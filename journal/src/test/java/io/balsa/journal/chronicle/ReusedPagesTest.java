@@ -2,7 +2,6 @@ package io.balsa.journal.chronicle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.journal.WriteMode;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -25,10 +24,11 @@ class ReusedPagesTest {
         byte[] old = new byte[LENGTH];
         Arrays.fill(old, (byte) 1);
         Path used = Files.write(directory.resolve("used"), old);
-        Path path = directory.resolve("segment");
-        PreparedFile file = PreparedFile.reuse(used, 1, path, LENGTH, WriteMode.CHANNEL);
+        Path path = directory.resolve("19700101-000001.cq4");
+        ChannelWriter writer = new ChannelWriter(directory, LENGTH);
+        PreparedFile file = PreparedFile.reuse(used, 1, path, LENGTH, false);
         Random random = new Random(1);
-        try (ChannelWriter writer = new ChannelWriter();
+        try (writer;
                 RandomAccessFile reader = new RandomAccessFile(path.toFile(), "r")) {
             writer.roll(file);
             while (writer.end() < LENGTH - 3 * PAGE) {

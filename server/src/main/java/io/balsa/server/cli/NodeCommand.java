@@ -1,6 +1,7 @@
 package io.balsa.server.cli;
 
 import io.balsa.config.BalsaConfig;
+import io.balsa.journal.ChronicleJournal;
 import io.balsa.server.node.RunningNode;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.TransportException;
@@ -41,6 +42,7 @@ final class NodeCommand implements Callable<Integer> {
     }
 
     private RunningNode open() {
+        ChronicleJournal.preload();
         BalsaConfig config = NodeFile.loadOwn(file);
         try {
             return RunningNode.start(config);

@@ -4,11 +4,13 @@ import net.openhft.chronicle.queue.RollCycle;
 import net.openhft.chronicle.queue.rollcycles.RollCycleArithmetic;
 
 /**
- * One cycle for each segment. Chronicle rolls when its clock enters another cycle; the clock is ours and stands still until a
+ * The roll cycle of the journal's files, which a Chronicle Queue tailer needs to read them; see docs/journal.md.
+ *
+ * <p>There is one cycle for each segment. Chronicle rolls when its clock enters another cycle; the clock is ours and stands still until a
  * segment is full. Spacing is so wide that Chronicle writes its index once, before the first record: after it every record
  * follows the one before with four bytes between them.
  */
-enum SizeRollCycle implements RollCycle {
+public enum SegmentRollCycle implements RollCycle {
     INSTANCE;
 
     static final int LENGTH_MS = 1_000;
