@@ -55,6 +55,9 @@ final class CallQueue {
     /** A stack, so that the memory in use stays in the cache. It is popped only under the lock, which rules out the ABA problem. */
     private final AtomicReference<@Nullable Request> pool = new AtomicReference<>();
 
+    /** Requests with room for a long command. Apart from the others, or short calls that wait for long could each hold such a buffer. */
+    private final AtomicReference<@Nullable Request> longPool = new AtomicReference<>();
+
     private final AtomicLong pooledBytes = new AtomicLong();
 
     private Wakeup wakeup = () -> {};
@@ -162,7 +165,7 @@ final class CallQueue {
             batch.deadlineNs += Math.max(0, deadlineNs - batch.deadlineNs);
             return batch;
         }
-        Request request = fromPool();
+        Request request = fromPool(length > USUAL_BATCH_LENGTH ? longPool : pool);
         request.kind = kind;
         request.calledAtNs = nowNs;
         request.firstDeadlineNs = deadlineNs;
@@ -262,17 +265,17 @@ final class CallQueue {
     Request spare() {
         long stamp = lock.writeLock();
         try {
-            return fromPool();
+            return fromPool(pool);
         } finally {
             lock.unlockWrite(stamp);
         }
     }
 
-    private Request fromPool() {
+    private Request fromPool(AtomicReference<@Nullable Request> stack) {
         Request request;
         do {
-            request = pool.get();
-        } while (request != null && !pool.compareAndSet(request, request.next));
+            request = stack.get();
+        } while (request != null && !stack.compareAndSet(request, request.next));
         if (request == null) {
             return new Request(wake);
         }
@@ -285,9 +288,11 @@ final class CallQueue {
     void recycle(Request request) {
         request.clear(pooledBytes.get() + request.retainedBytes() <= maxQueuedBytes);
         pooledBytes.addAndGet(request.retainedBytes());
+        AtomicReference<@Nullable Request> stack =
+                request.bytes().capacity() > 2 * USUAL_BATCH_LENGTH ? longPool : pool;
         do {
-            request.next = pool.get();
-        } while (!pool.compareAndSet(request.next, request));
+            request.next = stack.get();
+        } while (!stack.compareAndSet(request.next, request));
     }
 
     /** So many calls count no more against the limit; negative for calls that count again. */

@@ -34,6 +34,7 @@ public final class Request implements CommandClaim.Owner {
     static final long HERE = Long.MAX_VALUE;
 
     private static final int INITIAL_BYTES = 64;
+    private static final int LONG_STEP = 64 * 1024;
 
     // Written by callers.
     int kind;
@@ -96,7 +97,11 @@ public final class Request implements CommandClaim.Owner {
     int reserve(int callLength) {
         int needed = length + PREFIX_LENGTH + callLength;
         if (needed > bytes.capacity()) {
-            int roomy = needed > CallQueue.USUAL_BATCH_LENGTH ? needed : BitUtil.findNextPositivePowerOfTwo(needed);
+            int roomy = BitUtil.findNextPositivePowerOfTwo(needed);
+            if (callLength > CallQueue.USUAL_BATCH_LENGTH) {
+                // A long command stands alone, and is often of a length that a power of two would double.
+                roomy = BitUtil.align(needed, LONG_STEP);
+            }
             bytes.wrap(Arrays.copyOf(bytes.byteArray(), roomy));
         }
         if (count == callers.length) {
