@@ -47,6 +47,7 @@ public final class OwnSession {
     private boolean isWithout;
     private boolean isWanted;
     private boolean isOpening;
+    private boolean isPolled;
     private long nowNs;
     private long openAtNs;
     private long settleAtNs;
@@ -112,6 +113,12 @@ public final class OwnSession {
      */
     public void poll(long turnNs, int version) {
         nowNs = turnNs;
+        if (!isPolled) {
+            // The monotonic clock may begin anywhere, also below zero.
+            isPolled = true;
+            openAtNs = turnNs;
+            settleAtNs = turnNs;
+        }
         isAnswered = version == 0 || version >= KNOWN_FROM;
         mayProbe = version >= Sender.PROBES_FROM;
         if (id == 0 && !isAnswered) {
