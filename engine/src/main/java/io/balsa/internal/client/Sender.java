@@ -215,7 +215,9 @@ public final class Sender {
             if (request.deadlineNs - nowNs <= 0) {
                 calls.giveUp(request, Reason.DEADLINE, Reason.DEADLINE);
             } else if (mustSplit(request)) {
+                // Head stays: what lies before it counts as sent.
                 isStale = true;
+                return null;
             } else if (mayLeave(request)) {
                 request.seal(checksum);
                 return request;
