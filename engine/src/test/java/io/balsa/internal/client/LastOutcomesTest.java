@@ -1,0 +1,109 @@
+package io.balsa.internal.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.api.Outcome;
+import io.balsa.api.Reason;
+import io.balsa.config.LimitsConfig;
+import io.balsa.loop.ClosingSteps;
+import io.balsa.loop.Wakeup;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What callers are told once no loop turns any more, or none can answer. */
+@Timeout(60)
+class LastOutcomesTest {
+    private static final UnsafeBuffer COMMAND = new UnsafeBuffer(new byte[] {1});
+    private static final long PATIENCE_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final LimitsConfig LIMITS = LimitsConfig.builder()
+            .maxCommandLength(64)
+            .maxResultLength(64)
+            .submitRingBytes(4096)
+            .maxPendingCalls(1024)
+            .backlogs(LimitsConfig.Backlogs.behind(4096))
+            .build();
+    private static final Wakeup ON_THE_LOOP = new Wakeup() {
+        @Override
+        public void wake() {}
+
+        @Override
+        public void checkMayWait() {
+            throw new IllegalStateException("on the loop");
+        }
+    };
+
+    private final PendingCalls desk = new PendingCalls(LIMITS, System::nanoTime, 0, CallEvents.logged());
+
+    private CompletableFuture<Outcome> submit() {
+        return desk.forms().call(CallForms.SUBMIT, COMMAND, 0, 1, PATIENCE_NS);
+    }
+
+    private void endLoop() {
+        desk.flush(System.nanoTime());
+        ClosingSteps ending = new ClosingSteps();
+        desk.end(ending, System.nanoTime());
+        ending.done();
+    }
+
+    @Test
+    void callsEndWhetherTheyAreQueuedTakenOrAnswered() {
+        List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
+        for (int i = 0; i < 250; i++) {
+            outcomes.add(submit());
+        }
+        desk.take(System.nanoTime(), request -> desk.notAppended(request, Reason.BUSY));
+        for (int i = 0; i < 40; i++) {
+            outcomes.add(submit());
+            if (i == 20) {
+                desk.take(System.nanoTime(), request -> {});
+            }
+        }
+
+        endLoop();
+        desk.completions().drain();
+
+        assertThat(outcomes.stream().filter(outcome -> !outcome.isDone())).isEmpty();
+    }
+
+    @Test
+    void aChainMayWaitForAnotherCallAlsoAfterTheEndOfTheLoop() throws Exception {
+        Completer completer = new Completer(desk.completions(), Thread::startVirtualThread, 4);
+        desk.connect(() -> {}, completer);
+        CompletableFuture<Outcome> first = submit();
+        CompletableFuture<Outcome> second = submit();
+        CompletableFuture<Outcome> chained = first.thenApply(outcome -> second.join());
+
+        endLoop();
+        Thread.startVirtualThread(completer);
+        completer.end();
+
+        assertThat(chained.get(10, TimeUnit.SECONDS)).isEqualTo(new Outcome.NotAppended(Reason.CLOSED));
+    }
+
+    @Test
+    void whoAsksOnTheLoopWhatBecameOfACommandMustNotWait() {
+        desk.connect(ON_THE_LOOP, new Completions.Consumer() {});
+        Outcome.Unknown unknown = desk.doubts().begin(1).tell(Reason.DEADLINE);
+
+        CompletableFuture<Outcome> answer = desk.forms().whatBecameOf(unknown, PATIENCE_NS);
+
+        assertThatThrownBy(answer::join).hasMessage("on the loop");
+    }
+
+    @Test
+    void whatIsChainedToAnAnswerThatNobodyGivesRunsOnAVirtualThread() throws Exception {
+        Outcome.Unknown unknown = desk.doubts().begin(1).tell(Reason.DEADLINE);
+
+        CompletableFuture<Boolean> isVirtual = desk.forms()
+                .whatBecameOf(unknown, TimeUnit.MILLISECONDS.toNanos(50))
+                .thenApply(outcome -> Thread.currentThread().isVirtual());
+
+        assertThat(isVirtual.get(10, TimeUnit.SECONDS)).isTrue();
+    }
+}

@@ -1,0 +1,89 @@
+package io.balsa.internal.statemachine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.frame.ResultBlock;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.LongStream;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class SessionTest {
+    private final Session session = new Session(5, 1000, 100, new BlockPool());
+
+    private static Sessions open(long... ids) {
+        Sessions sessions = new Sessions();
+        for (long id : ids) {
+            sessions.open(id, 1000, 100);
+        }
+        return sessions;
+    }
+
+    private static Session find(@Nullable Sessions sessions, long id) {
+        return Objects.requireNonNull(Objects.requireNonNull(sessions).find(id));
+    }
+
+    /** An earlier release reads them as long as nothing was sent. */
+    @Test
+    void asBytesSessionsHoldHowManyMessagesWereSentAndNothingWhereNoneWas() {
+        Sessions sessions = open(2, 3, 4);
+        byte[] withoutMessages = sessions.toBytes();
+        find(sessions, 2).messages(1);
+        find(sessions, 4).messages(7);
+        byte[] bytes = sessions.toBytes();
+        assertThat(bytes).hasSize(withoutMessages.length + 5 * Long.BYTES).startsWith(withoutMessages);
+        assertThat(LongStream.of(2, 3, 4).map(id -> find(Sessions.of(bytes), id).messages()))
+                .containsExactly(1L, 0L, 7L);
+        assertThat(find(Sessions.of(withoutMessages), 4).messages()).isZero();
+        for (int length = withoutMessages.length + 1; length < bytes.length; length++) {
+            boolean isWhole = (length - withoutMessages.length) % (2 * Long.BYTES) == Long.BYTES;
+            assertThat(Sessions.of(Arrays.copyOf(bytes, length)) != null).isEqualTo(isWhole);
+        }
+    }
+
+    @Test
+    void asBytesSessionsEndWithAMarkOnceABatchWasApplied() {
+        Sessions withMessages = open(2, 3);
+        find(withMessages, 3).messages(7);
+        for (Sessions sessions : List.of(open(), open(2), withMessages)) {
+            byte[] before = sessions.toBytes();
+            sessions.onBatch();
+            byte[] after = sessions.toBytes();
+
+            assertThat(Arrays.copyOf(after, after.length - Long.BYTES)).isEqualTo(before);
+            assertThat(Objects.requireNonNull(Sessions.of(before)).hasBatches()).isFalse();
+            assertThat(Objects.requireNonNull(Sessions.of(after)).hasBatches()).isTrue();
+            assertThat(Objects.requireNonNull(Sessions.of(after)).toBytes()).isEqualTo(after);
+        }
+    }
+
+    /** Of a snapshot that was damaged, or written by something else. */
+    @Test
+    void bytesThatNameACommandTwiceAreNoSession() {
+        Sessions sessions = open(2);
+        UnsafeBuffer result = new UnsafeBuffer(new byte[3]);
+        find(sessions, 2).results.keep(5, new ResultBlock().single(result, 0, 3).at(50, 3, false));
+        byte[] once = sessions.toBytes();
+        int head = 5 * Long.BYTES;
+        ByteBuffer twice =
+                ByteBuffer.allocate(2 * once.length - head - Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        twice.put(once)
+                .put(once, head + Integer.BYTES, once.length - head - Integer.BYTES)
+                .putInt(head, 2);
+        assertThat(Sessions.of(once)).isNotNull();
+        assertThat(Sessions.of(twice.array())).isNull();
+    }
+
+    @Test
+    void itEndsSomeTimeAfterItsLastCommand() {
+        assertThat(session.endsAtMs()).isEqualTo(1100);
+        session.touch(500);
+        session.touch(300);
+        assertThat(session.endsAtMs()).isEqualTo(1500);
+    }
+}
