@@ -129,7 +129,8 @@ public final class Request implements CommandClaim.Owner {
     @Override
     public void onClaimEnded(int offset, boolean isCommitted) {
         if (!isCommitted) {
-            bytes.putInt(offset - PREFIX_LENGTH, ~lengthAt(offset - PREFIX_LENGTH), LITTLE_ENDIAN);
+            // Sets the sign of the length. The loop may read an expired request now, and one byte cannot tear.
+            bytes.putByte(offset - 1, (byte) (bytes.getByte(offset - 1) | Byte.MIN_VALUE));
             hasAborted = true;
         }
         openClaims.decrementAndGet();
@@ -157,7 +158,7 @@ public final class Request implements CommandClaim.Owner {
                 target.bytes.putBytes(target.reserve(prefix), bytes, at, prefix);
                 target.add(prefix, Objects.requireNonNull(caller), correlationIds[i]);
             }
-            at += prefix < 0 ? ~prefix : prefix;
+            at += prefix & Integer.MAX_VALUE;
         }
     }
 
