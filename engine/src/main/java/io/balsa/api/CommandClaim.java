@@ -52,7 +52,7 @@ public final class CommandClaim implements AutoCloseable {
         end(true);
     }
 
-    /** Gives the room back. The handler is not called, unless the timeout has passed. */
+    /** Gives the room back. The handler is not called, unless the timeout has passed or the node or client was closed. */
     public void abort() {
         end(false);
     }

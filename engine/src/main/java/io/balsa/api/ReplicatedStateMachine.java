@@ -73,8 +73,8 @@ public interface ReplicatedStateMachine {
             DirectBuffer command, int offset, int length, Duration timeout, long correlationId, OutcomeHandler handler);
 
     /**
-     * As {@link #submit(DirectBuffer, int, int, long, OutcomeHandler)} for many commands, which cost less together. They keep their order. Each
-     * has an outcome of its own: they are no transaction.
+     * As {@link #submit(DirectBuffer, int, int, long, OutcomeHandler)} for many commands, which cost less together. Each has an outcome of its
+     * own: they are no transaction. They are sent in their order, but one that is lost and sent again takes effect after later ones.
      *
      * @param commands           back to back, each with its length before it as a little-endian {@code int}
      * @param firstCorrelationId of the first command; the others get the numbers that follow it
