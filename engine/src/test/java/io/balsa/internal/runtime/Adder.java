@@ -28,6 +28,8 @@ final class Adder implements StateMachine {
     int padding;
     /** Bytes that make the answers to queries longer. */
     int answerPadding;
+    /** Bytes that make the results of commands longer. */
+    int resultPadding;
     /** While the machine has too few files, for instance. */
     boolean failsToRestore;
 
@@ -120,6 +122,9 @@ final class Adder implements StateMachine {
         sum += number;
         added.add(number);
         result.putLong(sum);
+        if (resultPadding > 0) {
+            result.putBytes(new byte[resultPadding], 0, resultPadding);
+        }
         if (command.length() == 3 * Long.BYTES) {
             tell(command);
         }
