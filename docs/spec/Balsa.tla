@@ -350,19 +350,26 @@ MayRefuse(n, s) ==
 \* Replicator. The windows, which only make it wait, are left out. A peer that needs a snapshot gets no entries.
 IsBehind(s, p) == Prev(s, p) < s.purged
 LastTo(s, p) == IF s.asked[p] > 0 THEN s.asked[p] ELSE Len(s.log)
+
+\* Rule 38: where nextIndex lies inside a batch, the whole batch is sent. So an append may begin up to Overlap entries earlier.
+\* BalsaTrace replaces this definition.
+Overlap == 0
+Prevs(s, p, last) == IF last = Prev(s, p) THEN {last} ELSE Larger(s.purged, Prev(s, p) - Overlap)..Prev(s, p)
+
 MayAppend(n, s) ==
     IF s.role # "leader" THEN {}
     ELSE IF Paced
-    THEN UNION {{AppendTo(n, s, to, Prev(s, to), last) : last \in Prev(s, to)..LastTo(s, to)} :
+    THEN UNION {UNION {{AppendTo(n, s, to, prev, last) : prev \in Prevs(s, to, last)} : last \in Prev(s, to)..LastTo(s, to)} :
                 to \in {p \in Peers(n) : ~IsBehind(s, p)}}
     ELSE {AppendTo(n, s, None, 0, Len(s.log))}
 
 \* Whether m is one of these, without making them all.
 MayAppendThis(n, s, m) ==
-    LET prev == Prev(s, m.to)
+    LET prev == m.prevIndex
         last == prev + Len(m.entries)
     IN  /\ s.role = "leader" /\ m.to # n /\ ~IsBehind(s, m.to)
-        /\ last <= LastTo(s, m.to) /\ m = AppendTo(n, s, m.to, prev, last)
+        /\ last \in Prev(s, m.to)..LastTo(s, m.to) /\ prev \in Prevs(s, m.to, last)
+        /\ m = AppendTo(n, s, m.to, prev, last)
 
 \* SnapshotOffers
 MayOffer(n, s) ==

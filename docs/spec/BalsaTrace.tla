@@ -19,6 +19,9 @@ TraceCuts ==
     IN  {lines[i].durable : i \in {j \in 1..Len(lines) : lines[j].step = "turn"}}
         \cup {lines[i].last : i \in {j \in 1..Len(lines) : lines[j].step = "start"}}
 
+\* A trace does not say where batches begin. None has more commands.
+TraceOverlap == 8192
+
 \* Lines on which a node began a new life.
 Starts == LET lines == Lines IN {i \in 1..Len(lines) : lines[i].step = "start"}
 

@@ -56,7 +56,9 @@ public final class Checkers implements StepObserver, NodeObserver {
             TransferEnds::new,
             MajorityTime::new,
             RemovedStayOut::new,
-            LivesApart::new);
+            LivesApart::new,
+            WholeBatches::new,
+            BatchesAgreed::new);
 
     private final ClusterView cluster;
     private final List<Checker> checkers;

@@ -6,31 +6,34 @@ import io.balsa.spi.CommandNumber;
 import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2LongHashMap;
 
-/** 20: a command of a session is committed at most once, or, where the session remembers its numbers, applied at one index only. */
+/**
+ * 20: a command that is sent once is committed at most once. A command that may be sent again is applied at one index only, and never after the
+ * entry that settled its outcome.
+ */
 final class ExactlyOnce extends Checker {
-    ExactlyOnce(ClusterView cluster) {
-        super(cluster);
-    }
-
     private static final int EXPECTED = 1 << 12;
+    private static final String TOO_LATE = "applies at %d a command whose outcome was settled at %d";
 
     private final Long2LongHashMap indexes = new Long2LongHashMap(EXPECTED, Hashing.DEFAULT_LOAD_FACTOR, 0);
     private final Long2LongHashMap applied = new Long2LongHashMap(0);
+    private final Long2LongHashMap settled = new Long2LongHashMap(0);
     private long looked;
+
+    ExactlyOnce(ClusterView cluster) {
+        super(cluster);
+    }
 
     @Override
     void onApply(NodeView node, Command command) {
         long index = command.index();
         Ledger.Entry entry = cluster.ledger().find(index, command.term());
         if (entry != null && entry.isOnce) {
-            long before =
-                    applied.put(Chance.mix(entry.session + Chance.mix(CommandNumber.number(entry.sequence))), index);
-            require(
-                    before == 0 || before == index,
-                    node,
-                    "applies at %d the command that was applied at %d",
-                    index,
-                    before);
+            long key = keyOf(entry.session, CommandNumber.number(entry.sequence));
+            long before = applied.put(key, index);
+            boolean isOnce = before == 0 || before == index;
+            require(isOnce, node, "applies at %d the command that was applied at %d", index, before);
+            long settledAt = settled.get(key);
+            require(settledAt == 0 || index < settledAt, node, TOO_LATE, index, settledAt);
         }
     }
 
@@ -41,10 +44,18 @@ final class ExactlyOnce extends Checker {
             looked++;
             Ledger.Entry entry = cluster.ledger().find(looked, committed.termAt(looked));
             if (entry != null && entry.isCommand && entry.session != 0) {
-                long key = Chance.mix(entry.session + Chance.mix(entry.sequence));
-                long before = indexes.put(key, looked);
+                long before = indexes.put(keyOf(entry.session, entry.sequence), looked);
                 require(before == 0, node, "commits at %d the command that was committed at %d", looked, before);
+            } else if (entry != null && entry.settled != null) {
+                long key = keyOf(entry.settled.session(), entry.settled.number());
+                settled.putIfAbsent(key, looked);
+                // A node applies in the turn in which it commits, before this is told.
+                require(applied.get(key) < looked, node, TOO_LATE, applied.get(key), looked);
             }
         }
+    }
+
+    private static long keyOf(long session, long number) {
+        return Chance.mix(session + Chance.mix(number));
     }
 }

@@ -30,6 +30,7 @@ final class Ledger {
 
         final @Nullable Batch batch;
         final boolean isOnce;
+        final SentFrame.@Nullable CommandName settled;
         final boolean isCommand;
         final boolean isConfiguration;
         final int payload;
@@ -44,6 +45,7 @@ final class Ledger {
             this.length =
                     batch == null ? frame.frameLength() : batch.firstIndex() == frame.index() ? batch.length() : 0;
             this.batch = batch;
+            this.settled = SentFrame.settledBy(frame);
             this.isOnce = frame.isOnce();
             this.isCommand = frame.isCommand();
             this.isConfiguration = SentFrame.isConfiguration(frame);

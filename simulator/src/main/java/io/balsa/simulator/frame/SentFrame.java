@@ -10,6 +10,8 @@ import io.balsa.codec.ReadIndexRequestDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.ReplyStatus;
 import io.balsa.codec.RequestsDecoder;
+import io.balsa.codec.SessionChange;
+import io.balsa.codec.SessionEntryDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
@@ -19,6 +21,7 @@ import io.balsa.codec.VoteRequestDecoder;
 import io.balsa.frame.ReceivedFrame;
 import io.balsa.spi.EntryFrame;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A frame that was sent: its kind, and its fields by the names that the protocol gives them. A field may be read only from a frame
@@ -146,6 +149,23 @@ public final class SentFrame {
     /** Whether it begins or ends the session of a client. */
     public static boolean changesSessions(EntryFrame entry) {
         return entry.type() == EntryType.SESSION;
+    }
+
+    /** A command of a session. */
+    public record CommandName(long session, long number) {}
+
+    /** The command whose outcome an entry settles; null when it settles none. */
+    public static @Nullable CommandName settledBy(EntryFrame entry) {
+        if (!changesSessions(entry) || entry.length() < SessionEntryDecoder.BLOCK_LENGTH) {
+            return null;
+        }
+        SessionEntryDecoder change = new SessionEntryDecoder()
+                .wrap(
+                        entry.buffer(),
+                        entry.offset(),
+                        SessionEntryDecoder.BLOCK_LENGTH,
+                        SessionEntryDecoder.SCHEMA_VERSION);
+        return change.change() == SessionChange.SETTLE ? new CommandName(change.session(), change.command()) : null;
     }
 
     /** Whether it requests a vote. Its sender has then voted for itself. */

@@ -45,6 +45,8 @@ public record Mutant(
 
     /** In place of a plan: the same, with sessions that end during a run. */
     public static final String EXPIRY = "with-expiry";
+    /** In place of a plan: drawn ones with bursts of commands, and upgrades. */
+    public static final String BATCHES = "with-batches";
 
     private static final String SUFFIX = ".mutant";
 

@@ -15,6 +15,7 @@ final class BatchTrouble {
     private static final double UPGRADED_SHARE = 0.9;
     private static final double ROOMY_SHARE = 0.5;
     private static final double BEFORE_FAULT_SHARE = 0.7;
+    private static final double LATE_SHARE = 0.3;
     private static final int MOST_BURSTS = 24;
     /** As a power of two. */
     private static final int MOST_COMMANDS_LOG2 = 9;
@@ -26,6 +27,7 @@ final class BatchTrouble {
     private static final int SHORT_BYTES = 4;
     private static final int MOST_LEAD_LOG2 = 5;
     private static final int MOST_TIMEOUT_LOG2 = 12;
+    private static final int MOST_LATE_LOG2 = 9;
     private static final long MOST_DOWN_MS = 1_500;
 
     private final Chance chance;
@@ -76,7 +78,19 @@ final class BatchTrouble {
             int commands = upToPowerOfTwo(MOST_COMMANDS_LOG2);
             int timeoutMs = chance.below(2) == 0 ? 0 : upToPowerOfTwo(MOST_TIMEOUT_LOG2);
             add(Math.max(0, atMs), new LoadAction.Burst(sender(), commands, bytes(parameters, commands), timeoutMs));
+            if (timeoutMs > 0 && chance.happens(LATE_SHARE)) {
+                deliverLate(Math.max(0, atMs), timeoutMs);
+            }
             total += commands;
+        }
+    }
+
+    /** The requests of a burst arrive about when their sender has given them up, and asks what became of them. */
+    private void deliverLate(long atMs, int timeoutMs) {
+        long releaseMs = atMs + timeoutMs + upToPowerOfTwo(MOST_LATE_LOG2);
+        if (releaseMs < endMs) {
+            add(atMs, new MessageAction.Hold(0, 0, 1));
+            add(releaseMs, new MessageAction.Release());
         }
     }
 

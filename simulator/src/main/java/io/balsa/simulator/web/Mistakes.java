@@ -38,7 +38,7 @@ final class Mistakes {
             case "" -> Nemesis.drawWholeLogs(seed).toString();
             case Mutant.SNAPSHOTS -> Nemesis.drawFixedMembers(seed).toString();
             case Mutant.CHANGES -> Nemesis.drawLastingSessions(seed).toString();
-            case Mutant.EXPIRY -> Nemesis.draw(seed).toString();
+            case Mutant.EXPIRY, Mutant.BATCHES -> Nemesis.draw(seed).toString();
             default -> "seed=" + seed + " " + mutant.plan();
         };
     }

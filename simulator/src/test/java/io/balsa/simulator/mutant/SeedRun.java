@@ -26,7 +26,7 @@ public final class SeedRun {
             case "" -> Nemesis.drawWholeLogs(seed);
             case Mutant.SNAPSHOTS -> Nemesis.drawFixedMembers(seed);
             case Mutant.CHANGES -> Nemesis.drawLastingSessions(seed);
-            case Mutant.EXPIRY -> Nemesis.draw(seed);
+            case Mutant.EXPIRY, Mutant.BATCHES -> Nemesis.draw(seed);
             default -> Plan.parse("seed=" + seed + " " + plan);
         };
         Result.Failure failure = judge.isEmpty() ? Run.of(played).failure() : noticedBy(judge, played);

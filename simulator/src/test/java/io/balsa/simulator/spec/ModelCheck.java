@@ -83,6 +83,26 @@ class ModelCheck {
         requireCaught("BalsaHistories", configuration);
     }
 
+    @ParameterizedTest
+    @MethodSource("batches")
+    void batchTakesEffectOnce(Path configuration) throws IOException, InterruptedException {
+        requireSafe("BalsaBatches", configuration);
+    }
+
+    @ParameterizedTest
+    @MethodSource("batchMutants")
+    void batchThatBreaksARuleIsCaught(Path configuration) throws IOException, InterruptedException {
+        requireCaught("BalsaBatches", configuration);
+    }
+
+    static List<Path> batches() throws IOException {
+        return configurations("batches");
+    }
+
+    static List<Path> batchMutants() throws IOException {
+        return configurations("batch-mutants");
+    }
+
     static List<Path> histories() throws IOException {
         return configurations("histories");
     }
