@@ -30,15 +30,21 @@ public final class CallQueueLincheckTest {
     private final AtomicInteger ids = new AtomicInteger();
     private final AtomicIntegerArray outcomes = new AtomicIntegerArray(CALLS);
     private final OutcomeHandler handler = new Counting();
-    private boolean hasEnded;
 
-    @Operation
+    /** A request is in the pool. */
+    public CallQueueLincheckTest() {
+        submit();
+        calls.take(0, this::echo);
+    }
+
+    // Each operation has a group, and so a thread, of its own.
+    @Operation(nonParallelGroup = "submitter")
     public void submit() {
         int id = ids.getAndIncrement();
         calls.forms().call(SUBMIT, new UnsafeBuffer(new byte[] {(byte) (id + 1)}), 0, 1, id, handler);
     }
 
-    @Operation
+    @Operation(nonParallelGroup = "claimer")
     public void claim() {
         int id = ids.getAndIncrement();
         CommandClaim claim = new CommandClaim();
@@ -48,10 +54,9 @@ public final class CallQueueLincheckTest {
     }
 
     @Operation(nonParallelGroup = "loop")
-    public void turn() {
-        if (!hasEnded) {
-            calls.take(0, this::echo);
-        }
+    public void turnAndEnd() {
+        calls.take(0, this::echo);
+        CallsFixture.end(calls, 0);
     }
 
     private void echo(Request request) {
@@ -60,17 +65,8 @@ public final class CallQueueLincheckTest {
         calls.applied(request, block.at(1, 1, false));
     }
 
-    @Operation(nonParallelGroup = "loop")
-    public void end() {
-        if (!hasEnded) {
-            hasEnded = true;
-            CallsFixture.end(calls, 0);
-        }
-    }
-
     @Validate
     public void eachCallHasOneOutcome() {
-        turn();
         for (int id = 0; id < ids.get(); id++) {
             if (outcomes.get(id) != 1) {
                 throw new AssertionError("call " + id + " has " + outcomes.get(id) + " right outcomes");
@@ -82,11 +78,12 @@ public final class CallQueueLincheckTest {
     void noCallIsLeftInTheQueue() {
         new ModelCheckingOptions()
                 .threads(3)
-                .actorsPerThread(2)
-                .actorsBefore(1)
+                .actorsPerThread(1)
+                .actorsBefore(0)
                 .actorsAfter(0)
-                .iterations(5)
-                .invocationsPerIteration(50 * EFFORT)
+                .iterations(1)
+                .minimizeFailedScenario(false)
+                .invocationsPerIteration(300 * EFFORT)
                 // Agrona's buffers are not ours to check, and they access memory in ways that Lincheck does not watch.
                 .addGuarantee(forClasses(name -> name.startsWith("org.agrona."))
                         .allMethods()

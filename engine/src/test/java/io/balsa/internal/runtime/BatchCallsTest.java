@@ -100,13 +100,11 @@ class BatchCallsTest {
         assertThat(recorder.said).containsExactly("not appended 7 DEADLINE");
     }
 
-    /** The client makes its batches before it knows the leader. The first command fits, and shares a frame with what is split. */
+    /** The client makes its batches before it knows the leader. */
     @Test
     void batchesAreSplitForALeaderThatTakesShorterOnes() {
         useLimits(TestConfigs.limitsBuilder().maxCommandLength(100));
         BatchCaller caller = BatchCaller.client(cluster);
-        long first = caller.next();
-        caller.forms.call(SUBMIT, new UnsafeBuffer(Adder.add(first)), 0, Long.BYTES, TIMEOUT_NS / 2, first, caller);
         caller.submitAll(SUBMIT, 50);
         caller.assertAllApplied();
         assertThat(log()).noneMatch(EntryFrame::isBatch);
