@@ -146,7 +146,7 @@ final class SpaceAhead {
         return new JournalException(
                 "the journal cannot grow " + file.path() + " beyond " + file.filled() + " bytes ("
                         + (cause == null ? "unknown" : cause.getMessage())
-                        + "); make room on that disk and start the node again",
+                        + "); if that disk is full make room on it, otherwise check it. Then start the node again",
                 cause);
     }
 
