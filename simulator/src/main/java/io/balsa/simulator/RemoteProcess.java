@@ -13,6 +13,7 @@ import io.balsa.simulator.machine.Event;
 import io.balsa.simulator.machine.EventQueue;
 import io.balsa.simulator.machine.SimClientTransport;
 import io.balsa.simulator.machine.VirtualClock;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,7 @@ final class RemoteProcess implements Caller {
     private final Simulation simulation;
     private final EventQueue time;
     private final PendingCalls desk;
-    private final Runnable loop;
+    private final IntSupplier loop;
     private final Turn turn = new Turn();
     private final ClientLoop own;
     private final String name;
@@ -119,7 +120,10 @@ final class RemoteProcess implements Caller {
         @Override
         public void happen() {
             time.schedule(this, time.nowNs() + simulation.tickNs());
-            loop.run();
+            // A turn takes only so many calls, and a real loop does not rest before the others.
+            if (loop.getAsInt() > 0 && desk.hasWaiting()) {
+                wake();
+            }
         }
 
         @Override

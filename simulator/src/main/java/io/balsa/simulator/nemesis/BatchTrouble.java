@@ -11,16 +11,21 @@ import java.util.List;
  */
 final class BatchTrouble {
     private static final double SHARE = 0.5;
-    private static final double OLD_NODES_SHARE = 0.3;
+    private static final double OLD_NODES_SHARE = 0.25;
     private static final double UPGRADED_SHARE = 0.9;
-    private static final double ROOMY_SHARE = 0.5;
+    private static final double ROOMY_SHARE = 0.6;
     private static final double BEFORE_FAULT_SHARE = 0.7;
     private static final double LATE_SHARE = 0.3;
+    private static final double SHORT_APPENDS_SHARE = 0.3;
+    private static final int SHORT_APPEND_BYTES = 128;
+    private static final int MOST_CUTS = 3;
+    private static final int MOST_CUT_COMMANDS_LOG2 = 6;
+    private static final int CUT_TIMEOUTS = 3;
     private static final int MOST_BURSTS = 24;
     /** As a power of two. */
     private static final int MOST_COMMANDS_LOG2 = 9;
     /** No burst is drawn once a plan has so many commands in bursts: they decide what a seed costs. */
-    private static final int COMMANDS_OF_A_PLAN = 600;
+    private static final int COMMANDS_OF_A_PLAN = 500;
 
     private static final int ROOMY_CALLS = 1_024;
     private static final int ROOMY_BYTES = 4_096;
@@ -51,9 +56,19 @@ final class BatchTrouble {
         Parameters parameters = plan.parameters();
         if (chance.happens(ROOMY_SHARE)) {
             parameters = atLeast(parameters, Parameter.PENDING_CALLS, ROOMY_CALLS);
+            parameters = atLeast(parameters, Parameter.COMMANDS_PER_TURN, ROOMY_CALLS);
             parameters = atLeast(parameters, Parameter.COMMAND_BYTES, ROOMY_BYTES);
+            // A leader takes no batch that is longer than an append, or a quarter of what may be uncommitted.
+            parameters = atLeast(parameters, Parameter.APPEND_BYTES, ROOMY_BYTES);
+            parameters = atLeast(parameters, Parameter.UNCOMMITTED_BYTES, 4 * ROOMY_BYTES);
         }
         drawBursts(parameters);
+        for (int i = chance.below(MOST_CUTS + 1); i > 0; i--) {
+            cutLeaderUnderBurst(parameters);
+        }
+        if (chance.happens(SHORT_APPENDS_SHARE)) {
+            shortenAppends();
+        }
         if (chance.happens(OLD_NODES_SHARE)) {
             int old = 1 + chance.below(nodes);
             parameters = parameters.with(Parameter.OLD_NODES, old);
@@ -91,6 +106,36 @@ final class BatchTrouble {
         if (releaseMs < endMs) {
             add(atMs, new MessageAction.Hold(0, 0, 1));
             add(releaseMs, new MessageAction.Release());
+        }
+    }
+
+    /** Some nodes take only short batches as leaders, so a sender has to split what it made for another leader. */
+    private void shortenAppends() {
+        for (int node = 1; node <= nodes; node++) {
+            if (chance.below(2) == 0) {
+                add(0, new LifeAction.Configure(node, Parameter.APPEND_BYTES, SHORT_APPEND_BYTES));
+                add(0, new LifeAction.Crash(node));
+                add(0, new LifeAction.Start(node));
+            }
+        }
+    }
+
+    /** The leader appends a batch, and either cannot send it or hears no acknowledgement. An earlier command has opened the session. */
+    private void cutLeaderUnderBurst(Parameters parameters) {
+        long electionMs = parameters.get(Parameter.ELECTION_MS);
+        long atMs = electionMs + chance.between(0, endMs);
+        long delayMs =
+                Math.ceilDiv(parameters.get(Parameter.MIN_DELAY_US) + parameters.get(Parameter.DELAY_SPREAD_US), 1_000);
+        long reconnectMs = atMs + delayMs + CUT_TIMEOUTS * electionMs;
+        if (reconnectMs < endMs) {
+            int from = sender();
+            boolean isSent = chance.below(2) == 0;
+            add(atMs - electionMs, new LoadAction.Burst(from, 1, SHORT_BYTES, 0));
+            add(atMs, new LoadAction.Burst(from, upToPowerOfTwo(MOST_CUT_COMMANDS_LOG2), Registers.LONG_LENGTH, 0));
+            add(
+                    isSent && from != 0 ? atMs + delayMs : atMs,
+                    new LinkAction.CutLeader(isSent ? LinkAction.Way.IN : LinkAction.Way.OUT));
+            add(reconnectMs, new LinkAction.Reconnect());
         }
     }
 

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /** Seeds that pass say nothing about batches unless batches meet the faults. This counts the seeds in which they do. */
 class BatchCoverageTest {
-    private static final int SEEDS = Integer.getInteger("batch.seeds", 150);
+    private static final int SEEDS = 150;
 
     private enum Case {
         OF_TWO_COMMANDS,
