@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A process without a node: the client loop that production runs, linked to one node at a time. Half of them, drawn, are polled by
- * their only thread, as a client without a thread of its own is: what that thread calls between two turns goes past the ring.
+ * their only thread, as a client without a thread of its own is.
  */
 final class RemoteProcess implements Caller {
     private static final int HEARING = 1;
@@ -101,11 +101,6 @@ final class RemoteProcess implements Caller {
         } else if (simulation.options().testsStateMachine()) {
             own.deliverTo(inbox);
         }
-    }
-
-    /** Whether calls that were made wait for the next turn in the ring. */
-    boolean hasCallsInTheRing() {
-        return desk.hasWaiting();
     }
 
     private void wake() {

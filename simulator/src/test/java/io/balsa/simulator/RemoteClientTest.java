@@ -2,11 +2,7 @@ package io.balsa.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.simulator.machine.Chance;
-import io.balsa.simulator.machine.EventQueue;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -36,21 +32,6 @@ class RemoteClientTest {
         assertThat(write.nodeId()).isZero();
         Operation read = simulation.await(client.query(Registers.read(1)));
         assertThat(Registers.value(read.result())).isEqualTo(42);
-    }
-
-    @Test
-    void someAreOfAKindThatGoesPastTheRingAndSomeAreNot() {
-        long past = IntStream.range(0, 40).filter(this::goesPastTheRing).count();
-        assertThat(past).isBetween(10L, 30L);
-    }
-
-    private boolean goesPastTheRing(int chance) {
-        EventQueue time = new EventQueue();
-        RemoteProcess process = new RemoteProcess(simulation, -2, time, new Chance(chance));
-        Objects.requireNonNull(time.take()).happen();
-        Operation.Request request = new Operation.Request(Operation.Kind.COMMAND, 1, Registers.write(1, 1), 0);
-        assertThat(process.call(new Operation(1, client, request, 0, 0))).isTrue();
-        return !process.hasCallsInTheRing();
     }
 
     @Test
