@@ -31,6 +31,12 @@ class TraceCheck {
             "seed=3 safety-ms=20000 clients=4 think-ms=200 read-percent=0 lengths-percent=100 command-bytes=4096"
                     + " segment-bytes=8192 snapshot-log-bytes=4096 heartbeat-percent=45 tick-us=40000; 2.000s crash"
                     + " node=3; 6.000s start node=3; 7.000s crash node=2; 7.500s start node=2";
+    private static final String BATCHES =
+            "seed=1 safety-ms=5000 clients=1 read-percent=90 think-ms=4000 heartbeat-percent=45;"
+                    + " 1.300s burst from=0 commands=2 bytes=4 timeoutMs=0;"
+                    + " 1.500s burst from=0 commands=5 bytes=4 timeoutMs=0; 1.500s cut-leader way=both;"
+                    + " 2.800s burst from=0 commands=20 bytes=4 timeoutMs=0; 3.000s crash-leader ms=10;"
+                    + " 4.500s reconnect";
 
     @TempDir
     private Path scratch;
@@ -69,6 +75,14 @@ class TraceCheck {
         List<String> first = lines.subList(0, LINES_WITH_SNAPSHOTS);
         assertThat(first).anyMatch(line -> line.contains("\"step\":\"start\"") && line.contains("\"snapshots\""));
         assertThat(new Trace(first).check(scratch)).isEqualTo(EXPLAINED);
+    }
+
+    /** The log of a node that was cut off ends inside a batch of the next leader's log. */
+    @Test
+    void batchesFollowTheSpecification() throws IOException, InterruptedException {
+        List<String> lines = new ArrayList<>();
+        Run.told(Plan.parse(BATCHES), false, told -> {}, simulation -> ProtocolTrace.begin(simulation, lines::add));
+        assertThat(new Trace(lines).check(scratch)).isEqualTo(EXPLAINED);
     }
 
     /**
