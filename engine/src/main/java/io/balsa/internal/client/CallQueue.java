@@ -58,6 +58,9 @@ final class CallQueue {
     /** Requests with room for a long command. Apart from the others, or short calls that wait for long could each hold such a buffer. */
     private final AtomicReference<@Nullable Request> longPool = new AtomicReference<>();
 
+    /** Requests that were no commands. Their buffers are short, and reads may wait for long. */
+    private final AtomicReference<@Nullable Request> otherPool = new AtomicReference<>();
+
     private final AtomicLong pooledBytes = new AtomicLong();
 
     private Wakeup wakeup = () -> {};
@@ -165,7 +168,7 @@ final class CallQueue {
             batch.deadlineNs += Math.max(0, deadlineNs - batch.deadlineNs);
             return batch;
         }
-        Request request = fromPool(length > USUAL_BATCH_LENGTH ? longPool : pool);
+        Request request = fromPool(poolFor(kind, length > USUAL_BATCH_LENGTH));
         request.kind = kind;
         request.calledAtNs = nowNs;
         request.firstDeadlineNs = deadlineNs;
@@ -271,6 +274,13 @@ final class CallQueue {
         }
     }
 
+    private AtomicReference<@Nullable Request> poolFor(int kind, boolean isLong) {
+        if (isLong) {
+            return longPool;
+        }
+        return kind == CallForms.SUBMIT || kind == CallForms.PLAIN ? pool : otherPool;
+    }
+
     private Request fromPool(AtomicReference<@Nullable Request> stack) {
         Request request;
         do {
@@ -289,7 +299,7 @@ final class CallQueue {
         request.clear(pooledBytes.get() + request.retainedBytes() <= maxQueuedBytes);
         pooledBytes.addAndGet(request.retainedBytes());
         AtomicReference<@Nullable Request> stack =
-                request.bytes().capacity() > 2 * USUAL_BATCH_LENGTH ? longPool : pool;
+                poolFor(request.kind, request.bytes().capacity() > 2 * USUAL_BATCH_LENGTH);
         do {
             request.next = stack.get();
         } while (!stack.compareAndSet(request.next, request));

@@ -268,7 +268,8 @@ public final class Request implements CommandClaim.Owner {
             case CallForms.QUERY -> RequestKind.QUERY;
             case CallForms.SESSION -> RequestKind.SESSION;
             case CallForms.CLUSTER -> RequestKind.CLUSTER;
-            default -> commandKind();
+            case CallForms.SUBMIT, CallForms.PLAIN -> commandKind();
+            default -> throw new IllegalStateException("a call of kind " + kind + " is never sent");
         };
     }
 

@@ -42,11 +42,13 @@ public final class CallIntake {
     }
 
     private void onRequest(Request request) {
-        if (request.kind() == CallForms.QUERY) {
-            Sender.keepLocal(request);
-            query(request, 0, request.offset());
-        } else if (request.kind() != CallForms.READ) {
+        if (request.kind() != CallForms.QUERY && request.kind() != CallForms.READ) {
             sender.add(request);
+            return;
+        }
+        Sender.keepLocal(request);
+        if (request.kind() == CallForms.QUERY) {
+            query(request, 0, request.offset());
         } else if (late.isEmpty() && queries.hasTimeNow()) {
             read(request);
         } else {
@@ -55,7 +57,6 @@ public final class CallIntake {
     }
 
     private void read(Request request) {
-        Sender.keepLocal(request);
         DirectBuffer call = request.buffer();
         long index = call.getLong(request.offset(), ByteOrder.LITTLE_ENDIAN);
         long ageNs = call.getLong(request.offset() + Long.BYTES, ByteOrder.LITTLE_ENDIAN);

@@ -18,7 +18,6 @@ import io.balsa.node.Counter;
 import io.balsa.node.DropReason;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.CommandBatch;
-import io.balsa.spi.CommandNumber;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -142,12 +141,9 @@ public final class Proposals implements Sender.LocalLeader {
         if (!raft.takesCommands() || (isBatch(kind) && raft.maxBatchLength() == 0)) {
             // The sender asks who leads, and hears the limit with the answer.
             answers.notAppended(from, Reason.NOT_LEADER);
-        } else if (isOnce(kind) && !service.takes(session, sequence)) {
+        } else if (isOnce(kind) && !service.takes(session, sequence, count)) {
             answers.notAppended(from, Reason.BUSY);
-        } else if (isBatch(kind)
-                && (length > raft.maxBatchLength()
-                        || (isOnce(kind)
-                                && !service.isWithinLimit(CommandNumber.number(sequence) + count - 1, sequence)))) {
+        } else if (isBatch(kind) && length > raft.maxBatchLength()) {
             // The sender splits it.
             answers.notAppended(from, Reason.TOO_LARGE);
         } else {

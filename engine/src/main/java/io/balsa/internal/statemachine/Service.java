@@ -279,20 +279,18 @@ public final class Service implements Effects {
         return config.timeoutNs() / NS_PER_MS;
     }
 
-    /** Leader: whether commands of a session that begin with this one may be appended, as far as the limits of sessions say. */
-    public boolean takes(long session, long sequence) {
+    /**
+     * Leader: whether so many commands of a session may be appended, as far as the limits of sessions say. The batch with the oldest open
+     * command may be longer than the limit, or it would never get in.
+     */
+    public boolean takes(long session, long sequence, int count) {
         long number = CommandNumber.number(sequence);
         long lowest = CommandNumber.lowest(sequence);
         Session known = sessions.find(session);
-        return isWithinLimit(number, sequence)
+        return (number == lowest || number + count - 1 - lowest <= config.maxCommands())
                 && (known == null
                         || known.results.resultBytes() <= config.maxResultBytes()
                         || makesRoom(known.results, number, lowest));
-    }
-
-    /** Leader: whether a command of that number is near enough to the lowest open one that a request's sequence names. */
-    public boolean isWithinLimit(long number, long sequence) {
-        return number - CommandNumber.lowest(sequence) <= config.maxCommands();
     }
 
     /** Only a command releases earlier results. So a full session takes its oldest open command, one sent again, and one that releases enough. */

@@ -6,6 +6,7 @@ import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.runtime.TurnedCluster.Node;
+import io.balsa.node.Counter;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -36,6 +37,25 @@ class FreshnessTest {
         assertThat(cluster.outcome(sum(0, 200 * MS)).asLong()).isEqualTo(5);
         cluster.turns(150);
         assertThat(cluster.outcome(sum(0, 200 * MS))).isEqualTo(new Outcome.NotAppended(Reason.NO_LEADER));
+    }
+
+    /** The sender looks through all pending requests when the session opens, and must pass over the reads. */
+    @Test
+    void readsThatWaitForALaterTurnNeverReachTheLog() {
+        Node leader = cluster.leader();
+        long index = ((Outcome.Applied) cluster.outcome(leader.add(5))).index();
+        cluster.until("the follower", () -> follower.adder.sum() == 5);
+        cluster.turn();
+        follower.adder.labour = () -> cluster.clock.advanceNs(10 * MS);
+        List<CompletableFuture<Outcome>> reads = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            reads.add(sum(index, 0));
+        }
+
+        assertThat(cluster.outcome(follower.add(0)).isApplied()).isTrue();
+
+        assertThat(leader.count(Counter.COMMANDS)).isEqualTo(2);
+        reads.forEach(read -> assertThat(cluster.outcome(read).asLong()).isEqualTo(5));
     }
 
     @Test

@@ -141,6 +141,16 @@ class ServiceTest {
         assertThat(strict.maySettle(session - 1, 1L << 40)).isTrue();
     }
 
+    /** Were it split and sent again instead, a later batch could overtake it. */
+    @Test
+    void aBatchThatEndsBeyondTheLimitIsRefusedWholeUnlessItIsTheOldest() {
+        Service strict = Service.of(new Alarms(), new SessionConfig(1_000_000_000L, 1, 1024, 1 << 16));
+        long session = new LogFixture(strict).openSession();
+        assertThat(strict.takes(session, CommandNumber.pack(101, 1), 925)).isTrue();
+        assertThat(strict.takes(session, CommandNumber.pack(101, 1), 926)).isFalse();
+        assertThat(strict.takes(session, CommandNumber.pack(101, 101), 4096)).isTrue();
+    }
+
     /** A leader appends the question behind the entry that opens the session, and every replica would remember the answer. */
     @Test
     void nobodyCanAskAboutASessionThatIsStillToBeOpened() {
@@ -157,13 +167,13 @@ class ServiceTest {
         LogFixture entries = new LogFixture(strict);
         long session = entries.openSession();
         entries.applyOnce(session, 2, 1, "");
-        assertThat(strict.takes(session, CommandNumber.pack(4, 1))).isTrue();
+        assertThat(strict.takes(session, CommandNumber.pack(4, 1), 1)).isTrue();
         entries.applyOnce(session, 3, 1, "");
 
-        assertThat(strict.takes(session, CommandNumber.pack(4, 1))).isFalse();
-        assertThat(strict.takes(session, CommandNumber.pack(4, 3))).isTrue();
-        assertThat(strict.takes(session, CommandNumber.pack(3, 1))).isTrue();
-        assertThat(strict.takes(session, CommandNumber.pack(1, 1))).isTrue();
+        assertThat(strict.takes(session, CommandNumber.pack(4, 1), 1)).isFalse();
+        assertThat(strict.takes(session, CommandNumber.pack(4, 3), 1)).isTrue();
+        assertThat(strict.takes(session, CommandNumber.pack(3, 1), 1)).isTrue();
+        assertThat(strict.takes(session, CommandNumber.pack(1, 1), 1)).isTrue();
     }
 
     private static final class Sent implements Outbox {
