@@ -180,6 +180,9 @@ final class MappedWriter implements CycleWriter {
             throw failed(fault);
         }
         end = offset + length;
+        if (draft != null) {
+            file().onMappedTo(end);
+        }
     }
 
     private JournalException failed(InternalError fault) {

@@ -2,6 +2,8 @@ package io.balsa.journal.chronicle;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -43,6 +45,15 @@ final class PreparedFile {
     private volatile long populated;
 
     private long syncedTo;
+
+    /** Whether the first slice is complete: only Chronicle's header changes in it from now on. */
+    private volatile boolean hasLeftHead;
+
+    /** Owns {@link #body}. Both are guarded by {@link #syncing}. */
+    private @Nullable Arena bodyArena;
+
+    /** All behind the first slice, once that is durable. It is mapped only to be synced. */
+    private @Nullable MemorySegment body;
 
     private PreparedFile(long segment, Path path, FileChannel channel, boolean allocates, boolean isReused) {
         this.segment = segment;
@@ -272,14 +283,37 @@ final class PreparedFile {
         }
     }
 
+    /** The mapping holds whole records up to there, and the writer stores nothing before it but Chronicle's header. Loop thread. */
+    void onMappedTo(int end) {
+        if (end >= SLICE && !hasLeftHead) {
+            hasLeftHead = true;
+        }
+    }
+
     /**
      * Returns once the records are durable. Any thread, one after the other: the kernel tells an error to one of those who sync this channel,
      * and the next must not succeed before that one has passed it on.
+     *
+     * <p>The appender changes Chronicle's header with every record, and recovery does not read it. A sync that leaves it out saves a write, a page
+     * fault and an interrupt of the other processors.
      */
     void forceRecords(Syncs syncs) throws IOException {
         synchronized (syncing) {
+            if (body != null) {
+                syncs.records(path, channel, body);
+                return;
+            }
+            boolean coversHead = hasLeftHead;
             syncs.records(path, channel);
+            if (coversHead) {
+                mapBody();
+            }
         }
+    }
+
+    private void mapBody() throws IOException {
+        bodyArena = bodyArena == null ? Arena.ofShared() : bodyArena;
+        body = channel.map(FileChannel.MapMode.READ_WRITE, SLICE, Math.max(0, channel.size() - SLICE), bodyArena);
     }
 
     /** The same for the space that was allocated. */
@@ -293,6 +327,11 @@ final class PreparedFile {
     void close(long usedLength) throws IOException {
         synchronized (syncing) {
             try (channel) {
+                if (bodyArena != null) {
+                    body = null;
+                    bodyArena.close();
+                    bodyArena = null;
+                }
                 if (usedLength >= 0 && channel.isOpen()) {
                     channel.truncate(usedLength);
                 }

@@ -2,6 +2,7 @@ package io.balsa.journal.chronicle;
 
 import io.balsa.journal.RecordStore;
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -41,6 +42,11 @@ final class Syncs {
     /** Returns once the records in a file are durable. Of those who share a channel one at a time. */
     void records(Path path, FileChannel channel) throws IOException {
         run(path, channel, forceFile);
+    }
+
+    /** The same for the records in a mapped range of the file. */
+    void records(Path path, FileChannel channel, MemorySegment range) throws IOException {
+        run(path, channel, same -> forceFile.forceRange(same, range));
     }
 
     /** Returns once the space allocated in a file is durable. Of those who share a channel one at a time. */

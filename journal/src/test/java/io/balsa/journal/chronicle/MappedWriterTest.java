@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.journal.Durability;
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +23,43 @@ class MappedWriterTest {
 
     @TempDir
     private Path directory;
+
+    /** Only a sync that began after the last record of the first slice may be the last to cover that slice. */
+    @Test
+    void syncsLeaveChroniclesHeaderOutOnlyOnceTheRecordsBesideItAreDurable() throws IOException {
+        MappedWriter writer = new MappedWriter(directory, SEGMENT, Durability.FSYNC);
+        PreparedFile file = PreparedFile.create(1, directory.resolve("19700101-000001.cq4"), LENGTH, true);
+        file.map(SEGMENT);
+        List<Long> syncedFrom = new ArrayList<>();
+        Runnable[] meanwhile = {() -> {}};
+        Syncs syncs = new Syncs(new ForceFile() {
+            @Override
+            public void force(FileChannel channel) {
+                syncedFrom.add(0L);
+                meanwhile[0].run();
+            }
+
+            @Override
+            public void forceRange(FileChannel channel, MemorySegment range) throws IOException {
+                syncedFrom.add(channel.size() - range.byteSize());
+                ForceFile.DATA.forceRange(channel, range);
+            }
+        });
+        try (writer) {
+            writer.roll(file);
+            writer.claim(PreparedFile.SLICE);
+            meanwhile[0] = () -> writer.commit(PreparedFile.SLICE);
+            file.forceRecords(syncs);
+            meanwhile[0] = () -> {};
+            file.forceRecords(syncs);
+            file.forceRecords(syncs);
+
+            assertThat(syncedFrom).containsExactly(0L, 0L, (long) PreparedFile.SLICE);
+        } finally {
+            file.close(-1);
+            file.unmap();
+        }
+    }
 
     /** A sync may write the file at any moment. Recovery takes a sector for torn only if it ends in zeros, or is as it was. */
     @Test
