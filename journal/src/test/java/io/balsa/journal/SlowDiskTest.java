@@ -54,7 +54,11 @@ class SlowDiskTest {
 
     @Test
     void entriesAreRefusedUntilAFileIsReadyAndVotesNever() {
-        JournalConfig config = Directories.config(directory).withDurability(Durability.PAGE_CACHE);
+        // A mapped journal also refuses for a moment while its helper allocates space, which would hide the wait for a
+        // file.
+        JournalConfig config = Directories.config(directory)
+                .withDurability(Durability.PAGE_CACHE)
+                .withWriteMode(WriteMode.CHANNEL);
         AtomicInteger told = new AtomicInteger();
         try (RecordJournal journal = new RecordJournal(
                 ChronicleRecordStore.open(config, disk), Directories.IDENTITY, config, new OwnThreads(1))) {

@@ -91,7 +91,8 @@ public final class PendingCalls {
         taken = queue.take(nowNs);
         for (Request request = nextTaken(); request != null; request = nextTaken()) {
             calls += request.count();
-            if (nowNs - request.deadlineNs >= 0) {
+            // A call may be younger than the time of this turn, and one without any time has expired all the same.
+            if (nowNs - request.deadlineNs >= 0 || request.deadlineNs == request.calledAtNs) {
                 notAppended(request, Reason.DEADLINE);
             } else {
                 taker.accept(request);
