@@ -26,6 +26,7 @@ final class RemoteProcess implements Caller {
 
     private final Simulation simulation;
     private final EventQueue time;
+    private final SimClientTransport transport;
     private final PendingCalls desk;
     private final IntSupplier loop;
     private final Turn turn = new Turn();
@@ -49,7 +50,7 @@ final class RemoteProcess implements Caller {
                 simulation.options().node().limits(),
                 UNUSED,
                 ClientSettings.Times.DEFAULT);
-        SimClientTransport transport = new SimClientTransport(simulation.wires(), id, this::wake);
+        transport = new SimClientTransport(simulation.wires(), id, this::wake);
         desk = new PendingCalls(settings.limits(), clock::monotonicNs, (int) chance.nextLong(), CallEvents.logged());
         own = new ClientLoop(settings, transport, desk, clock::monotonicNs, chance.nextLong() >>> 1);
         name = "client " + -id;
@@ -115,8 +116,8 @@ final class RemoteProcess implements Caller {
         @Override
         public void happen() {
             time.schedule(this, time.nowNs() + simulation.tickNs());
-            // A turn takes only so many calls, and a real loop does not rest before the others.
-            if (loop.getAsInt() > 0 && desk.hasWaiting()) {
+            // A turn takes only so many calls and frames, and a real loop does not rest before the others.
+            if (loop.getAsInt() > 0 && (desk.hasWaiting() || transport.hasWaiting())) {
                 wake();
             }
         }

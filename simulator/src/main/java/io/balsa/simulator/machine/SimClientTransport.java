@@ -92,6 +92,11 @@ public final class SimClientTransport implements ClientTransport {
         return true;
     }
 
+    /** Whether frames have arrived that no poll has taken. */
+    public boolean hasWaiting() {
+        return !inbox.isEmpty();
+    }
+
     void receive(Message message) {
         inbox.add(message);
         wake.run();
