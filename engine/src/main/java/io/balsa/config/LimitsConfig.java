@@ -10,11 +10,11 @@ package io.balsa.config;
  * @param maxPendingReads  linearizable reads that wait for confirmation or apply
  * @param maxClients       remote clients linked at a time
  * @param framesPerTurn    most frames received in one turn of the loop
- * @param commandsPerTurn  most commands taken from the ring in one turn
+ * @param commandsPerTurn  most calls taken from the queue in one turn
  * @param appliesPerTurn   most entries applied, and most reads answered, in one turn
  * @param submitTimeoutNs  patience of a call that does not name its own
  * @param closeTimeoutNs   most that close waits for each of its steps
- * @param backlogs         what waits behind the ring
+ * @param backlogs         what waits behind the queue
  */
 public record LimitsConfig(
         int maxCommandLength,
@@ -47,7 +47,7 @@ public record LimitsConfig(
             int maxReadRounds,
             int maxListenerEvents,
             int maxCompleterThreads) {
-        /** In proportion to the ring, for who has no file to say it in. */
+        /** In proportion to the queue, for who has no file to say it in. */
         public static Backlogs behind(int ringBytes) {
             return new Backlogs(ringBytes, ringBytes, ringBytes, 1024, 1024, 256);
         }
@@ -57,9 +57,9 @@ public record LimitsConfig(
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
 
-    /** The ring refuses what is longer than this part of it. */
+    /** The queue holds at least so many of the longest commands. */
     private static final int RING_MESSAGES = 8;
-    /** What the ring, and whatever else it waits in, adds to a command or result. */
+    /** What the queue, and whatever else it waits in, adds to a command or result. */
     private static final int OVERHEAD = 128;
 
     /** @throws IllegalArgumentException when the values do not fit together; the message has a line for each reason */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** One pass over what was written: every section on the class path read, every error collected. */
 final class Reading {
     private static final String ROOT = Reference.ROOT;
-    /** Between what a caller hands over and what the ring or the log holds: headers and padding. */
+    /** Between what a caller hands over and what the queue or the log holds: headers and padding. */
     private static final int OVERHEAD = 128;
 
     private final KnownKeys known;

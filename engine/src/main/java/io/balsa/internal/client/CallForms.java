@@ -52,7 +52,7 @@ public final class CallForms {
     private final long defaultTimeoutNs;
 
     /** Of the blocking callers that wait for room, one tries again and again. The others queue here and cost nothing. */
-    private final ReentrantLock crowd = new ReentrantLock();
+    private final ReentrantLock retryLock = new ReentrantLock();
 
     CallForms(CallQueue queue, LimitsConfig limits, NanoClock clock, Doubts doubts, CallEvents events) {
         this.queue = queue;
@@ -143,7 +143,7 @@ public final class CallForms {
         }
         long deadlineNs = CallQueue.deadlineNs(clock.nanoTime(), timeoutNs);
         // A caller that finds others waiting for room waits behind them.
-        for (boolean queues = crowd.isLocked(); ; queues = true) {
+        for (boolean queues = retryLock.isLocked(); ; queues = true) {
             Waiter waiter = new Waiter(null);
             Reason refusal = queues
                     ? addInTurn(kind, payload, offset, length, deadlineNs, waiter)
@@ -164,7 +164,7 @@ public final class CallForms {
 
     private @Nullable Reason addInTurn(
             int kind, DirectBuffer payload, int offset, int length, long deadlineNs, Waiter waiter) {
-        if (!joinCrowd(deadlineNs)) {
+        if (!lockUntil(deadlineNs)) {
             return queue.isClosed() ? Reason.CLOSED : Reason.BUSY;
         }
         try {
@@ -176,13 +176,13 @@ public final class CallForms {
                 LockSupport.parkNanos(this, pauseNs);
             }
         } finally {
-            crowd.unlock();
+            retryLock.unlock();
         }
     }
 
-    private boolean joinCrowd(long deadlineNs) {
+    private boolean lockUntil(long deadlineNs) {
         try {
-            return crowd.tryLock(deadlineNs - clock.nanoTime(), TimeUnit.NANOSECONDS);
+            return retryLock.tryLock(deadlineNs - clock.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusterName that the nodes have too
  * @param groupId     Raft group within the cluster
  * @param addresses   of some nodes, at least one; the others are learned
- * @param limits      of calls: lengths, ring, pending calls, patience; what concerns nodes alone is ignored
+ * @param limits      of calls: lengths, queue, pending calls, timeouts; what concerns nodes alone is ignored
  * @param loop        where the loop runs and how it idles
  * @param times       of the connection
  * @param messages    who hears what the state machine sends; null for nobody

@@ -100,14 +100,14 @@ public final class CommandForms {
             queue.unlock(stamp);
         }
         if (refusal == Reason.CLOSED) {
-            claimInVain(length, correlationId, handler, claim);
+            claimAfterClose(length, correlationId, handler, claim);
             return true;
         }
         return refusal == null || forms.refuse(refusal, 1, correlationId, handler);
     }
 
     /** A caller that tries until it has room would never stop. So it gets room, and learns the reason when it commits. */
-    private void claimInVain(int length, long correlationId, OutcomeHandler handler, CommandClaim claim) {
+    private void claimAfterClose(int length, long correlationId, OutcomeHandler handler, CommandClaim claim) {
         claim.open(new UnsafeBuffer(new byte[length]), 0, length, (offset, isCommitted) -> {
             if (isCommitted) {
                 forms.refuse(Reason.CLOSED, 1, correlationId, handler);

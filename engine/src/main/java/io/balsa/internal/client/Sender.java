@@ -34,7 +34,7 @@ public final class Sender {
     private static final long PROBE_MARK = 0xFFFF_FFFFL;
 
     private static final int LAST_REASON = Reason.values().length;
-    private static final Listener NOBODY = reason -> {};
+    private static final Listener NO_LISTENER = reason -> {};
 
     private final PendingCalls calls;
     private final OwnSession session;
@@ -331,7 +331,7 @@ public final class Sender {
         if (request != null && request.sentIn == LOCAL_READ) {
             calls.notAppended(request, reason);
         } else if (request != null) {
-            onNotAppended(request, reason, NOBODY);
+            onNotAppended(request, reason, NO_LISTENER);
         }
     }
 
@@ -341,7 +341,7 @@ public final class Sender {
         if (request != null && request.sentIn == LOCAL_READ) {
             calls.unknown(request, reason);
         } else if (request != null) {
-            onUnknown(request, reason, NOBODY);
+            onUnknown(request, reason, NO_LISTENER);
         }
     }
 

@@ -200,7 +200,7 @@ final class LoopParts {
         messages.followSession();
     }
 
-    /** Makes callers wait outside while what lies behind the ring is filled up. */
+    /** Applies back-pressure to callers while too many commands are held, or too many reads wait. */
     void watchCongestion() {
         boolean isFull = desk.heldBytes() > limits.backlogs().maxHeldBytes();
         desk.congested(CallForms.SUBMIT, isFull);
