@@ -125,6 +125,9 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
             term = 0;
         }
         connection.onWelcome(received.sender(), leaderId, term, electionNs, nowNs);
+        if (connection.isAtLeader()) {
+            addresses.forgetFormer();
+        }
         desk.withoutLeader(Reason.NO_LEADER);
         return true;
     }

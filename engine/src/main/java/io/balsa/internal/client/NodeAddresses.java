@@ -3,19 +3,26 @@ package io.balsa.internal.client;
 import io.balsa.codec.WelcomeDecoder;
 import io.balsa.codec.WelcomeDecoder.MemberDecoder;
 import io.balsa.config.Address;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Where nodes can be reached: the members as a node told them, and the addresses the client began with. Loop thread. */
+/**
+ * Where nodes can be reached: the members that nodes reported, and the addresses the client began with. Only the leader's
+ * report removes an address, because any other node may have been removed itself and know none of today's members. Loop
+ * thread.
+ */
 final class NodeAddresses {
     private final List<String> configured;
     private final Int2ObjectHashMap<String> byId = new Int2ObjectHashMap<>();
     private final UnsafeBuffer learnedFrom = new UnsafeBuffer(0, 0);
     private List<String> addresses;
+    private List<String> reported = List.of();
+    private boolean hasFormer;
     private int next;
 
     NodeAddresses(List<String> configured) {
@@ -49,17 +56,34 @@ final class NodeAddresses {
         byte[] copy = new byte[length];
         frame.getBytes(offset, copy);
         learnedFrom.wrap(copy);
-        byId.clear();
+        Set<String> members = new LinkedHashSet<>();
         for (MemberDecoder member : welcome.member()) {
             int id = member.id();
             String address = member.address();
             if (id > 0 && isAddress(address)) {
                 byId.put(id, address);
+                members.add(address);
             }
         }
+        reported = List.copyOf(members);
+        members.addAll(addresses);
+        hasFormer = true;
+        use(members);
+    }
+
+    /** The last report came from the leader: nodes that it does not name are members no more. */
+    void forgetFormer() {
+        if (hasFormer) {
+            hasFormer = false;
+            byId.values().removeIf(address -> !reported.contains(address));
+            Set<String> all = new LinkedHashSet<>(reported);
+            all.addAll(configured);
+            use(all);
+        }
+    }
+
+    private void use(Set<String> all) {
         String last = addresses.get((next + addresses.size() - 1) % addresses.size());
-        List<String> all = new ArrayList<>(byId.values());
-        configured.stream().filter(address -> !all.contains(address)).forEach(all::add);
         addresses = List.copyOf(all);
         next = addresses.indexOf(last) + 1;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.Reason;
 import io.balsa.internal.client.NodeFrames.Reply;
 import io.balsa.internal.client.NodeFrames.Request;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class NodeConnectionTest {
@@ -87,6 +88,38 @@ class NodeConnectionTest {
     void nodeThatNeverAnswersTheHelloIsGivenUpForTheNext() {
         client.pass(220);
         assertThat(transport.connects).containsExactly("n1:1", "n2:1");
+    }
+
+    @Test
+    void removedNodeWithAnOldMembershipDoesNotMakeTheClientForgetTheMembers() {
+        client.turn();
+        client.turn();
+        welcome(1, 1, List.of(1, 4));
+        transport.reachable.remove("n1:1");
+        while (!transport.address.equals("n2:1")) {
+            client.pass(1);
+        }
+        client.pass(1);
+        welcome(2, 0, List.of(1, 2, 3));
+        transport.connects.clear();
+        client.pass(5_000);
+        assertThat(transport.connects).contains("n4:1");
+    }
+
+    @Test
+    void membersThatTheLeaderNoLongerNamesAreForgotten() {
+        client.turn();
+        client.turn();
+        welcome(1, 0, List.of(1, 2, 4));
+        welcome(1, 1, List.of(1, 2, 5));
+        client.pass(5_000);
+        assertThat(transport.connects).contains("n5:1").doesNotContain("n4:1");
+    }
+
+    private void welcome(int nodeId, int leaderId, List<Integer> members) {
+        transport.deliver(
+                new NodeFrames(nodeId).welcome(client.lastNonce(), leaderId, 1, TurnedClient.ns(500), members));
+        client.turn();
     }
 
     @Test

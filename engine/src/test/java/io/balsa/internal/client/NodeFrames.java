@@ -66,6 +66,10 @@ public final class NodeFrames {
     }
 
     byte[] welcome(long nonce, int leaderId, long term, long electionNs) {
+        return welcome(nonce, leaderId, term, electionNs, List.of(1, 2, 3));
+    }
+
+    byte[] welcome(long nonce, int leaderId, long term, long electionNs, List<Integer> members) {
         ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
         envelope.write(frame, 0, WelcomeEncoder.TEMPLATE_ID, WelcomeEncoder.BLOCK_LENGTH);
         WelcomeEncoder welcome = new WelcomeEncoder();
@@ -76,8 +80,8 @@ public final class NodeFrames {
                 .term(term)
                 .maxCommandLength(1 << 20)
                 .electionTimeoutNs(electionNs)
-                .memberCount(3);
-        for (int id = 1; id <= 3; id++) {
+                .memberCount(members.size());
+        for (int id : members) {
             member.next().id(id).priority(1).kind(MemberKind.VOTER).address("n" + id + ":1");
         }
         frame.putShort(VERSION_AT, VERSION, ByteOrder.LITTLE_ENDIAN);
