@@ -6,7 +6,7 @@
     - All numbers are little endian. Fields are only ever appended, with a new sinceVersion; templates are never reused.
     - A frame on the wire starts with `messageHeader`, which also is the envelope: what does not fit the receiver is
       dropped after reading these 48 bytes and nothing else.
-    - A field `history` is the `io.balsa.incarnation.HistoryId` of the sender's log. `Envelope.write` fills it.
+    - A field `history` is the `io.balsa.internal.membership.HistoryId` of the sender's log. `Envelope.write` fills it.
     - `entry` and the templates from 30 on carry no messageHeader: `entry` is framed by its own length, and the journal's
       records by the store that holds them.
 -->

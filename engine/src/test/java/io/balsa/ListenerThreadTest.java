@@ -3,7 +3,7 @@ package io.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.RaftListener;
-import io.balsa.listener.ListenerThread;
+import io.balsa.internal.runtime.ListenerThread;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

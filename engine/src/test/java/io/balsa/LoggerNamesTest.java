@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.RaftListener;
 import io.balsa.internal.client.CallEvents;
-import io.balsa.listener.ListenerThread;
-import io.balsa.loop.ClosingSteps;
+import io.balsa.internal.eventloop.ClosingSteps;
+import io.balsa.internal.runtime.ListenerThread;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -2,7 +2,7 @@ package io.balsa.core;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
-import io.balsa.incarnation.HistoryId;
+import io.balsa.internal.membership.HistoryId;
 
 /**
  * Decides whether a node with an empty log may take part in founding a cluster (Rule 35). Empty nodes that make a majority of their file

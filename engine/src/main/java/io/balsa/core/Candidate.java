@@ -6,8 +6,8 @@ import io.balsa.codec.BooleanType;
 import io.balsa.codec.VoteKind;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.codec.VoteRequestDecoder;
-import io.balsa.membership.Quorum;
-import io.balsa.membership.Votes;
+import io.balsa.internal.membership.Quorum;
+import io.balsa.internal.membership.Votes;
 
 /**
  * Asks for votes: first whether it would win (pre-vote, dissertation §9.6), which disturbs nobody, then for real in the

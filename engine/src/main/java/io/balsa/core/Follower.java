@@ -3,7 +3,7 @@ package io.balsa.core;
 import io.balsa.api.RoleName;
 import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.EntryType;
-import io.balsa.incarnation.HistoryId;
+import io.balsa.internal.membership.HistoryId;
 import io.balsa.spi.EntryFrame;
 
 /**

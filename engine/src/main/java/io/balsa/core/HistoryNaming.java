@@ -1,6 +1,6 @@
 package io.balsa.core;
 
-import io.balsa.incarnation.HistoryId;
+import io.balsa.internal.membership.HistoryId;
 import org.agrona.collections.IntHashSet;
 
 /**

@@ -1,7 +1,7 @@
 package io.balsa.core;
 
 import io.balsa.config.RaftConfig;
-import io.balsa.membership.Quorum;
+import io.balsa.internal.membership.Quorum;
 
 /**
  * The time for which nobody else can lead, so that a leader answers reads without asking (dissertation §6.4.1). A majority, of both halves while

@@ -1,7 +1,7 @@
 package io.balsa.core;
 
-import io.balsa.frame.AppendBatch;
-import io.balsa.jvm.UntouchedMemory;
+import io.balsa.internal.platform.UntouchedMemory;
+import io.balsa.internal.wire.AppendBatch;
 import io.balsa.spi.EntryFrame;
 import java.nio.ByteOrder;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -2,7 +2,7 @@ package io.balsa.core;
 
 import io.balsa.api.RoleName;
 import io.balsa.codec.ReadmissionDecoder;
-import io.balsa.incarnation.OwnIncarnation;
+import io.balsa.internal.membership.OwnIncarnation;
 
 /** What a node does that a leader readmits (Rule 28). The leader asks again and again, so nothing here waits or is remembered. */
 final class NewLife {

@@ -1,7 +1,7 @@
 package io.balsa.core;
 
 import io.balsa.config.RaftConfig;
-import io.balsa.incarnation.Notes;
+import io.balsa.internal.membership.Notes;
 import io.balsa.spi.Journal;
 import java.util.Map;
 import java.util.TreeMap;

@@ -2,8 +2,8 @@ package io.balsa.core;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
-import io.balsa.membership.Quorum;
-import io.balsa.membership.ReadRounds;
+import io.balsa.internal.membership.Quorum;
+import io.balsa.internal.membership.ReadRounds;
 import java.util.function.IntPredicate;
 
 /**

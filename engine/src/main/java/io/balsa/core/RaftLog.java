@@ -2,9 +2,9 @@ package io.balsa.core;
 
 import io.balsa.codec.EntryType;
 import io.balsa.config.RaftConfig;
-import io.balsa.frame.AppendBatch;
-import io.balsa.incarnation.History;
-import io.balsa.incarnation.HistoryId;
+import io.balsa.internal.membership.History;
+import io.balsa.internal.membership.HistoryId;
+import io.balsa.internal.wire.AppendBatch;
 import io.balsa.spi.CommandBatch;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;

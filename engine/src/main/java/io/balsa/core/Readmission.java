@@ -2,8 +2,8 @@ package io.balsa.core;
 
 import io.balsa.api.ClusterRefusal;
 import io.balsa.config.RaftConfig;
-import io.balsa.incarnation.Generations;
-import io.balsa.membership.ChangeState;
+import io.balsa.internal.membership.ChangeState;
+import io.balsa.internal.membership.Generations;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package io.balsa.core;
 
 import io.balsa.codec.AppendReplyDecoder;
-import io.balsa.membership.ReadRounds;
+import io.balsa.internal.membership.ReadRounds;
 import io.balsa.spi.EntryFrame;
 import org.agrona.DirectBuffer;
 

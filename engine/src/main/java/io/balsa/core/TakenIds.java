@@ -2,7 +2,7 @@ package io.balsa.core;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
-import io.balsa.incarnation.Notes;
+import io.balsa.internal.membership.Notes;
 import io.balsa.spi.Journal;
 import java.util.ArrayList;
 import java.util.List;

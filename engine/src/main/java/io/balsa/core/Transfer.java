@@ -2,7 +2,7 @@ package io.balsa.core;
 
 import io.balsa.api.ClusterRefusal;
 import io.balsa.api.PeerState;
-import io.balsa.membership.Quorum;
+import io.balsa.internal.membership.Quorum;
 import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.balsa.node;
 
 import io.balsa.api.Reason;
 import io.balsa.internal.client.CallEvents;
-import io.balsa.jvm.FailureLog;
+import io.balsa.internal.platform.FailureLog;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.LongAdder;

@@ -10,7 +10,7 @@ import io.balsa.codec.AppendReplyEncoder;
 import io.balsa.codec.AppendResult;
 import io.balsa.codec.EntryType;
 import io.balsa.codec.MessageHeaderDecoder;
-import io.balsa.frame.Envelope;
+import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.EntryType;
-import io.balsa.frame.AppendBatch;
-import io.balsa.frame.Envelope;
-import io.balsa.frame.UnknownEntryException;
-import io.balsa.membership.MembershipCodec;
+import io.balsa.internal.membership.MembershipCodec;
+import io.balsa.internal.wire.AppendBatch;
+import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.UnknownEntryException;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.EntryFrame;
 import java.util.ArrayList;

@@ -14,7 +14,7 @@ import io.balsa.codec.AppendEntriesEncoder;
 import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.codec.BooleanType;
 import io.balsa.core.Message.Append;
-import io.balsa.frame.Envelope;
+import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.JournalException;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.codec.VoteReplyDecoder;
-import io.balsa.frame.Envelope;
+import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.NodeIdentity;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;

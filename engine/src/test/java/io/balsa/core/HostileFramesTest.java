@@ -6,7 +6,7 @@ import io.balsa.api.RoleName;
 import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.CampaignNowDecoder;
 import io.balsa.codec.MessageHeaderDecoder;
-import io.balsa.frame.Envelope;
+import io.balsa.internal.wire.Envelope;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

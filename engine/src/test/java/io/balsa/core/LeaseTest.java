@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.MembershipChange;
 import io.balsa.config.RaftConfig;
-import io.balsa.membership.ReadRounds;
+import io.balsa.internal.membership.ReadRounds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.EntryType;
-import io.balsa.frame.AppendBatch;
-import io.balsa.frame.Envelope;
+import io.balsa.internal.wire.AppendBatch;
+import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.EntryFrame;
 import java.util.Arrays;
 import java.util.List;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.RoleName;
 import io.balsa.codec.VoteKind;
 import io.balsa.config.RaftConfig;
-import io.balsa.membership.ReadRounds;
+import io.balsa.internal.membership.ReadRounds;
 import org.junit.jupiter.api.Test;
 
 /** Rule 31: a long frame that is still arriving shows that its sender is alive, and nothing more. */

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.PeerState;
 import io.balsa.api.PeerStatus;
 import io.balsa.api.RoleName;
-import io.balsa.membership.MembershipCodec;
+import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.spi.SnapshotHead;
 import java.util.List;
 import org.junit.jupiter.api.Test;

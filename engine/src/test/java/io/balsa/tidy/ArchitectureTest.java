@@ -27,25 +27,22 @@ class ArchitectureTest {
         "codec, ''",
         "config, api",
         "spi, api codec",
-        "incarnation, spi",
-        "membership, api codec spi",
-        "frame, api codec spi incarnation membership",
-        "core, api codec config spi incarnation frame jvm membership",
-        "offline, api codec config spi incarnation membership",
+        "internal.platform, config",
+        "internal.eventloop, api config spi internal.platform",
+        "internal.membership, api codec config spi",
+        "internal.wire, api codec spi internal.membership",
+        "core, api codec config spi internal.platform internal.membership internal.wire",
         "metrics, api",
-        "jvm, config",
-        "loop, api config spi jvm",
-        "presence, api codec spi frame core membership",
-        "message, api jvm",
-        "internal.client, api codec config spi incarnation frame jvm loop membership message",
-        "node, api jvm internal.client",
-        "internal.statemachine, api codec config spi frame jvm loop message node",
-        "snapshot, api codec config spi frame core jvm loop presence metrics internal.statemachine",
-        "listener, api spi metrics",
-        "internal.request, api codec config spi frame core jvm loop presence metrics membership message node"
-                + " internal.client internal.statemachine",
-        "internal.runtime, api codec config spi incarnation frame core jvm loop presence snapshot listener metrics"
-                + " message node internal"
+        "internal.peer, api codec spi core internal.membership internal.wire",
+        "internal.client, api codec config spi internal.platform internal.eventloop internal.membership internal.wire",
+        "node, api internal.platform internal.client",
+        "internal.statemachine, api codec config spi node internal.platform internal.eventloop internal.wire"
+                + " internal.client",
+        "internal.snapshot, api codec config spi core metrics internal.platform internal.eventloop internal.wire"
+                + " internal.peer internal.statemachine",
+        "internal.request, api codec config spi core metrics node internal.platform internal.eventloop"
+                + " internal.membership internal.wire internal.peer internal.client internal.statemachine",
+        "internal.runtime, api codec config spi core metrics node internal"
     })
     void importsRunOneWay(String name, String allowed) {
         String[] packages =

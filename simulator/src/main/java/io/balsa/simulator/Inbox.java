@@ -1,7 +1,7 @@
 package io.balsa.simulator;
 
-import io.balsa.message.MessageTaker;
-import io.balsa.message.SessionMessage;
+import io.balsa.internal.client.MessageTaker;
+import io.balsa.internal.client.SessionMessage;
 import java.util.ArrayList;
 import java.util.List;
 

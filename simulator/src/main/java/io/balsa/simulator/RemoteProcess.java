@@ -7,7 +7,7 @@ import io.balsa.internal.client.ClientLoop;
 import io.balsa.internal.client.ClientSettings;
 import io.balsa.internal.client.Completions;
 import io.balsa.internal.client.PendingCalls;
-import io.balsa.loop.PolledLoop;
+import io.balsa.internal.eventloop.PolledLoop;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.Event;
 import io.balsa.simulator.machine.EventQueue;

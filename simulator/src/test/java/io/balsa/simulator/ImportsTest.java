@@ -34,15 +34,9 @@ class ImportsTest {
                                 "io.balsa.codec",
                                 "io.balsa.spi",
                                 "io.balsa.config",
-                                "io.balsa.frame",
                                 "io.balsa.core",
-                                "io.balsa.membership",
-                                "io.balsa.message",
                                 "io.balsa.node",
-                                "io.balsa.offline",
                                 "io.balsa.internal..",
-                                "io.balsa.loop",
-                                "io.balsa.snapshot",
                                 "io.balsa.journal")))
                 .check(SIMULATOR);
     }

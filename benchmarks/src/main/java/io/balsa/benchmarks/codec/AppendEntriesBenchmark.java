@@ -3,7 +3,7 @@ package io.balsa.benchmarks.codec;
 import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.AppendEntriesEncoder;
 import io.balsa.codec.MessageHeaderDecoder;
-import io.balsa.frame.Envelope;
+import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.NodeIdentity;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;

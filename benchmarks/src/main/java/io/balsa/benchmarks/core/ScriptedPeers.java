@@ -10,7 +10,7 @@ import io.balsa.codec.VoteReplyEncoder;
 import io.balsa.codec.VoteRequestDecoder;
 import io.balsa.codec.VoteRequestEncoder;
 import io.balsa.core.Raft;
-import io.balsa.frame.Envelope;
+import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.NodeIdentity;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -60,8 +60,8 @@ final class PublicClasses {
             "io.balsa.core.Members",
             "io.balsa.core.Replication",
             "io.balsa.core.Setup",
-            "io.balsa.frame.Envelope",
-            "io.balsa.message.SessionMessage");
+            "io.balsa.internal.wire.Envelope",
+            "io.balsa.internal.client.SessionMessage");
 
     private static final Pattern OUR_CLASS = Pattern.compile("io\\.balsa\\.[\\w.$]+");
     private static final String OURS = "io.balsa.";

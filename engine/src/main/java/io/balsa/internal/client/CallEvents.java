@@ -1,7 +1,7 @@
 package io.balsa.internal.client;
 
 import io.balsa.api.Reason;
-import io.balsa.jvm.FailureLog;
+import io.balsa.internal.platform.FailureLog;
 
 /** What happens to calls beside their outcome, for whoever counts it. */
 public interface CallEvents {

@@ -4,8 +4,8 @@ import static io.balsa.spi.CommandBatch.PREFIX_LENGTH;
 
 import io.balsa.api.Reason;
 import io.balsa.config.LimitsConfig;
-import io.balsa.frame.Envelope;
-import io.balsa.loop.Wakeup;
+import io.balsa.internal.eventloop.Wakeup;
+import io.balsa.internal.wire.Envelope;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.StampedLock;

@@ -1,7 +1,6 @@
 package io.balsa.internal.client;
 
-import io.balsa.loop.Wakeup;
-import io.balsa.message.MessageThread;
+import io.balsa.internal.eventloop.Wakeup;
 import io.balsa.spi.ClientTransport;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiFunction;

@@ -1,11 +1,9 @@
 package io.balsa.internal.client;
 
-import io.balsa.frame.Envelope;
-import io.balsa.frame.FrameSink;
-import io.balsa.loop.ClosingSteps;
-import io.balsa.loop.Loop;
-import io.balsa.message.MessageTaker;
-import io.balsa.message.OwnMessages;
+import io.balsa.internal.eventloop.ClosingSteps;
+import io.balsa.internal.eventloop.Loop;
+import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.FrameSink;
 import io.balsa.spi.Arrivals;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.NodeIdentity;

@@ -11,7 +11,7 @@ import io.balsa.codec.ClusterRequestEncoder;
 import io.balsa.codec.ClusterRequestKind;
 import io.balsa.codec.MemberChange;
 import io.balsa.config.Address;
-import io.balsa.membership.MembershipCodec;
+import io.balsa.internal.membership.MembershipCodec;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.DirectBuffer;

@@ -1,6 +1,6 @@
 package io.balsa.internal.client;
 
-import io.balsa.jvm.Interrupts;
+import io.balsa.internal.platform.Interrupts;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;

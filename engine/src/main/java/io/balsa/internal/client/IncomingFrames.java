@@ -5,9 +5,9 @@ import io.balsa.codec.GoodbyeDecoder;
 import io.balsa.codec.MessagesDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.WelcomeDecoder;
-import io.balsa.frame.Envelope;
-import io.balsa.frame.ReceivedFrame;
-import io.balsa.frame.ReceivedFrame.Speaker;
+import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.ReceivedFrame;
+import io.balsa.internal.wire.ReceivedFrame.Speaker;
 import io.balsa.spi.ClientTransport;
 import org.agrona.DirectBuffer;
 

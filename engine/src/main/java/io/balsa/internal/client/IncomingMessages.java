@@ -2,8 +2,6 @@ package io.balsa.internal.client;
 
 import io.balsa.codec.MessagesDecoder;
 import io.balsa.codec.MessagesDecoder.MessageDecoder;
-import io.balsa.message.OwnMessages;
-import io.balsa.message.SessionMessage;
 import io.balsa.spi.Plausible;
 import org.agrona.DirectBuffer;
 

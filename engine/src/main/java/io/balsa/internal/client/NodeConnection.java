@@ -1,7 +1,7 @@
 package io.balsa.internal.client;
 
 import io.balsa.api.Reason;
-import io.balsa.incarnation.HistoryId;
+import io.balsa.internal.membership.HistoryId;
 import io.balsa.spi.ClientTransport;
 import java.util.concurrent.TimeUnit;
 

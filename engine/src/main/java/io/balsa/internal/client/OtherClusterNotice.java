@@ -1,8 +1,8 @@
 package io.balsa.internal.client;
 
 import io.balsa.codec.ElsewhereDecoder;
-import io.balsa.frame.Envelope;
-import io.balsa.frame.ReceivedFrame;
+import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.NodeIdentity;
 import org.agrona.DirectBuffer;
 

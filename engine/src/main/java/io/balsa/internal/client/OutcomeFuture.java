@@ -1,6 +1,6 @@
 package io.balsa.internal.client;
 
-import io.balsa.loop.Wakeup;
+import io.balsa.internal.eventloop.Wakeup;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.balsa.internal.client;
 
-import io.balsa.loop.PolledLoop;
+import io.balsa.internal.eventloop.PolledLoop;
 
 /** A client whose loop is turned by whoever polls it, one thread for all its life. */
 final class PolledClient implements Client {

@@ -3,8 +3,8 @@ package io.balsa.internal.client;
 import io.balsa.codec.RequestKind;
 import io.balsa.codec.RequestsEncoder;
 import io.balsa.codec.RequestsEncoder.RequestEncoder;
-import io.balsa.frame.Envelope;
-import io.balsa.frame.FrameSink;
+import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.FrameSink;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Encodes requests, as many in one frame as fit its usual length. Loop thread. */

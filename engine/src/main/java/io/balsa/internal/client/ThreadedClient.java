@@ -3,8 +3,8 @@ package io.balsa.internal.client;
 import static java.lang.System.Logger.Level.ERROR;
 import static java.lang.System.Logger.Level.WARNING;
 
-import io.balsa.jvm.Interrupts;
-import io.balsa.loop.LoopRunner;
+import io.balsa.internal.eventloop.LoopRunner;
+import io.balsa.internal.platform.Interrupts;
 import java.util.concurrent.CountDownLatch;
 
 /** A client whose loop has a thread of its own. */

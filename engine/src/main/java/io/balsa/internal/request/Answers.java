@@ -1,9 +1,9 @@
 package io.balsa.internal.request;
 
 import io.balsa.api.Reason;
-import io.balsa.frame.ResultBlock;
 import io.balsa.internal.client.Sender;
 import io.balsa.internal.statemachine.ResultBuffer;
+import io.balsa.internal.wire.ResultBlock;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.collections.Int2ObjectHashMap;

@@ -6,7 +6,7 @@ import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.codec.GoodbyeEncoder;
 import io.balsa.codec.MemberKind;
 import io.balsa.codec.WelcomeEncoder;
-import io.balsa.frame.Envelope;
+import io.balsa.internal.wire.Envelope;
 import io.balsa.node.Counter;
 import io.balsa.node.DropReason;
 import java.util.List;

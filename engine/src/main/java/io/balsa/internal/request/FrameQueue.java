@@ -1,7 +1,7 @@
 package io.balsa.internal.request;
 
 import io.balsa.internal.client.RecordQueue;
-import io.balsa.presence.NodeLink;
+import io.balsa.internal.peer.NodeLink;
 import org.agrona.DirectBuffer;
 
 /** Frames to one link, in their order. Those that it has no room for wait here, up to a limit. Loop thread. */

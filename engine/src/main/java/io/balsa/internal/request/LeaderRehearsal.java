@@ -1,7 +1,7 @@
 package io.balsa.internal.request;
 
 import io.balsa.api.Membership;
-import io.balsa.membership.MembershipCodec;
+import io.balsa.internal.membership.MembershipCodec;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 

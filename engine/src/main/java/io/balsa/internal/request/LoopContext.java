@@ -4,9 +4,9 @@ import io.balsa.api.RoleName;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
 import io.balsa.core.Raft;
-import io.balsa.loop.LoopClock;
+import io.balsa.internal.eventloop.LoopClock;
+import io.balsa.internal.peer.Links;
 import io.balsa.node.LoopCounters;
-import io.balsa.presence.Links;
 import io.balsa.spi.Transport;
 
 /**

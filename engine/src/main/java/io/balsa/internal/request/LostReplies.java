@@ -5,7 +5,7 @@ import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.RepliesDecoder.ReplyDecoder;
 import io.balsa.codec.ReplyStatus;
-import io.balsa.frame.Envelope;
+import io.balsa.internal.wire.Envelope;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongArrayList;
 

@@ -1,7 +1,7 @@
 package io.balsa.internal.request;
 
 import io.balsa.api.Membership;
-import io.balsa.membership.Quorum;
+import io.balsa.internal.membership.Quorum;
 import java.util.Arrays;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;

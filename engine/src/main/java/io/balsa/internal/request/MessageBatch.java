@@ -2,9 +2,9 @@ package io.balsa.internal.request;
 
 import io.balsa.codec.MessagesEncoder;
 import io.balsa.codec.MessagesEncoder.MessageEncoder;
-import io.balsa.frame.Envelope;
-import io.balsa.message.SessionMessage;
-import io.balsa.presence.NodeLink;
+import io.balsa.internal.client.SessionMessage;
+import io.balsa.internal.peer.NodeLink;
+import io.balsa.internal.wire.Envelope;
 import org.agrona.ExpandableArrayBuffer;
 
 /**

@@ -1,7 +1,7 @@
 package io.balsa.internal.request;
 
 import io.balsa.codec.ElsewhereEncoder;
-import io.balsa.frame.Envelope;
+import io.balsa.internal.wire.Envelope;
 import org.agrona.ExpandableArrayBuffer;
 
 /**

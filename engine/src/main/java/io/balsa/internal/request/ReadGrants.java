@@ -1,9 +1,9 @@
 package io.balsa.internal.request;
 
 import io.balsa.codec.ReadIndexReplyEncoder;
-import io.balsa.frame.Envelope;
-import io.balsa.presence.Introductions;
-import io.balsa.presence.NodeLink;
+import io.balsa.internal.peer.Introductions;
+import io.balsa.internal.peer.NodeLink;
+import io.balsa.internal.wire.Envelope;
 import org.agrona.ExpandableArrayBuffer;
 
 /**

@@ -5,11 +5,11 @@ import io.balsa.codec.RepliesEncoder;
 import io.balsa.codec.RepliesEncoder.ReplyEncoder;
 import io.balsa.codec.ReplyStatus;
 import io.balsa.config.LimitsConfig;
-import io.balsa.frame.Envelope;
-import io.balsa.frame.ResultBlock;
+import io.balsa.internal.peer.NodeLink;
+import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.ResultBlock;
 import io.balsa.node.Counter;
 import io.balsa.node.LoopCounters;
-import io.balsa.presence.NodeLink;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

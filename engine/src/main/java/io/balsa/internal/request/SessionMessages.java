@@ -1,11 +1,11 @@
 package io.balsa.internal.request;
 
 import io.balsa.codec.ClientHelloDecoder;
+import io.balsa.internal.client.OwnMessages;
 import io.balsa.internal.client.OwnSession;
+import io.balsa.internal.client.SessionMessage;
 import io.balsa.internal.statemachine.Outbox;
 import io.balsa.internal.statemachine.Service;
-import io.balsa.message.OwnMessages;
-import io.balsa.message.SessionMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;

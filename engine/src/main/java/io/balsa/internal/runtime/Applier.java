@@ -2,15 +2,15 @@ package io.balsa.internal.runtime;
 
 import io.balsa.api.Reason;
 import io.balsa.core.Raft;
-import io.balsa.frame.ResultBlock;
-import io.balsa.frame.UnknownEntryException;
+import io.balsa.internal.eventloop.TimeBudget;
 import io.balsa.internal.request.Answers;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.PendingEntries;
 import io.balsa.internal.request.Requester;
 import io.balsa.internal.statemachine.GuardedStateMachine;
 import io.balsa.internal.statemachine.Service;
-import io.balsa.loop.TimeBudget;
+import io.balsa.internal.wire.ResultBlock;
+import io.balsa.internal.wire.UnknownEntryException;
 import io.balsa.node.Counter;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;

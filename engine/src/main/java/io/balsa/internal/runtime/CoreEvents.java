@@ -6,15 +6,15 @@ import io.balsa.api.Refusal;
 import io.balsa.api.RoleName;
 import io.balsa.core.Raft;
 import io.balsa.core.RaftObserver;
+import io.balsa.internal.peer.Introductions;
+import io.balsa.internal.peer.Presence;
+import io.balsa.internal.peer.Refusals;
 import io.balsa.internal.request.PendingEntries;
 import io.balsa.internal.request.ReadGrants;
 import io.balsa.internal.request.Requester;
 import io.balsa.node.Counter;
 import io.balsa.node.DropReason;
 import io.balsa.node.LoopCounters;
-import io.balsa.presence.Introductions;
-import io.balsa.presence.Presence;
-import io.balsa.presence.Refusals;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 

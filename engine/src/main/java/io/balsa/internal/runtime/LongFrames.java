@@ -5,7 +5,7 @@ import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.core.Raft;
-import io.balsa.frame.ReceivedFrame;
+import io.balsa.internal.wire.ReceivedFrame;
 import org.agrona.DirectBuffer;
 
 /**

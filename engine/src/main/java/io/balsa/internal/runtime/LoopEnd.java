@@ -1,8 +1,8 @@
 package io.balsa.internal.runtime;
 
 import io.balsa.api.Reason;
+import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.internal.request.Requester;
-import io.balsa.loop.ClosingSteps;
 import io.balsa.spi.Journal;
 import io.balsa.spi.Transport;
 

@@ -2,10 +2,10 @@ package io.balsa.internal.runtime;
 
 import io.balsa.api.NodeStatus;
 import io.balsa.core.Raft;
+import io.balsa.internal.client.MessageTaker;
 import io.balsa.internal.client.PendingCalls;
-import io.balsa.loop.Loop;
-import io.balsa.loop.LoopClock;
-import io.balsa.message.MessageTaker;
+import io.balsa.internal.eventloop.Loop;
+import io.balsa.internal.eventloop.LoopClock;
 import io.balsa.node.Counter;
 import io.balsa.node.Counters;
 import io.balsa.node.LoopCounters;

@@ -2,11 +2,11 @@ package io.balsa.internal.statemachine;
 
 import io.balsa.api.Command;
 import io.balsa.api.Reason;
-import io.balsa.frame.ResultBlock;
-import io.balsa.jvm.BoundedBuffer;
-import io.balsa.jvm.Interrupts;
-import io.balsa.jvm.ProcessErrors;
-import io.balsa.loop.TimeBudget;
+import io.balsa.internal.eventloop.TimeBudget;
+import io.balsa.internal.platform.BoundedBuffer;
+import io.balsa.internal.platform.Interrupts;
+import io.balsa.internal.platform.ProcessErrors;
+import io.balsa.internal.wire.ResultBlock;
 import io.balsa.node.Counter;
 import io.balsa.node.LoopCounters;
 import io.balsa.node.StateMachineException;

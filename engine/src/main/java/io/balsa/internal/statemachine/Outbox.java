@@ -1,6 +1,6 @@
 package io.balsa.internal.statemachine;
 
-import io.balsa.message.SessionMessage;
+import io.balsa.internal.client.SessionMessage;
 
 /** Where messages of the state machine to sessions go on this node. Loop thread. */
 public interface Outbox {

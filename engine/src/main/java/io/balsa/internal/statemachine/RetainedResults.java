@@ -1,6 +1,6 @@
 package io.balsa.internal.statemachine;
 
-import io.balsa.frame.ResultBlock;
+import io.balsa.internal.wire.ResultBlock;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

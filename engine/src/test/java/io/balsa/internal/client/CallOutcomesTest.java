@@ -6,7 +6,7 @@ import io.balsa.api.Reason;
 import io.balsa.codec.ReplyStatus;
 import io.balsa.internal.client.NodeFrames.Reply;
 import io.balsa.internal.client.NodeFrames.Request;
-import io.balsa.loop.PolledLoop;
+import io.balsa.internal.eventloop.PolledLoop;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -7,7 +7,7 @@ import io.balsa.api.CommandClaim;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.config.LimitsConfig;
-import io.balsa.frame.ResultBlock;
+import io.balsa.internal.wire.ResultBlock;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.agrona.DirectBuffer;

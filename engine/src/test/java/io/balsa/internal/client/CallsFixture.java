@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.api.CommandClaim;
 import io.balsa.config.LimitsConfig;
-import io.balsa.frame.ResultBlock;
-import io.balsa.loop.ClosingSteps;
+import io.balsa.internal.eventloop.ClosingSteps;
+import io.balsa.internal.wire.ResultBlock;
 import io.balsa.spi.CommandBatch;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.balsa.codec.RepliesEncoder;
 import io.balsa.codec.ReplyStatus;
 import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.WelcomeEncoder;
-import io.balsa.frame.Envelope;
+import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.NodeIdentity;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;

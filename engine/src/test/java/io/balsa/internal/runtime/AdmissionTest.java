@@ -10,7 +10,7 @@ import io.balsa.codec.ClientHelloEncoder;
 import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.codec.RequestsEncoder;
 import io.balsa.codec.VoteReplyEncoder;
-import io.balsa.frame.Envelope;
+import io.balsa.internal.wire.Envelope;
 import io.balsa.node.DropReason;
 import io.balsa.node.LoopCounters;
 import io.balsa.spi.NodeIdentity;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.runtime.TurnedCluster.Node;
-import io.balsa.snapshot.UsableSnapshots;
+import io.balsa.internal.snapshot.UsableSnapshots;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.testing.MemorySnapshotStore;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.balsa.internal.runtime;
 
-import io.balsa.loop.Clocks;
+import io.balsa.internal.eventloop.Clocks;
 import java.util.SplittableRandom;
 
 /** Time that passes when a test says so. */

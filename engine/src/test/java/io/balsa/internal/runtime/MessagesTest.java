@@ -1,6 +1,6 @@
 package io.balsa.internal.runtime;
 
-import static io.balsa.message.Heard.MISSED;
+import static io.balsa.internal.client.Heard.MISSED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Outcome;
@@ -10,9 +10,9 @@ import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.ClientLoop;
 import io.balsa.internal.client.ClientSettings;
+import io.balsa.internal.client.Heard;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.runtime.TurnedCluster.Node;
-import io.balsa.message.Heard;
 import io.balsa.node.Counter;
 import io.balsa.testing.MemoryClientTransport;
 import io.balsa.testing.MemoryNetwork;

@@ -8,7 +8,7 @@ import io.balsa.api.MembershipChange;
 import io.balsa.api.Reason;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.core.Members;
-import io.balsa.incarnation.Generations;
+import io.balsa.internal.membership.Generations;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import java.time.Duration;
 import java.util.List;

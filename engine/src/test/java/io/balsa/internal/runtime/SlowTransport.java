@@ -2,7 +2,7 @@ package io.balsa.internal.runtime;
 
 import io.balsa.api.Membership;
 import io.balsa.codec.SnapshotChunkDecoder;
-import io.balsa.frame.ReceivedFrame;
+import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportHandler;
 import java.util.Map;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.api.Outcome;
 import io.balsa.codec.EntryType;
-import io.balsa.frame.ResultBlock;
+import io.balsa.internal.wire.ResultBlock;
 import io.balsa.node.StateMachineException;
 import io.balsa.spi.EntryFrame;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import io.balsa.api.Command;
 import io.balsa.api.Reason;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
-import io.balsa.jvm.Interrupts;
+import io.balsa.internal.platform.Interrupts;
 import io.balsa.node.LoopCounters;
 import java.io.IOError;
 import java.io.IOException;

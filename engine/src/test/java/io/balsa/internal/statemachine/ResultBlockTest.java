@@ -3,8 +3,8 @@ package io.balsa.internal.statemachine;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.frame.ResultBlock;
 import io.balsa.internal.client.LengthPrefixed;
+import io.balsa.internal.wire.ResultBlock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -12,7 +12,7 @@ import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import io.balsa.codec.EntryType;
 import io.balsa.config.SessionConfig;
-import io.balsa.message.SessionMessage;
+import io.balsa.internal.client.SessionMessage;
 import io.balsa.spi.CommandNumber;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;

@@ -2,7 +2,7 @@ package io.balsa.internal.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.frame.ResultBlock;
+import io.balsa.internal.wire.ResultBlock;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;

@@ -2,10 +2,10 @@ package io.balsa.server.cli;
 
 import io.balsa.api.Membership;
 import io.balsa.config.BalsaConfig;
+import io.balsa.internal.membership.OfflineLog;
 import io.balsa.journal.chronicle.NewDirectory;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.snapshot.BackupFile;
-import io.balsa.offline.OfflineLog;
 import io.balsa.server.console.StillBusy;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalException;

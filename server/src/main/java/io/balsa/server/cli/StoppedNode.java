@@ -2,13 +2,13 @@ package io.balsa.server.cli;
 
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
-import io.balsa.incarnation.History;
-import io.balsa.incarnation.OwnIncarnation;
+import io.balsa.internal.membership.History;
+import io.balsa.internal.membership.OwnIncarnation;
+import io.balsa.internal.membership.SurvivingLog;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.JournalDump;
 import io.balsa.journal.snapshot.SnapshotFiles;
-import io.balsa.offline.SurvivingLog;
 import io.balsa.spi.Journal;
 import io.balsa.spi.NodeIdentity;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.balsa.server.doctor;
 
-import io.balsa.listener.ClockAdvice;
+import io.balsa.internal.runtime.ClockAdvice;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Locale;

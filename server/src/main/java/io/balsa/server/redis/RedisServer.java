@@ -2,7 +2,7 @@ package io.balsa.server.redis;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.balsa.jvm.Interrupts;
+import io.balsa.internal.platform.Interrupts;
 import io.balsa.server.kv.Keyspace;
 import io.balsa.server.kv.Occupancy;
 import io.balsa.server.kv.Roster;

@@ -4,7 +4,7 @@ import static io.balsa.server.cli.Operator.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Membership;
-import io.balsa.membership.MembershipCodec;
+import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.spi.Journal;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;

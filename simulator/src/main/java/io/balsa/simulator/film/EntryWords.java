@@ -2,7 +2,7 @@ package io.balsa.simulator.film;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
-import io.balsa.membership.MembershipCodec;
+import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.simulator.Registers;
 import io.balsa.simulator.frame.SentFrame;
 import io.balsa.spi.EntryFrame;

@@ -18,7 +18,7 @@ import io.balsa.codec.SnapshotRequestDecoder;
 import io.balsa.codec.VoteKind;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.codec.VoteRequestDecoder;
-import io.balsa.frame.ReceivedFrame;
+import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.EntryFrame;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.balsa.simulator.machine;
 
 import io.balsa.api.Membership;
+import io.balsa.internal.membership.OfflineLog;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.JournalThreads;
 import io.balsa.journal.RecordJournal;
-import io.balsa.offline.OfflineLog;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.SnapshotHead;
 import java.io.ByteArrayInputStream;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.codec.EntryType;
-import io.balsa.membership.MembershipCodec;
+import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.spi.EntryFrame;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

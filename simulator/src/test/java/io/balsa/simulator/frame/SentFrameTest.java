@@ -14,7 +14,7 @@ import io.balsa.codec.ReplyStatus;
 import io.balsa.codec.VoteKind;
 import io.balsa.codec.VoteReplyEncoder;
 import io.balsa.codec.VoteRequestEncoder;
-import io.balsa.frame.Envelope;
+import io.balsa.internal.wire.Envelope;
 import io.balsa.simulator.frame.SentFrame.Kind;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.NodeIdentity;

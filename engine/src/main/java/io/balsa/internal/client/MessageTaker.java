@@ -1,0 +1,10 @@
+package io.balsa.internal.client;
+
+/** Takes messages over from the loop, for the embedder. Loop thread: it must copy and return. */
+public interface MessageTaker {
+    /** @return false when there is no room: then the message is missed */
+    boolean message(SessionMessage message);
+
+    /** Messages were missed here. @return false when there is no room: then it is told again later */
+    boolean missed();
+}

@@ -1,0 +1,66 @@
+package io.balsa.internal.client;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages to the session of this process, whichever way they come: each is passed on once, in the order of their numbers, and a gap is
+ * told before whatever comes behind it. Loop thread.
+ */
+public final class OwnMessages {
+    private @Nullable MessageTaker taker;
+    private long session;
+    private long heard;
+    private boolean isGapOwed;
+
+    /** Somebody listens from now on. Before the first turn. */
+    public void deliverTo(MessageTaker listener) {
+        taker = listener;
+    }
+
+    /** The session whose messages are wanted; 0 for none. */
+    public long session() {
+        return session;
+    }
+
+    /** Number of the newest message that was passed on or told as missed. */
+    public long heard() {
+        return heard;
+    }
+
+    /** Once a turn. @param own the session of this process; 0 while it has none */
+    public void follow(long own) {
+        if (taker == null) {
+            return;
+        }
+        if (own != session) {
+            isGapOwed |= session != 0;
+            session = own;
+            heard = 0;
+        }
+        tellGap(taker);
+    }
+
+    /** A message to a session, perhaps to this one, perhaps once more. */
+    public void onMessage(SessionMessage message) {
+        if (taker == null || message.session() != session || message.number() <= heard) {
+            return;
+        }
+        isGapOwed |= message.number() > heard + 1;
+        heard = message.number();
+        tellGap(taker);
+        isGapOwed = isGapOwed || !taker.message(message);
+    }
+
+    /** So many messages were sent to a session by now. Those that were not heard will not come any more. */
+    public void onNewest(long of, long number) {
+        if (taker != null && of == session && number > heard) {
+            heard = number;
+            isGapOwed = true;
+            tellGap(taker);
+        }
+    }
+
+    private void tellGap(MessageTaker to) {
+        isGapOwed = isGapOwed && !to.missed();
+    }
+}

@@ -1,0 +1,39 @@
+package io.balsa.internal.eventloop;
+
+import io.balsa.spi.Arrivals;
+
+/** What a {@link LoopRunner} or a {@link PolledLoop} turns. All methods are called by its thread, unless they say otherwise. */
+public interface Loop {
+    /**
+     * One turn. An interrupted thread, or one that user code interrupts meanwhile, is interrupted afterwards, and nothing below
+     * sees it.
+     *
+     * @return how much there was to do; 0 when nothing
+     * @throws RuntimeException what ends the loop
+     */
+    int turn();
+
+    /** Whether nobody waits for anything any more. */
+    boolean isQuiet();
+
+    /** Whether somebody may wait for the next turn; a balanced or virtual loop that says no sleeps at once. */
+    default boolean isLively() {
+        return true;
+    }
+
+    /** Refuses later calls. A leader does so only after it has handed over. Any thread. */
+    void refuseCalls();
+
+    /** The loop was told to stop: it turns until it {@link #isQuiet}, for a limited time. */
+    default void onStopping() {}
+
+    /** Where to wait for what others send. Any thread. */
+    Arrivals arrivals();
+
+    /**
+     * The end: every open call is told what is known of it, and everything below is closed. Nothing is turned afterwards.
+     *
+     * @param inGoodOrder false after a failure: then nothing more is said to others
+     */
+    void finish(boolean inGoodOrder);
+}

@@ -1,0 +1,63 @@
+package io.balsa.internal.eventloop;
+
+import java.util.function.LongUnaryOperator;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
+
+/** Time as one turn of the loop sees it: read once, and the wall clock only when somebody asks. Loop thread. */
+public final class LoopClock {
+    private final NanoClock monotonic;
+    private final EpochClock wall;
+    private long nowNs;
+    private long nowMs;
+    private long wallMs;
+    private boolean isWallRead;
+    private boolean isCorrected;
+    private LongUnaryOperator correction = LongUnaryOperator.identity();
+
+    public LoopClock(NanoClock monotonic, EpochClock wall) {
+        this.monotonic = monotonic;
+        this.wall = wall;
+    }
+
+    /** A turn begins. @return its time */
+    public long turn() {
+        isWallRead = false;
+        isCorrected = false;
+        nowNs = monotonic.nanoTime();
+        return nowNs;
+    }
+
+    /** Monotonic time of this turn. */
+    public long nowNs() {
+        return nowNs;
+    }
+
+    /** What makes {@link #nowMs} of {@link #wallMs}; asked at most once a turn. */
+    public void correctBy(LongUnaryOperator given) {
+        correction = given;
+    }
+
+    /** Time of day of this turn, in milliseconds since the epoch: for entries, never for a timeout. */
+    public long nowMs() {
+        if (!isCorrected) {
+            isCorrected = true;
+            nowMs = correction.applyAsLong(wallMs());
+        }
+        return nowMs;
+    }
+
+    /** This machine's wall clock in this turn, right or wrong. */
+    public long wallMs() {
+        if (!isWallRead) {
+            isWallRead = true;
+            wallMs = wall.time();
+        }
+        return wallMs;
+    }
+
+    /** Nanoseconds since this turn began. */
+    public long elapsedNs() {
+        return monotonic.nanoTime() - nowNs;
+    }
+}

@@ -1,0 +1,258 @@
+package io.balsa.internal.membership;
+
+import io.balsa.api.Member;
+import io.balsa.api.Membership;
+import io.balsa.codec.EntryType;
+import io.balsa.spi.DamagedSnapshotException;
+import io.balsa.spi.EntryFrame;
+import io.balsa.spi.Journal;
+import io.balsa.spi.JournalEvents;
+import io.balsa.spi.Recovered;
+import io.balsa.spi.RestoredTerms;
+import io.balsa.spi.SnapshotHead;
+import io.balsa.spi.SnapshotStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The log of a node that does not run, and the changes that nobody votes on. They name the members anew, so they are safe only where
+ * no member of before runs again from its old data. The caller opens the journal, and closes it afterwards.
+ */
+public final class OfflineLog {
+    private static final long LOOK_NS = 100_000;
+    /** A million in each second of eleven days. A thousand restores, one after the other, are still {@link io.balsa.spi.Plausible}. */
+    private static final long MOST_ENTRIES_AFTER_BACKUP = 1_000_000_000_000L;
+
+    private final Journal journal;
+    private final EpochClock wall;
+
+    public OfflineLog(Journal journal) {
+        this(journal, SystemEpochClock.INSTANCE);
+    }
+
+    /** @param wall tells which of two new beginnings from the same data is the later one */
+    public OfflineLog(Journal journal, EpochClock wall) {
+        this.journal = journal;
+        this.wall = wall;
+    }
+
+    /**
+     * Appends a configuration that is in force when the node starts again, whoever was a member before. Everything in the log is committed
+     * then, also what no majority had; what only the others had is lost. Returns once it is durable.
+     *
+     * <p>A node that ended while it got a snapshot may have a log that does not reach it. It would begin its log anew behind that when it
+     * starts, and forget these members. So the log does that first.
+     *
+     * @return index of the configuration
+     * @throws IOException when a snapshot cannot be read, for another reason than that it is damaged
+     */
+    public long appendMembers(Membership members) throws IOException {
+        long term = RestoredTerms.termAfter(journal.recovered().term(), wall.time());
+        return append(members, term, term);
+    }
+
+    /** The entry gets {@code term}, and the node is in {@code ownTerm} afterwards. */
+    private long append(Membership members, long term, long ownTerm) throws IOException {
+        Recovered held = journal.recovered();
+        SnapshotHead ahead = snapshotThatReplaces(held);
+        long index = held.lastIndex() + 1;
+        long timeMs = held.clusterTimeMs();
+        Configurations configurations = new Configurations(members, held);
+        if (ahead != null) {
+            journal.beginAfter(ahead);
+            configurations.beginAfter(ahead);
+            index = ahead.index() + 1;
+            timeMs = Math.max(timeMs, ahead.clusterTimeMs());
+        }
+        byte[] payload = MembershipCodec.encode(members, configurations.taken());
+        UnsafeBuffer frame = new UnsafeBuffer(new byte[EntryFrame.frameLength(payload.length)]);
+        int length = new EntryFrame.Writer()
+                .origin(0, 0, timeMs)
+                .write(frame, 0, EntryType.CONFIGURATION, index, term, new UnsafeBuffer(payload));
+        journal.storeVote(ownTerm, 0);
+        awaitDurable(journal.append(frame, 0, length, index, index));
+        return index;
+    }
+
+    /**
+     * Makes this node one of several survivors that go on as a cluster, with the best of their logs. Each of them needs this, with the same
+     * survivors. Returns once it is durable. After an interruption the same call does the rest.
+     *
+     * <p>The order of the three steps matters. The node first stops listening to all who were not given the same survivors, so that its new
+     * entry wins no vote of theirs. Those who were given them listen to it only after the last step, when the entry is there.
+     *
+     * @param file the members as the node's file names them
+     * @throws IllegalArgumentException when the node cannot go on with these; then its log is as it was
+     */
+    public void goOnWith(Survivors survivors, int id, Membership file) throws IOException {
+        SurvivingLog log = new SurvivingLog(
+                id,
+                file,
+                journal.recovered(),
+                newestWhole(),
+                journal.note(OwnIncarnation.NOTE),
+                journal.note(History.NOTE));
+        survivors.check(log);
+        Map<Integer, Renaming.Name> others = new TreeMap<>();
+        Stream.of(
+                        survivors.ids(),
+                        log.taken(),
+                        log.members().all().stream().map(Member::id).toList())
+                .flatMap(Collection::stream)
+                .filter(other -> other != id)
+                .forEach(other -> others.put(other, survivors.directoryOf(other, log)));
+        Renaming.ofOthers(journal, others);
+        Membership members = survivors.membersFor(log);
+        long term = survivors.termOf(id);
+        if (!log.endsWith(term, members)) {
+            long known = Math.max(term, journal.recovered().term());
+            append(members, term, RestoredTerms.termAfter(known, wall.time()));
+        }
+        Renaming.ofOwn(journal, survivors.directoryOf(id, log));
+    }
+
+    /** Those that are newer and damaged are put aside, as at a start: the node's word must not count on them again. */
+    private @Nullable SnapshotHead newestWhole() throws IOException {
+        SnapshotStore snapshots = journal.snapshots();
+        if (snapshots == null) {
+            return null;
+        }
+        for (SnapshotHead head : List.copyOf(snapshots.list())) {
+            if (isWhole(snapshots, head)) {
+                return head;
+            }
+            snapshots.reject(head);
+        }
+        return null;
+    }
+
+    /** The newest that is whole, unless the log has its last entry. */
+    private @Nullable SnapshotHead snapshotThatReplaces(Recovered held) throws IOException {
+        SnapshotStore snapshots = journal.snapshots();
+        if (snapshots == null) {
+            return null;
+        }
+        for (SnapshotHead head : snapshots.list()) {
+            if (!SurvivingLog.replaces(head, held)) {
+                return null;
+            }
+            if (isWhole(snapshots, head)) {
+                return head;
+            }
+        }
+        return null;
+    }
+
+    private static boolean isWhole(SnapshotStore snapshots, SnapshotHead head) throws IOException {
+        try (InputStream state = snapshots.read(head)) {
+            state.transferTo(OutputStream.nullOutputStream());
+            return true;
+        } catch (DamagedSnapshotException damaged) {
+            return false;
+        }
+    }
+
+    /** As {@link #beginWith(SnapshotHead, SnapshotStore.Content, Membership)}, for a state machine without timers. */
+    public void beginWith(SnapshotHead backup, InputStream state, Membership members) throws IOException {
+        beginWith(backup, new OnlyState(state), members);
+    }
+
+    /**
+     * Makes a backup the state of a node which never ran, in a cluster with these members. Each of them begins with the same backup
+     * and the same voters: nodes that differ in either have different histories, and do not listen to each other. Returns once it is durable.
+     *
+     * <p>Timers stay, and sessions do not: what their clients did after the backup is not in it, and they might be told of other commands.
+     *
+     * @param content its state ends only where the backup was found intact
+     * @throws IllegalArgumentException when the journal holds something, or keeps no snapshots
+     */
+    public void beginWith(SnapshotHead backup, SnapshotStore.Content content, Membership members) throws IOException {
+        SnapshotStore snapshots = journal.snapshots();
+        if (snapshots == null) {
+            throw new IllegalArgumentException("this journal keeps no snapshots");
+        }
+        Recovered held = journal.recovered();
+        if (held.term() > 0 || held.lastIndex() > 0 || !snapshots.list().isEmpty()) {
+            throw new IllegalArgumentException("the journal is in use already");
+        }
+        SnapshotHead head = beyondLifeBefore(backup, members);
+        History.assign(journal, historyOf(backup, members));
+        try (SnapshotStore.Writing writing = snapshots.write(head)) {
+            content.state().transferTo(writing.state());
+            writing.state().flush();
+            byte[] timers = content.timers();
+            if (timers.length > 0) {
+                writing.keepTimers(timers);
+            }
+            writing.finish();
+        }
+        // The snapshot is the same on every member, whenever each is restored. Their terms need not be.
+        journal.storeVote(RestoredTerms.termAfter(backup.term(), wall.time()), 0);
+        awaitDurable(journal.beginAfter(head));
+    }
+
+    /**
+     * The cluster of the backup went on after it, and its clients may live on. The new one begins beyond every index and term that they know:
+     * sessions are named by indices, so one of theirs is never that of another client here, and no node seems to lag behind. Clients of an
+     * earlier restore tell the clusters apart by {@link RestoredTerms}.
+     */
+    private static SnapshotHead beyondLifeBefore(SnapshotHead backup, Membership members) {
+        long index = backup.index() + MOST_ENTRIES_AFTER_BACKUP;
+        long term = RestoredTerms.termAfter(backup.term(), 0);
+        return new SnapshotHead(
+                index, term, backup.clusterTimeMs(), index, MembershipCodec.encode(members), backup.id());
+    }
+
+    /** Rule 34. Addresses are left out: the files of one cluster may spell them differently. */
+    private static long historyOf(SnapshotHead backup, Membership members) {
+        long source = LongStream.concat(
+                        LongStream.of(backup.id(), backup.index(), backup.term()),
+                        members.voters().stream().mapToLong(Member::id).sorted())
+                .reduce(0, (sofar, next) -> new NameSource(sofar ^ next).getAsLong());
+        return HistoryId.committed(source);
+    }
+
+    private void awaitDurable(long position) {
+        Durable durable = new Durable();
+        journal.flush();
+        while (durable.position < position) {
+            journal.poll(durable);
+            LockSupport.parkNanos(LOOK_NS);
+        }
+    }
+
+    private record OnlyState(InputStream state) implements SnapshotStore.Content {
+        @Override
+        public void close() {
+            // The caller's.
+        }
+    }
+
+    /** How far the journal is durable. */
+    private static final class Durable implements JournalEvents {
+        private long position;
+
+        @Override
+        public void onDurable(long reached) {
+            position = reached;
+        }
+
+        @Override
+        public void onRead(long token, long firstIndex, long lastIndex, DirectBuffer frames, int offset, int length) {
+            throw new IllegalStateException("nobody asked for entries");
+        }
+    }
+}

@@ -1,0 +1,147 @@
+package io.balsa.internal.peer;
+
+import io.balsa.api.Member;
+import io.balsa.api.MemberStatus;
+import io.balsa.api.Membership;
+import io.balsa.api.RaftListener;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which members answer. A leader hears everybody all the time; followers hear only the leader, so whoever was silent for an election
+ * timeout is asked for a sign of life. Loop thread.
+ */
+public final class Presence {
+    private static final long NS_PER_MS = 1_000_000;
+    /** Election timeouts without a word before a member counts as gone. */
+    private static final int PATIENCE = 4;
+
+    private final RaftListener listener;
+    private final Introductions introductions;
+    private final long askAfterNs;
+    private Entry[] entries = new Entry[0];
+    private long nowNs;
+    private long lookedAtNs;
+    private boolean isStarted;
+    private boolean hasChanged;
+
+    private static final class Entry {
+        private final int id;
+        private long heardAtNs;
+        private boolean wasHeard;
+        private boolean answers;
+        private boolean isTold;
+
+        private Entry(int id, long nowNs) {
+            this.id = id;
+            this.heardAtNs = nowNs;
+        }
+    }
+
+    public Presence(RaftListener listener, Introductions introductions, long electionTimeoutNs) {
+        this.listener = listener;
+        this.introductions = introductions;
+        this.askAfterNs = electionTimeoutNs;
+    }
+
+    /** A configuration took effect: who stays keeps what is known of it. */
+    public void onMembership(Membership membership) {
+        List<Member> all = membership.all();
+        Entry[] next = new Entry[all.size()];
+        for (int i = 0; i < next.length; i++) {
+            Entry known = find(all.get(i).id());
+            next[i] = known == null ? new Entry(all.get(i).id(), nowNs) : known;
+        }
+        entries = next;
+    }
+
+    /** A frame of a member was admitted. */
+    public void onHeard(int member) {
+        for (Entry entry : entries) {
+            if (entry.id == member) {
+                entry.heardAtNs = nowNs;
+                if (!entry.answers) {
+                    entry.answers = true;
+                    entry.wasHeard = true;
+                    entry.isTold = true;
+                    hasChanged = true;
+                    listener.onMember(member, true);
+                }
+            }
+        }
+    }
+
+    /** Asks who is silent, and tells who is gone. Once a turn. */
+    public void look(int self, long turnNs) {
+        nowNs = turnNs;
+        if (!isStarted) {
+            isStarted = true;
+            lookedAtNs = nowNs;
+            for (Entry entry : entries) {
+                entry.heardAtNs = nowNs;
+            }
+        }
+        long sinceNs = nowNs - lookedAtNs;
+        if (sinceNs < askAfterNs) {
+            return;
+        }
+        lookedAtNs = nowNs;
+        for (Entry entry : entries) {
+            if (entry.id != self) {
+                // While this node stood still nobody could be heard.
+                entry.heardAtNs = Math.min(nowNs, entry.heardAtNs + Math.max(0, sinceNs - 2 * askAfterNs));
+                look(entry);
+            }
+        }
+    }
+
+    private void look(Entry entry) {
+        long silentNs = nowNs - entry.heardAtNs;
+        if (silentNs >= askAfterNs) {
+            introductions.introduceAgain(entry.id);
+        }
+        if (silentNs >= PATIENCE * askAfterNs && (entry.answers || !entry.isTold)) {
+            entry.answers = false;
+            entry.isTold = true;
+            hasChanged = true;
+            listener.onMember(entry.id, false);
+        }
+    }
+
+    /** Whether a member was heard lately, and listened to. */
+    boolean answers(int member) {
+        Entry entry = find(member);
+        return entry != null && entry.answers;
+    }
+
+    /** Whether a member fell silent or spoke again since this was asked last. */
+    public boolean hasChanged() {
+        boolean changed = hasChanged;
+        hasChanged = false;
+        return changed;
+    }
+
+    /** Whether a member has not been heard for some election timeouts. */
+    public boolean isSilent(int member) {
+        Entry entry = find(member);
+        return entry != null && entry.isTold && !entry.answers;
+    }
+
+    /** How a member stands; {@code lag} and {@code roundTripNs} are the caller's to know. */
+    public MemberStatus status(int member, long lag, long roundTripNs) {
+        Entry entry = find(member);
+        if (entry == null || !entry.wasHeard) {
+            return new MemberStatus(member, false, MemberStatus.UNKNOWN, lag, roundTripNs);
+        }
+        return new MemberStatus(member, entry.answers, (nowNs - entry.heardAtNs) / NS_PER_MS, lag, roundTripNs);
+    }
+
+    private @Nullable Entry find(int member) {
+        for (Entry entry : entries) {
+            if (entry.id == member) {
+                return entry;
+            }
+        }
+        return null;
+    }
+}

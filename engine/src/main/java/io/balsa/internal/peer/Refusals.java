@@ -1,0 +1,73 @@
+package io.balsa.internal.peer;
+
+import io.balsa.api.RaftListener;
+import io.balsa.api.Refusal;
+import java.util.EnumSet;
+import org.agrona.collections.Int2ObjectHashMap;
+
+/** Tells once who is not listened to, and who does not listen, however many frames say so. Loop thread. */
+public final class Refusals {
+    /** Whoever names itself as somebody beyond these is one stranger. */
+    private static final int MOST_KNOWN = 64;
+
+    private static final int STRANGER = 0;
+
+    private final Int2ObjectHashMap<EnumSet<Refusal>> told = new Int2ObjectHashMap<>();
+    private final EnumSet<Refusal> toldHere = EnumSet.noneOf(Refusal.class);
+    private final RaftListener listener;
+    private final Presence presence;
+    private final Introductions introductions;
+
+    public Refusals(RaftListener listener, Presence presence, Introductions introductions) {
+        this.listener = listener;
+        this.presence = presence;
+        this.introductions = introductions;
+    }
+
+    /** A frame was dropped for who sent it. */
+    public void onRefused(int sender, Refusal why) {
+        if (why != Refusal.OTHER_CLUSTER) {
+            // So that it hears as whom it is known here.
+            introductions.introduceAgain(sender);
+        }
+        // While the newest life of a member answers, what comes from an earlier one was on its way.
+        if (why != Refusal.OLDER_DATA || !presence.answers(sender)) {
+            tell(sender, why);
+        }
+    }
+
+    /** A frame was dropped because its sender has another history. */
+    public void onOtherHistory(int sender) {
+        if (isNews(sender, Refusal.OTHER_CLUSTER)) {
+            listener.onOtherHistory(sender);
+        }
+    }
+
+    private void tell(int sender, Refusal why) {
+        if (isNews(sender, why)) {
+            listener.onRefused(sender, why);
+        }
+    }
+
+    private boolean isNews(int sender, Refusal why) {
+        int who = told.containsKey(sender) || told.size() < MOST_KNOWN ? sender : STRANGER;
+        return told.computeIfAbsent(who, any -> EnumSet.noneOf(Refusal.class)).add(why);
+    }
+
+    /** A member objects to this node. */
+    public void onRefusedBy(int member, Refusal why) {
+        if (toldHere.add(why)) {
+            listener.onRefusedBy(member, why);
+        }
+    }
+
+    /** A member is listened to, after a silence or in a new life: what is wrong from now on is told anew. */
+    public void onAccepted(int member) {
+        told.remove(member);
+    }
+
+    /** This node begins a new life: who objects from now on is told anew. */
+    public void onReadmitted() {
+        toldHere.clear();
+    }
+}

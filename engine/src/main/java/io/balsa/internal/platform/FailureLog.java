@@ -1,0 +1,27 @@
+package io.balsa.internal.platform;
+
+/** Logs the 1st, the 10th, the 100th failure of a kind and so on: a log that is full of one failure hides the others. */
+public final class FailureLog {
+    private final System.Logger log;
+
+    /** @param name of the logger */
+    public FailureLog(String name) {
+        log = System.getLogger(name);
+    }
+
+    /** Returns at once: a logger may wait for a disk. {@code number}: of failures of this kind, this one included. */
+    public void failed(String what, long number, Throwable thrown) {
+        if (isPowerOfTen(number)) {
+            String line = what + " (failure number " + number + "; few of the later ones are logged): " + thrown;
+            Thread.startVirtualThread(() -> log.log(System.Logger.Level.WARNING, line, thrown));
+        }
+    }
+
+    private static boolean isPowerOfTen(long number) {
+        long rest = number;
+        while (rest % 10 == 0) {
+            rest /= 10;
+        }
+        return rest == 1;
+    }
+}

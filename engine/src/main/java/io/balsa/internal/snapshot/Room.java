@@ -1,0 +1,60 @@
+package io.balsa.internal.snapshot;
+
+import io.balsa.config.SnapshotConfig;
+import io.balsa.internal.eventloop.Errands;
+import io.balsa.spi.SnapshotStore;
+
+/** Knows whether the disk gets short of room. It is asked elsewhere, and only while the log grows, so that an idle node sleeps. Loop thread. */
+final class Room {
+    private static final System.Logger LOG = System.getLogger("io.balsa.snapshot.Room");
+    private static final long EACH_NS = 1_000_000_000L;
+
+    private final SnapshotStore store;
+    private final Errands errands;
+    private final SnapshotConfig config;
+    private long freeBytes = Long.MAX_VALUE;
+    private boolean isAsking;
+    private boolean isFailing;
+    private long askedAtBytes;
+    private long askedAtNs;
+
+    Room(SnapshotStore store, Errands errands, SnapshotConfig config) {
+        this.store = store;
+        this.errands = errands;
+        this.config = config;
+    }
+
+    /** Whether a snapshot is due because room is short, as far as is known. @param logBytes behind the newest one */
+    boolean isShort(long nowNs, long logBytes, long snapshotBytes) {
+        if (!isAsking && logBytes != askedAtBytes && (askedAtBytes == 0 || nowNs - askedAtNs >= EACH_NS)) {
+            isAsking = true;
+            askedAtBytes = logBytes;
+            askedAtNs = nowNs;
+            errands.send(store::freeBytes, this::know, this::failed);
+        }
+        return !isAsking && config.isShort(freeBytes, snapshotBytes);
+    }
+
+    private void know(long free) {
+        freeBytes = free;
+        isAsking = false;
+        isFailing = false;
+    }
+
+    private void failed(Throwable cause) {
+        if (!isFailing) {
+            Warnings.warn(
+                    LOG,
+                    "the disk's free space is unknown, so balsa.snapshots.min-free-space has no effect: " + cause,
+                    cause);
+        }
+        know(Long.MAX_VALUE);
+        isFailing = true;
+    }
+
+    /** A snapshot is taken, which changes what was known. */
+    void forget() {
+        freeBytes = Long.MAX_VALUE;
+        askedAtBytes = 0;
+    }
+}

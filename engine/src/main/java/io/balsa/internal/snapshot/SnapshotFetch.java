@@ -1,0 +1,327 @@
+package io.balsa.internal.snapshot;
+
+import io.balsa.codec.SnapshotChunkDecoder;
+import io.balsa.codec.SnapshotOfferDecoder;
+import io.balsa.codec.SnapshotRequestEncoder;
+import io.balsa.internal.eventloop.Errands;
+import io.balsa.internal.peer.Links;
+import io.balsa.internal.peer.NodeLink;
+import io.balsa.internal.platform.ProcessErrors;
+import io.balsa.internal.statemachine.Service;
+import io.balsa.internal.wire.Envelope;
+import io.balsa.spi.SnapshotHead;
+import io.balsa.spi.SnapshotStore;
+import java.io.IOException;
+import org.agrona.ExpandableArrayBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fetches a snapshot that a leader offered, from the member that has it: piece after piece, each on the disk before the next is asked for, so
+ * that any interruption costs one piece. The state machine serves its old state until the new one is whole, unless both do not fit: then
+ * it discards the old one once the snapshot is durable and verified, and serves nothing until it has read it. Loop thread.
+ */
+public final class SnapshotFetch {
+    private static final System.Logger LOG = System.getLogger("io.balsa.snapshot.SnapshotFetch");
+
+    /** The wait for a chunk grows to so many times its first length. */
+    private static final int MAX_WAIT_FACTOR = 16;
+
+    private enum State {
+        /** Nothing is fetched. */
+        IDLE,
+        /** A piece is on its way. */
+        ASKING,
+        /** The disk, or the state machine, has to do something first. */
+        BUSY,
+        /** The snapshot is durable and verified, and the state machine is to discard its state before it reads it. */
+        VERIFIED
+    }
+
+    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(128);
+    private final SnapshotRequestEncoder request = new SnapshotRequestEncoder();
+    private final byte[] piece = new byte[SnapshotSource.PIECE_BYTES];
+    private final SnapshotStore store;
+    private final Service service;
+    private final Errands errands;
+    private final Links links;
+    private final Target target;
+    private final long retryNs;
+    private final long patienceNs;
+    private State state = State.IDLE;
+    private @Nullable Fetched fetched;
+    private int filled;
+    private boolean hasAsked;
+    private boolean hasAskedAgain;
+    /** Of the last request, or of the last chunk since. */
+    private long askedAtNs;
+    /** Follows how long chunks take: a request that is repeated too early has the rest of the piece sent twice, over a link that is slow already. */
+    private long waitNs;
+
+    private long longestWaitNs;
+    private long heardAtNs;
+    private long turnedAtNs;
+    private long failedAtNs;
+    /** After a failure no offer counts for so long; 0 while all is well. */
+    private long pauseNs;
+
+    /** In the store, although the state machine could not restore it; null for none. */
+    private @Nullable SnapshotHead unrestored;
+
+    private long appliedAtFailure;
+
+    /** What is fetched, and from whom. */
+    private record Fetched(SnapshotHead head, long length, int source, SnapshotStore.Receiving file) {}
+
+    /** Where a snapshot is put in place. */
+    public interface Target {
+        /** Last index that the state machine reflects: an older snapshot never moves a node back. */
+        long appliedIndex();
+
+        /** Whether a snapshot of this node's own state is being written. */
+        boolean isWritingSnapshot();
+
+        /** The state machine takes the state over with {@code state}, and the log goes on behind the snapshot. */
+        void install(SnapshotHead head, Runnable state);
+    }
+
+    /**
+     * @param retryNs    after which a piece that did not come is asked for again, at the earliest
+     * @param patienceNs after which a member that does not answer is given up for another offer
+     */
+    public SnapshotFetch(Parts parts, Target target, long retryNs, long patienceNs) {
+        this.store = parts.store();
+        this.service = parts.service();
+        this.errands = parts.errands();
+        this.links = parts.links();
+        this.target = target;
+        this.retryNs = retryNs;
+        this.waitNs = retryNs;
+        this.patienceNs = patienceNs;
+    }
+
+    /** What a fetch works with. */
+    public record Parts(SnapshotStore store, Service service, Errands errands, Links links) {}
+
+    /** The leader has a snapshot, and this node needs one. */
+    public void onOffer(int leader, SnapshotOfferDecoder offer, long nowNs) {
+        long index = offer.index();
+        Fetched present = fetched;
+        boolean isUseful = index > target.appliedIndex();
+        boolean isFree = state == State.IDLE || state == State.ASKING && nowNs - heardAtNs >= patienceNs;
+        boolean isPaused = pauseNs > 0 && nowNs - failedAtNs < pauseNs;
+        if (!isUseful || !isFree || isPaused) {
+            return;
+        }
+        if (present != null && present.head().id() == offer.snapshotId()) {
+            // Whoever fetched the same snapshot has the same bytes.
+            fetched = new Fetched(present.head(), present.length(), leader, present.file());
+            return;
+        }
+        giveUp();
+        byte[] configuration = new byte[offer.configurationLength()];
+        SnapshotHead head = new SnapshotHead(
+                index,
+                offer.indexTerm(),
+                offer.clusterTimeMs(),
+                offer.configurationIndex(),
+                configuration,
+                offer.snapshotId());
+        long length = offer.length();
+        offer.getConfiguration(configuration, 0, configuration.length);
+        state = State.BUSY;
+        heardAtNs = nowNs;
+        errands.send(
+                () -> new Fetched(head, length, leader, store.receive(head, length)),
+                begun -> {
+                    fetched = begun;
+                    goOn(begun);
+                },
+                this::failed);
+    }
+
+    /** Bytes came from a member. */
+    public void onChunk(int member, SnapshotChunkDecoder chunk, long nowNs) {
+        Fetched present = fetched;
+        if (present == null
+                || state != State.ASKING
+                || member != present.source()
+                || chunk.snapshotId() != present.head().id()) {
+            return;
+        }
+        int length = chunk.bytesLength();
+        if (length == 0) {
+            failed(new IOException("node " + member + " does not have it any more"));
+            return;
+        }
+        heardAtNs = nowNs;
+        // A duplicate counts too: what was asked for waits behind it.
+        longestWaitNs = Math.max(longestWaitNs, nowNs - askedAtNs);
+        askedAtNs = nowNs;
+        long expected = present.file().position() + filled;
+        if (chunk.position() != expected || length > piece.length - filled || expected + length > present.length()) {
+            return;
+        }
+        chunk.getBytes(piece, filled, length);
+        filled += length;
+        if (filled == wanted(present)) {
+            if (!hasAskedAgain) {
+                waitNs = Math.clamp(2 * longestWaitNs, retryNs, MAX_WAIT_FACTOR * retryNs);
+            }
+            keep(present);
+        }
+    }
+
+    private int wanted(Fetched present) {
+        return (int) Math.min(piece.length, present.length() - present.file().position());
+    }
+
+    private void keep(Fetched present) {
+        state = State.BUSY;
+        int count = filled;
+        errands.send(
+                () -> {
+                    present.file().write(piece, 0, count);
+                    return present;
+                },
+                this::goOn,
+                this::failed);
+    }
+
+    /** The next piece, or the end. */
+    private void goOn(Fetched present) {
+        filled = 0;
+        if (present.file().position() < present.length()) {
+            state = State.ASKING;
+            hasAsked = false;
+            return;
+        }
+        if (service.canRestoreBeside(present.length())) {
+            restoreBeside(present);
+        } else {
+            verify(present);
+        }
+    }
+
+    private void restoreBeside(Fetched present) {
+        errands.send(
+                () -> {
+                    present.file().finish();
+                    return SnapshotRestore.restore(store, present.head(), service);
+                },
+                restored -> install(present, restored),
+                e -> {
+                    unrestored = present.head();
+                    appliedAtFailure = target.appliedIndex();
+                    failed(e);
+                });
+    }
+
+    /** The log gets on without that snapshot, and the next start would fail at it. No fetch begins meanwhile: it might be of the same one. */
+    private void putAside(SnapshotHead head) {
+        unrestored = null;
+        state = State.BUSY;
+        errands.send(
+                () -> {
+                    if (store.list().stream().anyMatch(head::isSame)) {
+                        store.reject(head);
+                    }
+                    return head;
+                },
+                gone -> state = State.IDLE,
+                e -> {
+                    state = State.IDLE;
+                    Warnings.warn(LOG, "a snapshot that was not restored could not be moved out of the way: " + e, e);
+                });
+    }
+
+    private void install(Fetched present, Runnable restored) {
+        unrestored = null;
+        pauseNs = 0;
+        giveUp();
+        if (present.head().index() > target.appliedIndex()) {
+            target.install(present.head(), restored);
+        }
+    }
+
+    private void verify(Fetched present) {
+        errands.send(
+                () -> {
+                    present.file().finish();
+                    return present;
+                },
+                verified -> state = State.VERIFIED,
+                this::failed);
+    }
+
+    /** Nothing is applied until the install, so a snapshot that is ahead now is still ahead then. */
+    private void discardAndRestore(Fetched present) {
+        SnapshotHead head = present.head();
+        if (head.index() <= target.appliedIndex()) {
+            giveUp();
+            return;
+        }
+        state = State.BUSY;
+        service.discardState();
+        errands.send(() -> SnapshotRestore.restore(store, head, service), restored -> install(present, restored), e -> {
+            ProcessErrors.rethrow(e);
+            throw new IllegalStateException(
+                    "the state machine discarded its state and could not read the snapshot at index " + head.index()
+                            + " (" + e + "). Nothing is lost: remove the cause, and start the node again",
+                    e);
+        });
+    }
+
+    /** Asks, and asks again. Once a turn. */
+    public void poll(long nowNs) {
+        turnedAtNs = nowNs;
+        Fetched present = fetched;
+        if (present != null && state == State.ASKING && present.head().index() <= target.appliedIndex()) {
+            // The log was faster.
+            giveUp();
+        }
+        if (unrestored != null && state == State.IDLE && target.appliedIndex() > appliedAtFailure) {
+            putAside(unrestored);
+        }
+        if (present != null && state == State.VERIFIED && !target.isWritingSnapshot()) {
+            discardAndRestore(present);
+        }
+        if (present == null || state != State.ASKING || (hasAsked && nowNs - askedAtNs < waitNs)) {
+            return;
+        }
+        NodeLink link = links.to(present.source());
+        link.envelope(frame, SnapshotRequestEncoder.TEMPLATE_ID, SnapshotRequestEncoder.BLOCK_LENGTH);
+        request.wrap(frame, Envelope.LENGTH)
+                .snapshotId(present.head().id())
+                .index(present.head().index())
+                .position(present.file().position() + filled)
+                .count(wanted(present) - filled);
+        if (link.send(frame, 0, request.limit())) {
+            waitNs = hasAsked ? Math.min(2 * waitNs, MAX_WAIT_FACTOR * retryNs) : waitNs;
+            hasAskedAgain = hasAsked;
+            hasAsked = true;
+            longestWaitNs = 0;
+            askedAtNs = nowNs;
+        }
+    }
+
+    /** A disk or a state machine that refuses once may do so for long, and each try costs the member that sends. */
+    private void failed(Throwable cause) {
+        failedAtNs = turnedAtNs;
+        pauseNs = Math.clamp(2 * pauseNs, retryNs, patienceNs);
+        String advice = cause instanceof OutOfMemoryError
+                ? ". If the heap cannot hold the old state and the new one, override StateMachine.canRestoreBeside"
+                : "";
+        Warnings.warn(LOG, "a snapshot was not fetched, and is tried again: " + cause + advice, cause);
+        giveUp();
+    }
+
+    private void giveUp() {
+        Fetched present = fetched;
+        fetched = null;
+        filled = 0;
+        state = State.IDLE;
+        if (present != null) {
+            Warnings.closeOrWarn(LOG, errands, present.file());
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package io.balsa.internal.snapshot;
+
+import io.balsa.api.Member;
+import io.balsa.codec.SnapshotOfferEncoder;
+import io.balsa.config.SnapshotConfig;
+import io.balsa.core.Raft;
+import io.balsa.internal.eventloop.Errands;
+import io.balsa.internal.peer.Links;
+import io.balsa.internal.peer.NodeLink;
+import io.balsa.internal.wire.Envelope;
+import io.balsa.spi.DamagedSnapshotException;
+import io.balsa.spi.SnapshotHead;
+import io.balsa.spi.SnapshotStore;
+import java.io.IOException;
+import java.util.List;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.collections.Long2LongHashMap;
+
+/**
+ * A leader names a snapshot to members whose log ended before its own begins, again and again until they have it: its newest, or the one that
+ * a member has in part.
+ *
+ * <p>It also offers one that is much shorter than the log that it would spare a member. That member is sent the log all the same, and goes on from
+ * whichever arrives first. So nothing depends on whether it can use the snapshot. Loop thread.
+ */
+public final class SnapshotOffers {
+    private static final System.Logger LOG = System.getLogger("io.balsa.snapshot.SnapshotOffers");
+    private static final long UNKNOWN = -1;
+    /** So many times longer than a snapshot the log has to be that it replaces. Also the share of min-log-bytes that is worth a restore. */
+    private static final int SHORTER_BY = 4;
+
+    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(512);
+    private final SnapshotOfferEncoder offer = new SnapshotOfferEncoder();
+    private final SnapshotStore store;
+    private final Errands errands;
+    private final Links links;
+    private final SnapshotSource source;
+    private final UsableSnapshots usable;
+    private final long intervalNs;
+    private final long minSparedBytes;
+    /** Of snapshots that were offered, by their ids. */
+    private final Long2LongHashMap lengths = new Long2LongHashMap(UNKNOWN);
+
+    private boolean isMeasuring;
+    private long nextAtNs;
+    private boolean isStarted;
+
+    public SnapshotOffers(
+            SnapshotStore store,
+            Errands errands,
+            Links links,
+            SnapshotSource source,
+            UsableSnapshots usable,
+            long intervalNs,
+            SnapshotConfig config) {
+        this.store = store;
+        this.errands = errands;
+        this.links = links;
+        this.source = source;
+        this.usable = usable;
+        this.intervalNs = intervalNs;
+        this.minSparedBytes = Math.max(1, config.minLogBytes() / SHORTER_BY);
+    }
+
+    /** Once a turn. */
+    public void poll(Raft raft, long nowNs) {
+        if (isStarted && nowNs - nextAtNs < 0) {
+            return;
+        }
+        isStarted = true;
+        nextAtNs = nowNs + intervalNs;
+        SnapshotHead newest = usable.newest();
+        if (newest == null) {
+            return;
+        }
+        List<Member> members = raft.membership().all();
+        for (int i = 0; i < members.size(); i++) {
+            int member = members.get(i).id();
+            if (raft.needsSnapshot(member)) {
+                SnapshotHead begun = source.fetchedBy(member);
+                offer(begun == null ? newest : begun, links.to(member), raft.term());
+            } else {
+                offerIfShorter(raft, member, newest);
+            }
+        }
+    }
+
+    private void offerIfShorter(Raft raft, int member, SnapshotHead newest) {
+        long sparedBytes = raft.members().replication().bytesSparedBySnapshot(member, newest.index());
+        if (sparedBytes < minSparedBytes) {
+            return;
+        }
+        long length = lengths.get(newest.id());
+        if (length == UNKNOWN) {
+            measure(newest, true);
+        } else if (length <= sparedBytes / SHORTER_BY) {
+            offer(newest, links.to(member), raft.term());
+        }
+    }
+
+    private void offer(SnapshotHead head, NodeLink link, long term) {
+        long length = lengths.get(head.id());
+        if (length == UNKNOWN) {
+            measure(head, false);
+            return;
+        }
+        link.envelope(frame, SnapshotOfferEncoder.TEMPLATE_ID, SnapshotOfferEncoder.BLOCK_LENGTH);
+        offer.wrap(frame, Envelope.LENGTH)
+                .term(term)
+                .index(head.index())
+                .indexTerm(head.term())
+                .snapshotId(head.id())
+                .clusterTimeMs(head.clusterTimeMs())
+                .configurationIndex(head.configurationIndex())
+                .length(length)
+                .putConfiguration(head.configuration(), 0, head.configuration().length);
+        link.send(frame, 0, offer.limit());
+    }
+
+    /** @param isRacingLog whether the offer should follow in the next turn, and not after the interval */
+    private void measure(SnapshotHead head, boolean isRacingLog) {
+        if (isMeasuring) {
+            return;
+        }
+        isMeasuring = true;
+        errands.send(
+                () -> lengthOf(head),
+                length -> {
+                    isMeasuring = false;
+                    lengths.put(head.id(), (long) length);
+                    nextAtNs -= isRacingLog ? intervalNs : 0;
+                },
+                e -> {
+                    isMeasuring = false;
+                    if (!(e instanceof IOException)) {
+                        Warnings.warn(LOG, "the snapshot at index " + head.index() + " cannot be offered: " + e, e);
+                    }
+                });
+    }
+
+    private long lengthOf(SnapshotHead head) throws IOException {
+        try (SnapshotStore.Sending file = store.send(head)) {
+            if (file.length() == 0) {
+                // No member would ask for a byte of it, so nothing else would show the damage.
+                throw new DamagedSnapshotException("its file is empty");
+            }
+            return file.length();
+        } catch (IOException failure) {
+            usable.onFailure(head, failure);
+            throw failure;
+        }
+    }
+}

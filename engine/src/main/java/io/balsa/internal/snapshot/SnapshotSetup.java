@@ -1,0 +1,16 @@
+package io.balsa.internal.snapshot;
+
+import io.balsa.config.SnapshotConfig;
+import io.balsa.spi.SnapshotHead;
+import io.balsa.spi.SnapshotStore;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a node keeps snapshots.
+ *
+ * @param restored  what the state machine reflects at the start; null for nothing
+ * @param elsewhere runs what waits for the disk
+ */
+public record SnapshotSetup(
+        SnapshotStore store, @Nullable SnapshotHead restored, SnapshotConfig config, Executor elsewhere) {}

@@ -1,0 +1,227 @@
+package io.balsa.internal.snapshot;
+
+import io.balsa.config.SnapshotConfig;
+import io.balsa.internal.eventloop.Errands;
+import io.balsa.internal.platform.ProcessErrors;
+import io.balsa.internal.statemachine.Service;
+import io.balsa.metrics.FlightEvents;
+import io.balsa.spi.SnapshotHead;
+import io.balsa.spi.SnapshotStore;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes snapshots of the state machine: decides when, and has them written elsewhere while commands go on being applied. Loop
+ * thread.
+ */
+public final class SnapshotTaker {
+    private static final System.Logger LOG = System.getLogger("io.balsa.snapshot.SnapshotTaker");
+    /** After one that failed. */
+    private static final long PAUSE_NS = 10_000_000_000L;
+
+    private final SnapshotStore store;
+    private final Service service;
+    private final Errands errands;
+    private final SnapshotConfig config;
+    private final Room room;
+    private final UsableSnapshots usable;
+    private long logBytes;
+    private long newestBytes;
+    private long newestAtNs;
+    private long pausedUntilNs;
+    private boolean isPaused;
+    private boolean isStarted;
+    private volatile boolean isWanted;
+    private boolean isWriting;
+    private boolean isWithout;
+    private long writtenCount;
+    private long failedCount;
+
+    /** What one snapshot became. */
+    private record Written(SnapshotHead head, long bytes) {}
+
+    public SnapshotTaker(
+            SnapshotStore store, Service service, Errands errands, SnapshotConfig config, UsableSnapshots usable) {
+        this.store = store;
+        this.service = service;
+        this.errands = errands;
+        this.config = config;
+        this.usable = usable;
+        this.room = new Room(store, errands, config);
+    }
+
+    /** So many bytes of log were applied. */
+    public void onApplied(long bytes) {
+        logBytes += bytes;
+    }
+
+    /** The next turn takes a snapshot, whatever is due. Any thread. */
+    public void want() {
+        isWanted = true;
+    }
+
+    /**
+     * Once a turn, after commands were applied.
+     *
+     * @param percent  of the log that is due, for nodes that take turns: 100 or more
+     * @param position where the state machine stands; asked only when a snapshot is taken
+     */
+    public void poll(long nowNs, int percent, Supplier<SnapshotHead> position) {
+        if (!isStarted) {
+            isStarted = true;
+            newestAtNs = nowNs;
+        }
+        if (usable.poll(nowNs)) {
+            isWanted = true;
+        }
+        if (isWriting || isWithout || !service.isBetweenEntries() || isPaused && nowNs - pausedUntilNs < 0) {
+            return;
+        }
+        isPaused = false;
+        if (isWanted || isDue(nowNs, logBytes * 100 / percent)) {
+            isWanted = false;
+            take(nowNs, position);
+        }
+    }
+
+    private boolean isDue(long nowNs, long bytes) {
+        return config.isDue(bytes, newestBytes, nowNs - newestAtNs)
+                || config.isDueWhileShort(bytes, newestBytes) && room.isShort(nowNs, bytes, newestBytes);
+    }
+
+    private void take(long nowNs, Supplier<SnapshotHead> position) {
+        SnapshotHead head = position.get();
+        if (head.index() <= newestIndex()) {
+            return;
+        }
+        Service.Snapshot state;
+        try {
+            state = service.snapshot();
+        } catch (Throwable e) {
+            ProcessErrors.rethrow(e);
+            failed(e, nowNs);
+            return;
+        }
+        if (state == null) {
+            isWithout = true;
+            tell(System.Logger.Level.INFO, "the state machine has no snapshots: the whole log is kept", null);
+            return;
+        }
+        isWriting = true;
+        logBytes = 0;
+        room.forget();
+        newestAtNs = nowNs;
+        if (state.isWrittenByLoop()) {
+            writeHere(head, state, nowNs);
+        } else {
+            errands.send(() -> write(head, state), this::written, e -> failed(e, nowNs));
+        }
+    }
+
+    /** 0 for none. Another of the same index would only drive out the one before. */
+    private long newestIndex() {
+        SnapshotHead newest = usable.newest();
+        return newest == null ? 0 : newest.index();
+    }
+
+    private void writeHere(SnapshotHead head, Service.Snapshot state, long nowNs) {
+        try {
+            written(write(head, state));
+        } catch (Throwable e) {
+            ProcessErrors.rethrow(e);
+            failed(e, nowNs);
+        }
+    }
+
+    private Written write(SnapshotHead head, Service.Snapshot state) throws IOException {
+        FlightEvents.Taking event = new FlightEvents.Taking(head.index());
+        try (state;
+                SnapshotStore.Writing file = store.write(head)) {
+            CountingStream out = new CountingStream(file.state());
+            state.writeTo(out, file);
+            // Once this one is listed, the log is purged up to the one before, which must still be there.
+            usable.probe();
+            file.finish();
+            event.written(out.count());
+            return new Written(head, out.count());
+        }
+    }
+
+    private void written(Written written) {
+        isWriting = false;
+        writtenCount++;
+        newestBytes = written.bytes();
+    }
+
+    private void failed(Throwable cause, long nowNs) {
+        isWriting = false;
+        failedCount++;
+        isPaused = true;
+        pausedUntilNs = nowNs + PAUSE_NS;
+        isWanted = true;
+        tell(System.Logger.Level.WARNING, "a snapshot was not written, and is tried again: " + cause, cause);
+    }
+
+    /** Whether a snapshot is being written, and so holds on to the state. */
+    public boolean isWriting() {
+        return isWriting;
+    }
+
+    /** How many snapshots were written. */
+    public long writtenCount() {
+        return writtenCount;
+    }
+
+    /** How many could not be written. */
+    public long failedCount() {
+        return failedCount;
+    }
+
+    /** A logger may wait for a disk, and the loop must not. */
+    private static void tell(System.Logger.Level level, String message, @Nullable Throwable cause) {
+        Thread.startVirtualThread(() -> LOG.log(level, message, cause));
+    }
+
+    /**
+     * The lowest index whose entry may still be needed: behind the older of the snapshots that are kept, so that a damaged one falls back to the
+     * other, and a member that was away for a moment needs none.
+     */
+    public long neededFrom() {
+        List<SnapshotHead> kept = store.list();
+        return kept.size() < 2 || !usable.areReadable(kept) ? 1 : kept.getLast().index() + 1;
+    }
+
+    /** Counts what passes. */
+    private static final class CountingStream extends OutputStream {
+        private final OutputStream out;
+        private long count;
+
+        CountingStream(OutputStream out) {
+            this.out = out;
+        }
+
+        long count() {
+            return count;
+        }
+
+        @Override
+        public void write(int b) throws IOException {
+            out.write(b);
+            count++;
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            out.write(bytes, offset, length);
+            count += length;
+        }
+
+        @Override
+        public void flush() throws IOException {
+            out.flush();
+        }
+    }
+}

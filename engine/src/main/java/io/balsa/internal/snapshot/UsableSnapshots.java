@@ -1,0 +1,173 @@
+package io.balsa.internal.snapshot;
+
+import io.balsa.internal.eventloop.Errands;
+import io.balsa.spi.DamagedSnapshotException;
+import io.balsa.spi.SnapshotHead;
+import io.balsa.spi.SnapshotStore;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows which of the store's snapshots can still be read. A file may be deleted, damaged or made unreadable while the node runs. Such a snapshot
+ * is reported, is not offered, justifies no purge, and is replaced by a new one. Loop thread, where nothing else is said.
+ */
+public final class UsableSnapshots {
+    private static final System.Logger LOG = System.getLogger("io.balsa.snapshot.UsableSnapshots");
+
+    /** A node cannot restart without its snapshot, so it looks for it also while no member needs it. */
+    private static final long PROBE_INTERVAL_NS = 60_000_000_000L;
+    /** A disk that takes snapshots and returns none must not be kept busy. */
+    private static final long REPLACE_INTERVAL_NS = 10_000_000_000L;
+
+    private final SnapshotStore store;
+    private final Errands errands;
+    /** These stay in the store, because the cause may pass: too many open files, for instance. */
+    private volatile List<SnapshotHead> unreadable = List.of();
+
+    private volatile boolean needsReplacement;
+    private boolean isStarted;
+    private boolean isProbing;
+    private long probedAtNs;
+    private long replacedAtNs;
+
+    public UsableSnapshots(SnapshotStore store, Errands errands) {
+        this.store = store;
+        this.errands = errands;
+    }
+
+    /** Once a turn. @return whether a snapshot is to be taken in the place of a lost one */
+    public boolean poll(long nowNs) {
+        if (!isStarted) {
+            isStarted = true;
+            probedAtNs = nowNs;
+            replacedAtNs = nowNs - REPLACE_INTERVAL_NS;
+        }
+        if (!isProbing && nowNs - probedAtNs >= PROBE_INTERVAL_NS) {
+            probedAtNs = nowNs;
+            probeElsewhere();
+        }
+        if (!needsReplacement || nowNs - replacedAtNs < REPLACE_INTERVAL_NS) {
+            return false;
+        }
+        needsReplacement = false;
+        replacedAtNs = nowNs;
+        return true;
+    }
+
+    private void probeElsewhere() {
+        if (store.list().isEmpty()) {
+            return;
+        }
+        isProbing = true;
+        errands.send(
+                () -> {
+                    probe();
+                    return store;
+                },
+                probed -> isProbing = false,
+                e -> {
+                    isProbing = false;
+                    Warnings.warn(LOG, "the snapshots could not be checked: " + e, e);
+                });
+    }
+
+    /** The newest snapshot that is not known to be unreadable; null for none. */
+    @Nullable
+    SnapshotHead newest() {
+        List<SnapshotHead> kept = store.list();
+        for (int i = 0; i < kept.size(); i++) {
+            if (!isAmong(unreadable, kept.get(i))) {
+                return kept.get(i);
+            }
+        }
+        return null;
+    }
+
+    /** Whether none of these is known to be unreadable. */
+    boolean areReadable(List<SnapshotHead> heads) {
+        for (int i = 0; i < heads.size(); i++) {
+            if (isAmong(unreadable, heads.get(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean isAmong(List<SnapshotHead> heads, SnapshotHead head) {
+        for (int i = 0; i < heads.size(); i++) {
+            if (heads.get(i).isSame(head)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Opens each snapshot of the store, which reads its head and no more. A thread that may wait. */
+    void probe() {
+        for (SnapshotHead head : store.list()) {
+            try {
+                store.open(head).close();
+                mark(head, false);
+            } catch (IOException failure) {
+                onFailure(head, failure);
+            }
+        }
+    }
+
+    /** Reading a snapshot failed, perhaps on several threads at once. A thread that may wait. */
+    synchronized void onFailure(SnapshotHead head, IOException failure) {
+        if (!isAmong(store.list(), head)) {
+            // Newer ones have replaced it, or its loss was reported before.
+            return;
+        }
+        NoSuchFileException missing = causeOf(failure, NoSuchFileException.class);
+        String which = "the snapshot at index " + head.index();
+        if (missing != null) {
+            String advice = "; a new one is taken. Do not delete snapshots: a node cannot start without them";
+            Warnings.warn(LOG, which + " is gone (" + missing.getFile() + ")" + advice, failure);
+            reject(head);
+        } else if (causeOf(failure, DamagedSnapshotException.class) != null) {
+            Warnings.warn(LOG, which + " is damaged, and a new one is taken: " + failure.getMessage(), failure);
+            reject(head);
+        } else if (mark(head, true)) {
+            Warnings.warn(LOG, which + " cannot be read, and a new one is taken: " + failure.getMessage(), failure);
+        } else {
+            return;
+        }
+        needsReplacement = true;
+    }
+
+    private void reject(SnapshotHead head) {
+        try {
+            store.reject(head);
+        } catch (IOException failure) {
+            mark(head, true);
+            // A file that is gone cannot be moved, and need not be.
+            if (causeOf(failure, NoSuchFileException.class) == null) {
+                Warnings.warn(LOG, "a snapshot could not be moved out of the way: " + failure.getMessage(), failure);
+            }
+        }
+    }
+
+    /** @return whether this is news */
+    private synchronized boolean mark(SnapshotHead head, boolean isUnreadable) {
+        boolean isNews = isAmong(unreadable, head) != isUnreadable;
+        List<SnapshotHead> kept = store.list();
+        Stream<SnapshotHead> others = unreadable.stream().filter(other -> !other.isSame(head) && isAmong(kept, other));
+        unreadable = (isUnreadable ? Stream.concat(others, Stream.of(head)) : others).toList();
+        return isNews;
+    }
+
+    /** The failure, or its first cause, of that type; null for none. */
+    static <T extends Throwable> @Nullable T causeOf(Throwable failure, Class<T> type) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (type.isInstance(cause)) {
+                return type.cast(cause);
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,24 @@
+package io.balsa.internal.snapshot;
+
+import io.balsa.internal.eventloop.Errands;
+import java.io.Closeable;
+
+/** Logs failures of snapshot work from a thread of its own: a logger may wait for a disk, and the loop must not. Any thread. */
+final class Warnings {
+    private Warnings() {}
+
+    static void warn(System.Logger log, String message, Throwable cause) {
+        Thread.startVirtualThread(() -> log.log(System.Logger.Level.WARNING, message, cause));
+    }
+
+    /** Closes a file off the loop, and warns when that fails. */
+    static void closeOrWarn(System.Logger log, Errands errands, Closeable file) {
+        errands.send(
+                () -> {
+                    file.close();
+                    return file;
+                },
+                closed -> {},
+                e -> warn(log, "the file of a snapshot could not be closed; check its disk: " + e, e));
+    }
+}

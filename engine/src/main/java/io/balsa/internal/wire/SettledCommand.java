@@ -1,0 +1,43 @@
+package io.balsa.internal.wire;
+
+import io.balsa.api.Outcome;
+import io.balsa.api.Reason;
+import io.balsa.api.ResultWriter;
+import java.nio.ByteOrder;
+import org.agrona.DirectBuffer;
+
+/** What became of a command, as the answer to who asks: a byte, and for one that was applied its index, its term and its result. */
+public final class SettledCommand {
+    private static final byte FORGOTTEN = 0;
+    private static final byte NEVER = 1;
+    private static final byte APPLIED = 2;
+    private static final int RESULT_AT = 1 + 2 * Long.BYTES;
+
+    private SettledCommand() {}
+
+    public static void forgotten(ResultWriter into) {
+        into.putByte(FORGOTTEN);
+    }
+
+    public static void never(ResultWriter into) {
+        into.putByte(NEVER);
+    }
+
+    /** The result follows. */
+    public static void applied(ResultWriter into, long index, long term) {
+        into.putByte(APPLIED).putLong(index).putLong(term);
+    }
+
+    /** The outcome that the answer tells. */
+    public static Outcome read(DirectBuffer answer, int offset, int length) {
+        byte what = length > 0 ? answer.getByte(offset) : FORGOTTEN;
+        if (what == APPLIED && length >= RESULT_AT) {
+            byte[] result = new byte[length - RESULT_AT];
+            answer.getBytes(offset + RESULT_AT, result);
+            long index = answer.getLong(offset + 1, ByteOrder.LITTLE_ENDIAN);
+            long term = answer.getLong(offset + 1 + Long.BYTES, ByteOrder.LITTLE_ENDIAN);
+            return new Outcome.Applied(index, term, result);
+        }
+        return what == NEVER ? new Outcome.NotAppended(Reason.SUPERSEDED) : new Outcome.Unknown(Reason.FORGOTTEN);
+    }
+}

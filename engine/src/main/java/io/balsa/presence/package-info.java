@@ -1,8 +1,0 @@
-/**
- * The links from this node to the others: which members answer, which refuse to listen, and who has to hear of this node. Loop
- * thread.
- */
-@NullMarked
-package io.balsa.presence;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,32 @@
+package io.balsa.internal.client;
+
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What a listener was told: the number in each message, or that some were missed. */
+public final class Heard implements MessageTaker {
+    /** Instead of a number. */
+    public static final long MISSED = -1;
+
+    public final List<Long> numbers = new ArrayList<>();
+    public final List<Long> indexes = new ArrayList<>();
+    public boolean hasRoom = true;
+
+    @Override
+    public boolean message(SessionMessage message) {
+        if (hasRoom) {
+            numbers.add(message.buffer().getLong(message.offset(), ByteOrder.LITTLE_ENDIAN));
+            indexes.add(message.index());
+        }
+        return hasRoom;
+    }
+
+    @Override
+    public boolean missed() {
+        if (hasRoom) {
+            numbers.add(MISSED);
+        }
+        return hasRoom;
+    }
+}

@@ -1,0 +1,99 @@
+package io.balsa.internal.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.api.Member;
+import io.balsa.api.Membership;
+import io.balsa.api.RaftListener;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Who answers, and whether the state machine keeps up: told once when it changes. Election timeout 100, seen by node 1. */
+class PresenceTest {
+    private static final long SECOND = 1_000_000_000;
+
+    private final List<String> told = new ArrayList<>();
+    private final RaftListener listener = new RaftListener() {
+        @Override
+        public void onMember(int nodeId, boolean answers) {
+            told.add(nodeId + (answers ? " answers" : " is silent"));
+        }
+
+        @Override
+        public void onCatchingUp(long appliedIndex, long committedIndex) {
+            told.add("behind at " + appliedIndex + " of " + committedIndex);
+        }
+
+        @Override
+        public void onCaughtUp(long appliedIndex) {
+            told.add("caught up at " + appliedIndex);
+        }
+    };
+    private final Presence presence = new Presence(listener, new Introductions(), 100);
+    private final CatchUp catchUp = new CatchUp(listener);
+
+    @BeforeEach
+    void threeMembers() {
+        presence.onMembership(
+                Membership.of(List.of(new Member(1, "a:1", 1), new Member(2, "b:1", 1), new Member(3, "c:1", 1))));
+        presence.look(1, 1000);
+    }
+
+    @Test
+    void aMemberThatWasNeverHeardIsToldOnce() {
+        for (long now = 1000; now < 3000; now += 10) {
+            presence.onHeard(2);
+            presence.look(1, now);
+        }
+        assertThat(told).containsExactly("2 answers", "3 is silent");
+        assertThat(presence.status(3, -1, -1).answers()).isFalse();
+        assertThat(presence.status(3, -1, -1).silentMs()).isEqualTo(-1);
+        assertThat(presence.status(2, 7, -1).answers()).isTrue();
+        assertThat(presence.status(2, 7, -1).lag()).isEqualTo(7);
+    }
+
+    @Test
+    void aMemberThatGoesAndComesBackIsToldEachTime() {
+        presence.onHeard(2);
+        presence.onHeard(3);
+        for (long now = 1000; now < 2000; now += 10) {
+            presence.onHeard(2);
+            presence.look(1, now);
+        }
+        presence.onHeard(3);
+        assertThat(told).containsExactly("2 answers", "3 answers", "3 is silent", "3 answers");
+    }
+
+    @Test
+    void aNodeThatStoodStillBlamesNobody() {
+        presence.onHeard(2);
+        presence.onHeard(3);
+        presence.look(1, 1100);
+        presence.look(1, 90_000);
+        assertThat(told).containsExactly("2 answers", "3 answers");
+    }
+
+    @Test
+    void aLongReplayIsToldAtItsBeginningAndItsEnd() {
+        catchUp.look(0, 1000, 0);
+        catchUp.look(100, 1000, SECOND / 2);
+        assertThat(told).isEmpty();
+        catchUp.look(300, 1200, SECOND);
+        catchUp.look(900, 1300, 2 * SECOND);
+        catchUp.look(1000, 1400, 3 * SECOND);
+        assertThat(told).containsExactly("behind at 300 of 1200");
+        catchUp.look(1400, 1410, 3 * SECOND + 5);
+        catchUp.look(1410, 1410, 3 * SECOND + 6);
+        assertThat(told).containsExactly("behind at 300 of 1200", "caught up at 1400");
+    }
+
+    @Test
+    void aStateMachineThatKeepsUpIsNotTold() {
+        for (long i = 0; i < 100; i++) {
+            catchUp.look(1000 * i, 1000 * i + 900, i * SECOND / 2);
+        }
+        assertThat(told).isEmpty();
+    }
+}
