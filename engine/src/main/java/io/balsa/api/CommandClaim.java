@@ -16,7 +16,11 @@ public final class CommandClaim implements AutoCloseable {
     private @Nullable Owner owner;
     private int offset;
 
-    /** Holds the claimed bytes. For implementations of {@link ReplicatedStateMachine}. */
+    /**
+     * Holds the claimed bytes. For implementations of {@link ReplicatedStateMachine}.
+     *
+     * @hidden Internal, not part of the API.
+     */
     @FunctionalInterface
     public interface Owner {
         /** The claim of the bytes at that offset was committed or aborted. Called once. */
@@ -27,6 +31,7 @@ public final class CommandClaim implements AutoCloseable {
      * Opens the claim. For implementations of {@link ReplicatedStateMachine}.
      *
      * @throws IllegalStateException when it is open already
+     * @hidden Internal, not part of the API.
      */
     public void open(DirectBuffer bytes, int offset, int length, Owner owner) {
         requireClosed();
@@ -35,7 +40,10 @@ public final class CommandClaim implements AutoCloseable {
         this.owner = owner;
     }
 
-    /** @throws IllegalStateException when the claim is open */
+    /**
+     * @throws IllegalStateException when the claim is open
+     * @hidden Internal, not part of the API.
+     */
     public void requireClosed() {
         if (owner != null) {
             throw new IllegalStateException("this claim is still open: commit or abort it before you claim again");

@@ -8,6 +8,7 @@ import java.util.regex.Pattern;
  *
  * @param host name or number, without brackets
  * @param port from 1 to 65535
+ * @hidden Internal, not part of the API.
  */
 public record Address(String host, int port) {
     private static final int MAX_PORT = 65535;

@@ -76,7 +76,11 @@ public final class BalsaConfig {
         return new BalsaConfig(written.with(hocon), reference, skipsForeign ? path -> {} : null);
     }
 
-    /** Every value in force, ordered by key, and where it comes from. */
+    /**
+     * Every value in force, ordered by key, and where it comes from.
+     *
+     * @hidden Internal, not part of the API.
+     */
     public List<Setting> settings() {
         return reference.keysOf(values).entrySet().stream()
                 .map(entry -> setting(entry.getKey(), entry.getValue()))

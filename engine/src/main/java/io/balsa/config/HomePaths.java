@@ -3,7 +3,11 @@ package io.balsa.config;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** Expands {@code ~} in paths that no shell has seen: in configuration files, and in options such as {@code --config=~/node.conf}. */
+/**
+ * Expands {@code ~} in paths that no shell has seen: in configuration files, and in options such as {@code --config=~/node.conf}.
+ *
+ * @hidden Internal, not part of the API.
+ */
 public final class HomePaths {
     private static final Pattern OTHER_USER = Pattern.compile("~[^/]+/.*");
     private static final Pattern VARIABLE = Pattern.compile("\\$(\\{\\w+}|[A-Za-z_]\\w*)(/.*)?");

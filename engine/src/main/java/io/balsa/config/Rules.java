@@ -7,6 +7,8 @@ import java.util.stream.Collectors;
 /**
  * What a record requires of its values, checked in its constructor, so that it holds no matter who builds it. All broken
  * rules are told at once, by the keys that stand for the values in the file.
+ *
+ * @hidden Internal, not part of the API.
  */
 public final class Rules {
     private final String path;

@@ -3,7 +3,11 @@ package io.balsa.config;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
-/** What a mistyped word was probably meant to be. Any thread. */
+/**
+ * What a mistyped word was probably meant to be. Any thread.
+ *
+ * @hidden Internal, not part of the API.
+ */
 public final class Spelling {
     private static final int LETTERS_FOR_A_SLIP = 4;
 

@@ -33,6 +33,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * then {@link #replicate}, {@link #persist}, {@link #onDurable}, {@link #acknowledge}, {@link #commit}, {@link #onApplied}, in this order.
  * A {@link BrokenInvariantException} or a {@link io.balsa.spi.JournalException} from any of them ends the node: it must not
  * be called again.
+ *
+ * @hidden Internal, not part of the API.
  */
 public final class Raft {
     /** {@link #append} refused: this node is not the leader. */

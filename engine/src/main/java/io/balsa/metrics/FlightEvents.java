@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What happens seldom or slowly on a node, for a recording of the JVM (JDK Flight Recorder). Before the first recording no event is made:
  * that would load the recorder, which a node that starts would pay for. Any thread.
+ *
+ * @hidden Internal, not part of the API.
  */
 public final class FlightEvents {
     /** A sync that takes longer is worth an event: a healthy disk needs a tenth of it. */

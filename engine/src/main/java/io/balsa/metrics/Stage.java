@@ -1,6 +1,10 @@
 package io.balsa.metrics;
 
-/** Where a command is on its way through the leader, in the order in which a healthy cluster gets there. */
+/**
+ * Where a command is on its way through the leader, in the order in which a healthy cluster gets there.
+ *
+ * @hidden Internal, not part of the API.
+ */
 public enum Stage {
     /** The loop took it out of the callers' queue. */
     QUEUED,

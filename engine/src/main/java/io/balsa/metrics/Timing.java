@@ -4,7 +4,11 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.AtomicHistogram;
 import org.HdrHistogram.Histogram;
 
-/** Counts how long something took. Recording allocates nothing and never waits. Any thread. */
+/**
+ * Counts how long something took. Recording allocates nothing and never waits. Any thread.
+ *
+ * @hidden Internal, not part of the API.
+ */
 public final class Timing {
     private static final long LEAST_NS = 1_000;
     private static final long MOST_NS = TimeUnit.MINUTES.toNanos(10);

@@ -19,6 +19,7 @@ public class Counters {
     private final FailureLog failureLog = new FailureLog(Counters.class.getName());
     private final LongAdder[] refusals = new LongAdder[Reason.values().length];
 
+    /** @hidden Internal, not part of the API. */
     public Counters() {
         for (int i = 0; i < refusals.length; i++) {
             refusals[i] = new LongAdder();
@@ -30,7 +31,11 @@ public class Counters {
         return (long) CELL.getOpaque(values, counter.ordinal());
     }
 
-    /** Frames dropped for a reason. Any thread. */
+    /**
+     * Frames dropped for a reason. Any thread.
+     *
+     * @hidden Internal, not part of the API.
+     */
     public long get(DropReason reason) {
         return (long) CELL.getOpaque(drops, reason.ordinal());
     }

@@ -1,6 +1,10 @@
 package io.balsa.node;
 
-/** Why a frame was dropped before anything was allocated or changed for it. */
+/**
+ * Why a frame was dropped before anything was allocated or changed for it.
+ *
+ * @hidden Internal, not part of the API.
+ */
 public enum DropReason {
     /** Shorter than its envelope. */
     SHORT,

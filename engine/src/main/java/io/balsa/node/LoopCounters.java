@@ -3,7 +3,11 @@ package io.balsa.node;
 import io.balsa.api.Reason;
 import io.balsa.internal.client.CallEvents;
 
-/** The counters of a node as its loop writes them. Embedders get them as {@link Counters}, which they can only read. */
+/**
+ * The counters of a node as its loop writes them. Embedders get them as {@link Counters}, which they can only read.
+ *
+ * @hidden Internal, not part of the API.
+ */
 public final class LoopCounters extends Counters {
     @Override
     public void add(Counter counter, long amount) {

@@ -1,6 +1,10 @@
 package io.balsa.spi;
 
-/** Where a loop that has nothing to do waits for what others send. */
+/**
+ * Where a loop that has nothing to do waits for what others send.
+ *
+ * @hidden Internal, not part of the API.
+ */
 public interface Arrivals {
     /**
      * Waits until something may have arrived, until {@link #wake} was called since the last wait, or for about {@code ns},

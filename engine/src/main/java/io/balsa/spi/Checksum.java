@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * CRC32C (Castagnoli) over parts of a buffer, without allocation while the same buffer is used. Not thread safe: one
  * instance for each thread.
+ *
+ * @hidden Internal, not part of the API.
  */
 public final class Checksum {
     private static final int SCRATCH_LENGTH = 4096;

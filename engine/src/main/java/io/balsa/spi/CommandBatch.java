@@ -12,6 +12,8 @@ import org.agrona.MutableDirectBuffer;
  *
  * <p>The payload of a batch is the template {@code BatchHeader}, then a length and the bytes of each command. The sender writes it, and it
  * reaches the log, the journal and the state machine unchanged.
+ *
+ * @hidden Internal, not part of the API.
  */
 public final class CommandBatch implements Command {
     /** Bytes before the first command's length. */

@@ -5,6 +5,8 @@ package io.balsa.spi;
  * need not be kept. The distance between the two is rounded up to eight significant bits, so that a few results more are kept.
  *
  * <p>There are numbers for 70 years of a million commands a second.
+ *
+ * @hidden Internal, not part of the API.
  */
 public final class CommandNumber {
     private static final int MANTISSA_BITS = 8;

@@ -97,6 +97,8 @@ public final class EntryFrame implements Command {
     /**
      * Whether the frame is whole: its length is possible within {@code available} bytes from its offset, and its checksum is
      * right.
+     *
+     * @hidden Internal, not part of the API.
      */
     public boolean isValid(int available, Checksum checksum) {
         return isFramed(available)
@@ -231,7 +233,11 @@ public final class EntryFrame implements Command {
         return "entry " + index() + "@" + term() + " " + type() + " " + length() + " bytes";
     }
 
-    /** Writes frames. Not thread safe. */
+    /**
+     * Writes frames. Not thread safe.
+     *
+     * @hidden Internal, not part of the API.
+     */
     public static final class Writer {
         private final EntryEncoder encoder = new EntryEncoder();
         private final Checksum checksum = new Checksum();

@@ -4,6 +4,8 @@ package io.balsa.spi;
  * Whether a number that was received or read can be. The protocol's numbers only rise, and who takes one over takes over its
  * future too: after a term near the end of its range there is no next one, so a cluster that believed it could never elect a leader
  * again, on no node and after no restart.
+ *
+ * @hidden Internal, not part of the API.
  */
 public final class Plausible {
     /**

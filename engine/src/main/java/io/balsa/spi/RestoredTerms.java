@@ -3,6 +3,8 @@ package io.balsa.spi;
 /**
  * The terms by which those who outlive a cluster tell it from the one that takes its place: it is restored from a backup, or recovered from
  * a survivor, and its log may have the same indices again. Its terms begin so far ahead that no elections explain it.
+ *
+ * @hidden Internal, not part of the API.
  */
 public final class RestoredTerms {
     /** Elections that somebody may miss who listens to the cluster. */

@@ -7,6 +7,8 @@ import java.util.List;
 /**
  * The term of every index, as runs of equal terms. A log of any length has as many runs as it had leaders, so all of them
  * stay in memory and no look-up ever reads the journal. One thread; allocates only when a term's first entry comes.
+ *
+ * @hidden Internal, not part of the API.
  */
 public final class TermRuns {
     private long[] firsts = new long[16];

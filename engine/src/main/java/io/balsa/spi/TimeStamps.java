@@ -6,6 +6,8 @@ package io.balsa.spi;
  * <p>The era is 0 until an operator resets the cluster time, and rises with each reset. So a stamp never falls along the log, even where the
  * time does, and code that keeps the highest stamp need not know about resets. A reset takes effect at the first entry of a higher era. The
  * lowest bit of the era says what that reset does to deadlines.
+ *
+ * @hidden Internal, not part of the API.
  */
 public final class TimeStamps {
     private static final int MILLIS_BITS = 50;

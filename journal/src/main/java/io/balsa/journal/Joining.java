@@ -1,6 +1,10 @@
 package io.balsa.journal;
 
-/** Waits for threads to end, bounded. */
+/**
+ * Waits for threads to end, bounded.
+ *
+ * @hidden Internal, not part of the API.
+ */
 public final class Joining {
     private Joining() {}
 

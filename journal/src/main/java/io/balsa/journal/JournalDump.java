@@ -22,7 +22,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Prints a journal and checks it, or tells what is in it, while no node uses it. Changes no segment. */
+/**
+ * Prints a journal and checks it, or tells what is in it, while no node uses it. Changes no segment.
+ *
+ * @hidden Internal, not part of the API.
+ */
 public final class JournalDump {
     private static final Set<String> ENGINE_NOTES = Set.of("directory", "history", "members", "pledge", "taken-ids");
     private static final int LONGEST_NOTE = 1 << 20;

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a node wrote down, in the order in which it did, as far as its journal still has it: for people who look back. {@link
  * JournalDump#read} begins.
+ *
+ * @hidden Internal, not part of the API.
  */
 public final class JournalHistory {
     /** Is told each thing that the node wrote. */

@@ -3,7 +3,11 @@ package io.balsa.journal;
 import io.balsa.config.ConfigSection;
 import io.balsa.config.SectionReader;
 
-/** Reads {@link JournalConfig}. */
+/**
+ * Reads {@link JournalConfig}.
+ *
+ * @hidden Internal, not part of the API.
+ */
 public final class JournalSection implements ConfigSection<JournalConfig> {
     private static final long MS = 1_000_000;
     private static final long LONGEST_WAIT = 600_000 * MS;

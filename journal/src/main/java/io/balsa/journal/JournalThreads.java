@@ -1,6 +1,10 @@
 package io.balsa.journal;
 
-/** Where the work of a journal runs that must not run on the loop. A simulator puts its own schedule in their place. */
+/**
+ * Where the work of a journal runs that must not run on the loop. A simulator puts its own schedule in their place.
+ *
+ * @hidden Internal, not part of the API.
+ */
 public interface JournalThreads {
     /** Runs one sync step, sooner or later, after each {@link #wake}; called once before anything else. */
     void start(Sync sync);

@@ -15,7 +15,11 @@ import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The journal as a record log over whatever {@link RecordStore}. Everything but the helpers' work is on the loop thread. */
+/**
+ * The journal as a record log over whatever {@link RecordStore}. Everything but the helpers' work is on the loop thread.
+ *
+ * @hidden Internal, not part of the API.
+ */
 public final class RecordJournal implements Journal {
     private static final System.Logger LOG = System.getLogger(RecordJournal.class.getName());
 

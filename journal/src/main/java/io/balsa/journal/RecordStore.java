@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Queue stands behind it in production, memory in tests, a simulated disk in simulation. A store knows nothing of what a
  * record means. Methods belong to the loop unless they say "any thread". Every failure is a {@link
  * io.balsa.spi.JournalException} or an {@link IOException} with a message for users.
+ *
+ * @hidden Internal, not part of the API.
  */
 public interface RecordStore extends AutoCloseable {
     /** Hears what a store does by itself. Called on any thread; returns at once. */

@@ -6,6 +6,8 @@ import org.agrona.DirectBuffer;
  * A segment as it is stored, for one thread to read, damaged or not. What cannot be read at all ends in a {@link
  * io.balsa.spi.JournalException} that names file and offset: nothing here touches a mapped page of a file, for a bad sector
  * under one would end the process.
+ *
+ * @hidden Internal, not part of the API.
  */
 public interface SegmentBytes extends AutoCloseable {
     /** There is no record. */

@@ -10,6 +10,8 @@ import org.agrona.MutableDirectBuffer;
 /**
  * Who hears the messages of the state machine in one process. Now and then there is no room, by chance. Each message names its session and its
  * number, as the state machine counts them.
+ *
+ * @hidden Internal, not part of the API.
  */
 public final class Hearer implements MessageTaker {
     /** Bytes of a message. */

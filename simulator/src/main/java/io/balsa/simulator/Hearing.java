@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks the delivery of messages itself, with a state machine that numbers them, from {@link #begin} on. For the messages of any other state
  * machine see {@link SimClient#messages}.
+ *
+ * @hidden Internal, not part of the API.
  */
 public final class Hearing {
     private final Simulation simulation;

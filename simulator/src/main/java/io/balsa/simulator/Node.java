@@ -349,7 +349,11 @@ public final class Node {
         return process == null ? null : process.loop().status();
     }
 
-    /** The core, to look at; null before it ever started. Its methods that change something are not for tests. */
+    /**
+     * The core, to look at; null before it ever started. Its methods that change something are not for tests.
+     *
+     * @hidden Internal, not part of the API.
+     */
     public @Nullable Raft raft() {
         NodeLoop loop = loop();
         return loop == null ? null : loop.raft();

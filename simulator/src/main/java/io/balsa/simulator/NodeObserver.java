@@ -50,6 +50,7 @@ public interface NodeObserver {
      * Somebody, in the process of a node or in another, is about to hear a message of the state machine.
      *
      * @param number within the session, from 1
+     * @hidden Internal, not part of the API.
      */
     default void onMessage(Hearer hearer, long session, long number) {}
 

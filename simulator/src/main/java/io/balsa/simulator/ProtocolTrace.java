@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes down what the core of every node does, a line of JSON for each turn in which it did anything, so that it can be
  * held against the specification; {@code docs/spec/README.md} describes the lines. A wiped disk is beyond the specification.
+ *
+ * @hidden Internal, not part of the API.
  */
 public final class ProtocolTrace implements StepObserver, NodeObserver {
     private final Consumer<String> lines;

@@ -7,6 +7,8 @@ import java.util.function.LongSupplier;
 /**
  * What an operator does to files and directories outside of the protocol. It can give one simulation several clusters of one name, so the
  * states of nodes are no longer compared by their indexes.
+ *
+ * @hidden Internal, not part of the API.
  */
 public final class Provisioning {
     private final Simulation simulation;

@@ -2,7 +2,11 @@ package io.balsa.simulator;
 
 import java.util.Locale;
 
-/** Simulated time as people read it, and as the story of a run has it. */
+/**
+ * Simulated time as people read it, and as the story of a run has it.
+ *
+ * @hidden Internal, not part of the API.
+ */
 public final class Seconds {
     private static final double SECOND_NS = 1e9;
 

@@ -50,7 +50,11 @@ public final class Simulation implements AutoCloseable {
     private final Story story = new Story(time::nowNs);
     private final Narrator narrator = new Narrator(story);
     private final long tickNs;
-    /** Messages of the state machine to sessions. */
+    /**
+     * Messages of the state machine to sessions.
+     *
+     * @hidden Internal, not part of the API.
+     */
     public final Hearing hearing = new Hearing(this);
 
     private long lastOperationId;

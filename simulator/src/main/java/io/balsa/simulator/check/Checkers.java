@@ -230,6 +230,7 @@ public final class Checkers implements StepObserver, NodeObserver {
         view.applied(command.index());
     }
 
+    /** @hidden Internal, not part of the API. */
     @Override
     public void onMessage(Hearer hearer, long session, long number) {
         for (int i = 0; i < checkers.size(); i++) {

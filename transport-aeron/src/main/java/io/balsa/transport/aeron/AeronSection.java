@@ -9,7 +9,11 @@ import io.balsa.transport.aeron.AeronConfig.DriverMode;
 import io.balsa.transport.aeron.AeronConfig.LinkConfig;
 import io.balsa.transport.aeron.AeronConfig.UdpConfig;
 
-/** Reads {@link AeronConfig}. Found by {@code ServiceLoader}. */
+/**
+ * Reads {@link AeronConfig}. Found by {@code ServiceLoader}.
+ *
+ * @hidden Internal, not part of the API.
+ */
 public final class AeronSection implements ConfigSection<AeronConfig> {
     private static final long US = 1_000;
     private static final long MS = 1_000 * US;
