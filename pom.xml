@@ -23,6 +23,7 @@
     <module>journal</module>
     <module>transport-aeron</module>
     <module>simulator</module>
+    <module>redis</module>
     <module>server</module>
     <module>benchmarks</module>
   </modules>
@@ -116,6 +117,19 @@
         <groupId>io.balsa</groupId>
         <artifactId>balsa-simulator</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>balsa-redis</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <!-- A Redis server over a node in the test's own process. -->
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>balsa-redis</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>io.balsa</groupId>

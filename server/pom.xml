@@ -12,11 +12,11 @@
 
   <artifactId>balsa-server</artifactId>
   <name>Balsa server</name>
-  <description>A replicated key-value store over the Redis protocol.</description>
+  <description>The process that runs the Redis server, its admin port and its command line.</description>
 
   <properties>
     <balsa.module.name>io.balsa.server</balsa.module.name>
-    <balsa.unchecked>KeyValueStoreTest|Ticker</balsa.unchecked>
+    <balsa.unchecked>Ticker</balsa.unchecked>
     <balsa.main.class>io.balsa.server.Main</balsa.main.class>
   </properties>
 
@@ -32,6 +32,10 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-transport-aeron</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-redis</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -58,10 +62,6 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>org.luaj</groupId>
-      <artifactId>luaj-jse</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
@@ -77,6 +77,12 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-engine</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-redis</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -17,7 +17,7 @@ class ManualTest {
     private static final Existing EXISTING = new Existing();
 
     private static final Pattern FILE =
-            Pattern.compile("(docs|engine|journal|transport-aeron|simulator|server|benchmarks)/[\\w./-]+"
+            Pattern.compile("(docs|engine|journal|transport-aeron|simulator|redis|server|benchmarks)/[\\w./-]+"
                     + "|[a-z][\\w./-]*\\.(md|conf|xml|args|java|tla)");
     private static final Pattern CODE = Pattern.compile("[A-Z][A-Z0-9]*[a-z]\\w*(\\.\\w+)?");
     private static final Pattern KEY =

@@ -40,7 +40,7 @@ class ModulesTest {
         "io.balsa.journal.., net.openhft..",
         "io.balsa.transport.., io.aeron..",
         "io.balsa.server.., org.slf4j..",
-        "io.balsa.server.script.., org.luaj.."
+        "io.balsa.redis.script.., org.luaj.."
     })
     void oneModuleSeesEachLibrary(String module, String library) {
         noClasses()
@@ -54,15 +54,35 @@ class ModulesTest {
     }
 
     @Test
-    void engineSeesNoOtherModule() {
+    void redisSeesOnlyTheEngine() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(
-                        "io.balsa.journal..", "io.balsa.transport..", "io.balsa.simulator..", "io.balsa.server..")
+                .resideInAPackage("io.balsa.redis..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(
                         "io.balsa.journal..", "io.balsa.transport..", "io.balsa.simulator..", "io.balsa.server..")
+                .check(ALL);
+    }
+
+    @Test
+    void engineSeesNoOtherModule() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(
+                        "io.balsa.journal..",
+                        "io.balsa.transport..",
+                        "io.balsa.simulator..",
+                        "io.balsa.redis..",
+                        "io.balsa.server..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(
+                        "io.balsa.journal..",
+                        "io.balsa.transport..",
+                        "io.balsa.simulator..",
+                        "io.balsa.redis..",
+                        "io.balsa.server..")
                 .allowEmptyShould(true)
                 .check(ALL);
     }

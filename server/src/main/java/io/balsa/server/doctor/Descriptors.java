@@ -2,7 +2,7 @@ package io.balsa.server.doctor;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.balsa.config.BalsaConfig;
-import io.balsa.server.redis.ServerConfig;
+import io.balsa.redis.ServerConfig;
 import java.lang.management.ManagementFactory;
 
 /** How many files and sockets a process may have open. */

@@ -1,9 +1,9 @@
 package io.balsa.server.doctor;
 
 import io.balsa.config.BalsaConfig;
+import io.balsa.redis.ServerConfig;
 import io.balsa.server.cluster.Inquiry;
 import io.balsa.server.cluster.NodeInfo;
-import io.balsa.server.redis.ServerConfig;
 import io.balsa.server.survey.ClusterReport;
 import io.balsa.server.survey.MemberReport;
 import io.balsa.server.survey.Survey;

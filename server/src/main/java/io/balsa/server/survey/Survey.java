@@ -2,9 +2,9 @@ package io.balsa.server.survey;
 
 import io.balsa.api.Member;
 import io.balsa.config.BalsaConfig;
+import io.balsa.redis.ServerConfig;
 import io.balsa.server.cluster.Inquiry;
 import io.balsa.server.cluster.NodeInfo;
-import io.balsa.server.redis.ServerConfig;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.balsa.server.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.server.LoggedLines;
+import io.balsa.redis.LoggedLines;
 import io.balsa.server.admin.HttpPort.Answer;
 import java.io.IOException;
 import java.net.InetAddress;

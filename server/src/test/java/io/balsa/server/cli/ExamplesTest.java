@@ -3,7 +3,7 @@ package io.balsa.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.BalsaConfig;
-import io.balsa.server.redis.ServerConfig;
+import io.balsa.redis.ServerConfig;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;

@@ -3,7 +3,9 @@ package io.balsa.server.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.redis.Served;
 import io.balsa.server.SaysWhySkipped;
+import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;
@@ -31,7 +33,7 @@ class NodeClientsTest {
     @ValueSource(strings = {"redis", "ioredis"})
     void goesOnWhenItsNodeComesBack(String library) throws Exception {
         assumeInstalled(library);
-        try (Served served = new Served()) {
+        try (Served served = Served.onPort(FreePorts.tcp(1).getFirst())) {
             Process process = node(Redirect.INHERIT, "client.js", library, Integer.toString(served.port()));
             try (BufferedReader output = process.inputReader()) {
                 assertThat(output.readLine()).isEqualTo("connected OK v 1 OK");

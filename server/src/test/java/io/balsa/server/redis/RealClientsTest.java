@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.redis.Served;
 import io.balsa.server.SaysWhySkipped;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
@@ -172,8 +173,7 @@ class RealClientsTest {
             assertThat(scan.getResult()).containsExactlyInAnyOrder("a", "k");
             assertThat(jedis.configGet("save")).containsEntry("save", "");
             assertThat(jedis.info("raft")).contains("role:leader");
-            assertThat(jedis.commandCount())
-                    .isEqualTo(CommandTable.all().specs().size());
+            assertThat(jedis.commandCount()).isEqualTo(Served.commandCount());
             useExpiry(jedis);
             assertThatThrownBy(() -> jedis.incr("k"))
                     .isInstanceOf(JedisDataException.class)

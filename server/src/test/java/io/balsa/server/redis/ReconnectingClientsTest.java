@@ -3,6 +3,8 @@ package io.balsa.server.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.redis.Served;
+import io.balsa.server.cluster.FreePorts;
 import io.lettuce.core.ReadFrom;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;
@@ -29,7 +31,7 @@ class ReconnectingClientsTest {
 
     @BeforeEach
     void open() throws IOException {
-        served = new Served();
+        served = Served.onPort(FreePorts.tcp(1).getFirst());
     }
 
     @AfterEach

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.redis.Served;
+import io.balsa.redis.resp.ReplyWriter;
 import io.balsa.server.cluster.FreePorts;
-import io.balsa.server.resp.ReplyWriter;
 import java.io.BufferedInputStream;
 import java.io.File;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-/** Tests of the Redis server over a node in this process and real sockets. */
+/** Tests of the Redis server that need other processes or reserved ports. */
 @NullMarked
 package io.balsa.server.redis;
 

@@ -1,0 +1,110 @@
+package io.balsa.redis;
+
+import io.balsa.api.OutcomeHandler;
+import io.balsa.api.Reason;
+import io.balsa.redis.store.RequestEncoder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request to the store whose answer the asking thread waits for, a virtual one; the node answers each within a bounded time.
+ * For what takes several requests, or is nobody's reply.
+ */
+final class Question implements OutcomeHandler {
+    private static final byte[] NONE = {};
+
+    private final Thread asker = Thread.currentThread();
+    private byte[] answer = NONE;
+    private @Nullable Reason reason;
+    private boolean unknown;
+    private long index;
+    private final Consumer<@Nullable Reason> then;
+    private volatile boolean done;
+
+    private Question(Consumer<@Nullable Reason> then) {
+        this.then = then;
+    }
+
+    /** Asks without the log. */
+    static Question query(Replicated replicated, RequestEncoder request) {
+        return query(replicated, request, reason -> {});
+    }
+
+    /** Asks without the log. @param then called with the {@link #reason} where the outcome is told, which is the node's loop */
+    static Question query(Replicated replicated, RequestEncoder request, Consumer<@Nullable Reason> then) {
+        Question question = new Question(then);
+        question.await(replicated.query(request.buffer(), 0, request.length(), 0, question));
+        return question;
+    }
+
+    /** Submits to the log. */
+    static Question submit(Replicated replicated, RequestEncoder request) {
+        Question question = new Question(reason -> {});
+        question.await(replicated.submit(request.buffer(), 0, request.length(), 0, question));
+        return question;
+    }
+
+    /** What the store answered; empty when there is a {@link #reason}. */
+    byte[] answer() {
+        return answer;
+    }
+
+    /** Why there is no answer; null when there is one. */
+    @Nullable
+    Reason reason() {
+        return reason;
+    }
+
+    /** Whether nobody can say if what was submitted was applied. */
+    boolean isUnknown() {
+        return unknown;
+    }
+
+    /** At which it was applied. */
+    long index() {
+        return index;
+    }
+
+    @Override
+    public void onApplied(long correlationId, long at, DirectBuffer result, int offset, int length) {
+        index = at;
+        byte[] copy = new byte[length];
+        result.getBytes(offset, copy);
+        answer = copy;
+        finish();
+    }
+
+    @Override
+    public void onNotAppended(long correlationId, Reason why) {
+        reason = why;
+        finish();
+    }
+
+    @Override
+    public void onUnknown(long correlationId, Reason why) {
+        unknown = true;
+        reason = why;
+        finish();
+    }
+
+    private void finish() {
+        try {
+            then.accept(reason);
+        } finally {
+            done = true;
+            LockSupport.unpark(asker);
+        }
+    }
+
+    private void await(boolean isTaken) {
+        if (!isTaken) {
+            reason = Reason.BUSY;
+            return;
+        }
+        while (!done) {
+            LockSupport.park(this);
+        }
+    }
+}

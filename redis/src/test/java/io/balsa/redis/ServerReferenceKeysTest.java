@@ -1,0 +1,5 @@
+package io.balsa.redis;
+
+import io.balsa.config.ReferenceKeys;
+
+class ServerReferenceKeysTest extends ReferenceKeys {}

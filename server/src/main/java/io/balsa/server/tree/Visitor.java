@@ -1,8 +1,0 @@
-package io.balsa.server.tree;
-
-/** Sees elements in turn. */
-@FunctionalInterface
-public interface Visitor<E> {
-    /** @return whether to go on */
-    boolean visit(E element, long order);
-}

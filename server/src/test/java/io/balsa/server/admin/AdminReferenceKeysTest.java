@@ -1,0 +1,5 @@
+package io.balsa.server.admin;
+
+import io.balsa.config.ReferenceKeys;
+
+class AdminReferenceKeysTest extends ReferenceKeys {}
