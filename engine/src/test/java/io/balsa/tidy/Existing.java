@@ -2,21 +2,24 @@ package io.balsa.tidy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What a page may name, because the repository has it. */
 final class Existing {
-    private static final Pattern WORD = Pattern.compile("[A-Za-z]\\w*(\\.(md|html))?");
+    private static final Pattern WRITTEN_FILE = Pattern.compile("[\"/](\\w+\\.(md|html))\"");
+    private static final Pattern TLA_DEFINITION = Pattern.compile("(?m)(?:^|MODULE )(\\w+)(?:\\(.*\\))? *(?:==|----)");
+    private static final Pattern SCHEMA_DEFINITION =
+            Pattern.compile("<(?:sbe:message|composite|enum|set) name=\"(\\w+)\"");
     private static final Pattern OPTION = Pattern.compile("(?<!\\S)--?[A-Za-z][a-z-]*");
 
-    private final Set<String> words = new HashSet<>();
+    private final Declarations declarations = new Declarations(SourceFile.parse(Repository.javaSources()));
+    private final Set<String> definitions = new HashSet<>();
+    private final Set<String> writtenFiles = new HashSet<>();
     private final List<Path> files;
     private final Set<String> released;
     private final String launcher = Repository.read(Repository.ROOT.resolve("balsa"));
@@ -31,15 +34,13 @@ final class Existing {
                 .toList();
         released = Set.copyOf(
                 Repository.read(docs.resolve("released-names.txt")).lines().toList());
-        Stream.concat(Repository.javaSources().stream(), Repository.filesUnder(docs, ".tla").stream())
-                .forEach(this::addWords);
+        Repository.javaSources().forEach(source -> addAll(WRITTEN_FILE, source, writtenFiles));
+        Repository.filesUnder(docs, ".tla").forEach(spec -> addAll(TLA_DEFINITION, spec, definitions));
+        addAll(SCHEMA_DEFINITION, Repository.ROOT.resolve("engine/src/main/sbe/balsa.xml"), definitions);
     }
 
-    private void addWords(Path source) {
-        Matcher word = WORD.matcher(Repository.read(source));
-        while (word.find()) {
-            words.add(word.group());
-        }
+    private static void addAll(Pattern pattern, Path file, Set<String> names) {
+        pattern.matcher(Repository.read(file)).results().forEach(found -> names.add(found.group(1)));
     }
 
     /** A file or folder, named from the root, from the page, or by its name; or one that a program writes. */
@@ -47,19 +48,19 @@ final class Existing {
         return Files.exists(Repository.ROOT.resolve(name.replaceFirst("NAME\\..*", "")))
                 || Files.exists(page.file().resolveSibling(name))
                 || files.stream().anyMatch(file -> file.endsWith(Path.of(name).getFileName()))
-                || words.contains(name);
+                || writtenFiles.contains(name);
     }
 
-    /** A class, or a class and its member: {@code Follower.take}. Where a class of that name has a file, the member stands in it. */
-    boolean isCode(String name) {
-        String[] parts = name.split("\\.");
-        List<Path> declaring =
-                files.stream().filter(file -> file.endsWith(parts[0] + ".java")).toList();
-        return Arrays.stream(parts).allMatch(words::contains)
-                && (declaring.isEmpty()
-                        || declaring.stream()
-                                .map(Repository::read)
-                                .anyMatch(source -> source.contains(parts[parts.length - 1])));
+    /**
+     * A type or a member that the sources or the page's own examples declare, or a name that the wire schema or a TLA+ specification
+     * defines.
+     */
+    boolean isCode(Page page, String name) {
+        return declarations.hasTypeOrMember(name) || definitions.contains(name) || page.declares(name);
+    }
+
+    boolean isPackage(String name) {
+        return declarations.hasPackage(name);
     }
 
     /** A configuration key or a section, with or without the beginning that a page leaves out. */

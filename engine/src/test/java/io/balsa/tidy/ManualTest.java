@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -16,12 +17,16 @@ class ManualTest {
     private static final List<Page> PAGES = Page.all();
     private static final Existing EXISTING = new Existing();
 
-    private static final Pattern FILE =
-            Pattern.compile("(docs|engine|journal|transport-aeron|simulator|redis|server|benchmarks)/[\\w./-]+"
+    private static final Pattern FILE = Pattern.compile(
+            "(docs|engine|journal|transport-aeron|simulator|visualizer|redis|server|examples|benchmarks)/[\\w./-]+"
                     + "|[a-z][\\w./-]*\\.(md|conf|xml|args|java|tla)");
-    private static final Pattern CODE = Pattern.compile("[A-Z][A-Z0-9]*[a-z]\\w*(\\.\\w+)?");
+    private static final Pattern CODE = Pattern.compile("([a-z]\\w*\\.)*[A-Z][A-Z0-9]*[a-z]\\w*([.#]\\w+)*");
+    private static final Pattern PACKAGE = Pattern.compile("(io\\.balsa|internal(?=\\.))(\\.[a-z]\\w*)*");
     private static final Pattern KEY =
             Pattern.compile("(balsa|cluster|raft|limits|loop|journal|transport|driver|udp|links|server)(\\.[a-z-]+)+");
+
+    /** Names that look like classes but belong to systemd or to the simulator's reports. */
+    private static final Set<String> NOT_JAVA = Set.of("LimitNOFILE", "LimitMEMLOCK", "RemoveIPC", "Determinism");
 
     @Test
     void everyLinkLeadsToAPageAndASection() {
@@ -35,8 +40,43 @@ class ManualTest {
 
     @Test
     void everyClassAndMemberExists() {
-        assertThat(missing(codesLike(CODE), (page, name) -> EXISTING.isCode(name)))
-                .isEmpty();
+        assertThat(unknownCode(PAGES)).isEmpty();
+    }
+
+    @Test
+    void everyPackageExists() {
+        assertThat(unknownPackages(PAGES)).isEmpty();
+    }
+
+    @Test
+    void aStaleClassOrMemberOnAPageIsReported() {
+        Page page = page("""
+            `RaftNode`, `io.balsa.RaftNode`, `api.StateMachine#apply`, `Duration.ofMillis(1)`, `AppendEntries`, `Mine.size()`
+            `core.RaftNode`, `io.balsa.core.RaftNode`, `RaftNode.Builder.leader()`, `Whoever`, `Mine.length()`
+            ```java
+            record Mine(int size) {}
+            ```
+            """);
+        assertThat(unknownCode(List.of(page)))
+                .containsExactly(
+                        "a.md: core.RaftNode",
+                        "a.md: io.balsa.core.RaftNode",
+                        "a.md: RaftNode.Builder.leader",
+                        "a.md: Whoever",
+                        "a.md: Mine.length");
+    }
+
+    @Test
+    void aStalePackageOnAPageIsReported() {
+        Page page = page("""
+            `io.balsa.api`, `internal.runtime`, `io.balsa.runtime`, `internal.api`
+
+            | package | job |
+            |---|---|
+            | `spi`, `ports` | `other` |
+            """);
+        assertThat(unknownPackages(List.of(page)))
+                .containsExactly("a.md: io.balsa.runtime", "a.md: internal.api", "a.md: ports");
     }
 
     @Test
@@ -60,6 +100,25 @@ class ManualTest {
         assertThat(PAGES.stream().skip(1).map(Page::file)).isSubsetOf(linked);
     }
 
+    private static Page page(String text) {
+        return new Page(Repository.ROOT.resolve("a.md"), text);
+    }
+
+    private static List<String> unknownCode(List<Page> pages) {
+        return missing(
+                pages,
+                codesLike(CODE),
+                (page, name) -> NOT_JAVA.contains(name) || EXISTING.isCode(page, name.replace('#', '.'))
+                        || (name.matches(".*\\.(java|tla|cfg)") && EXISTING.isFile(page, name)));
+    }
+
+    private static List<String> unknownPackages(List<Page> pages) {
+        return missing(
+                pages,
+                page -> Stream.concat(codesLike(PACKAGE).apply(page), page.listedPackages()),
+                (page, name) -> EXISTING.isPackage(name));
+    }
+
     private static Function<Page, Stream<String>> codesLike(Pattern pattern) {
         return page -> page.codes()
                 .map(code -> code.replaceFirst("( = |\\().*", ""))
@@ -67,8 +126,14 @@ class ManualTest {
     }
 
     private static List<String> missing(Function<Page, Stream<String>> names, BiPredicate<Page, String> exists) {
-        return PAGES.stream()
+        return missing(PAGES, names, exists);
+    }
+
+    private static List<String> missing(
+            List<Page> pages, Function<Page, Stream<String>> names, BiPredicate<Page, String> exists) {
+        return pages.stream()
                 .flatMap(page -> names.apply(page)
+                        .distinct()
                         .filter(name -> !exists.test(page, name))
                         .map(name -> page + ": " + name))
                 .toList();

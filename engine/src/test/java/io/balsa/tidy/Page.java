@@ -14,6 +14,8 @@ record Page(Path file, String text) {
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
     private static final Pattern COMMAND = Pattern.compile("\\./balsa( [^`\n#|]*)");
+    private static final Pattern PACKAGE_TABLE = Pattern.compile("(?m)^\\| *package *\\|.*\n((?:\\|.*\n?)+)");
+    private static final Pattern FIRST_CELL = Pattern.compile("(?m)^\\|([^|\n]*)");
 
     static List<Page> all() {
         Path docs = Repository.ROOT.resolve("docs");
@@ -27,6 +29,25 @@ record Page(Path file, String text) {
     /** What stands between single backticks. */
     Stream<String> codes() {
         return find(CODE, FENCED.matcher(text).replaceAll(""));
+    }
+
+    /** The names in the first column of tables that have the heading "package" there. */
+    Stream<String> listedPackages() {
+        return find(PACKAGE_TABLE, text).flatMap(rows -> find(FIRST_CELL, rows)).flatMap(cell -> find(CODE, cell));
+    }
+
+    /** Whether an example on this page declares or imports that type, and has the member if the name includes one. */
+    boolean declares(String name) {
+        String[] parts = name.split("\\.");
+        Pattern type = Pattern.compile("\\b((class|interface|record|enum) |import [\\w.]+\\.)" + parts[0] + "\\b");
+        return FENCED.matcher(text)
+                .results()
+                .map(MatchResult::group)
+                .filter(type.asPredicate())
+                .anyMatch(example -> Stream.of(parts)
+                        .allMatch(part -> Pattern.compile("\\b" + part + "\\b")
+                                .matcher(example)
+                                .find()));
     }
 
     /** Where links lead, but for those out of the repository. */
