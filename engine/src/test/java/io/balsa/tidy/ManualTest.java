@@ -108,7 +108,8 @@ class ManualTest {
         return missing(
                 pages,
                 codesLike(CODE),
-                (page, name) -> NOT_JAVA.contains(name) || EXISTING.isCode(page, name.replace('#', '.'))
+                (page, name) -> NOT_JAVA.contains(name)
+                        || EXISTING.isCode(page, name.replace('#', '.'))
                         || (name.matches(".*\\.(java|tla|cfg)") && EXISTING.isFile(page, name)));
     }
 

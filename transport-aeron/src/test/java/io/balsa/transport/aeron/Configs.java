@@ -15,6 +15,11 @@ final class Configs {
         return with(DriverMode.EMBEDDED, "");
     }
 
+    /** Like {@link #fast}, but no link times out during a test: whatever a test then sees was not caused by the liveness timeout. */
+    static AeronConfig withoutLivenessTimeout() {
+        return with(DriverMode.EMBEDDED, "", MIB, TimeUnit.HOURS.toNanos(1));
+    }
+
     static AeronConfig with(DriverMode mode, String directory) {
         return with(mode, directory, MIB, TimeUnit.SECONDS.toNanos(1));
     }

@@ -62,8 +62,8 @@ class LifetimeTest {
     }
 
     @Test
-    void theOtherEndsLearnOfACloseAtOnce() {
-        try (AeronFixture fixture = new AeronFixture(Configs.fast())) {
+    void theOtherEndsLearnOfACloseBeforeTheLivenessTimeout() {
+        try (AeronFixture fixture = new AeronFixture(Configs.withoutLivenessTimeout())) {
             Transport one = fixture.open(1);
             Transport two = fixture.open(2);
             one.connect(fixture.membership());
@@ -72,11 +72,10 @@ class LifetimeTest {
             client.connect(fixture.membership().find(1).address());
             Turns.until(() ->
                     Turns.turn(one, client) && Turns.turn(two, client) && client.isConnected() && Turns.send(two, 1));
-            long closedAtNs = System.nanoTime();
             one.close();
             Turns.until(() -> Turns.turn(two, client) && !client.isConnected() && !Turns.send(two, 1));
-            assertThat(System.nanoTime() - closedAtNs)
-                    .isLessThan(Configs.fast().links().livenessTimeoutNs() / 2);
+            assertThat(client.isConnected()).isFalse();
+            assertThat(Turns.send(two, 1)).isFalse();
         }
     }
 
