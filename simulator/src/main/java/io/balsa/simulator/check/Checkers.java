@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * Watches a simulation and throws a {@link Violation}, out of whatever moved time, as soon as something is so that must never
- * be. Each checker looks after one invariant of {@code docs/protocol.md}; see the package.
+ * be. Each checker looks after one invariant of {@code docs/invariants.md}; see the package.
  */
 public final class Checkers implements StepObserver, NodeObserver {
     private static final List<Function<ClusterView, Checker>> ALL = List.of(
