@@ -23,6 +23,7 @@
     <module>journal</module>
     <module>transport-aeron</module>
     <module>simulator</module>
+    <module>visualizer</module>
     <module>redis</module>
     <module>server</module>
     <module>benchmarks</module>
@@ -116,6 +117,11 @@
       <dependency>
         <groupId>io.balsa</groupId>
         <artifactId>balsa-simulator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>balsa-visualizer</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -56,7 +56,8 @@ record Ban(Predicate<SourceFile> where, String name, String instead) {
     }
 
     private static boolean isLibrary(SourceFile source) {
-        boolean isCommandLine = source.packageName().endsWith(".cli");
+        boolean isCommandLine =
+                source.packageName().endsWith(".cli") || source.packageName().equals("io.balsa.visualizer");
         return !isCommandLine
                 && !source.module().equals("server")
                 && !source.module().equals("benchmarks");

@@ -74,8 +74,7 @@ class ImportsTest {
         // is to run, and a future of the engine is completed by the only thread.
         noClasses()
                 .that()
-                .resideOutsideOfPackages(
-                        "io.balsa.simulator.cli", "io.balsa.simulator.history", "io.balsa.simulator.web")
+                .resideOutsideOfPackages("io.balsa.simulator.cli", "io.balsa.simulator.history")
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("java.util.random..", "java.util.concurrent..")
                         .and(not(type(Executor.class)))

@@ -8,7 +8,7 @@ import io.balsa.benchmarks.load.LoadCommand;
 import io.balsa.benchmarks.rows.RowsCommand;
 import io.balsa.server.cli.BalsaCommand;
 import io.balsa.simulator.cli.Simulate;
-import io.balsa.simulator.cli.Visualize;
+import io.balsa.visualizer.Visualize;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

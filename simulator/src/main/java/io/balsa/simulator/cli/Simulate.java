@@ -92,7 +92,7 @@ public final class Simulate {
         if (result.failure() != null) {
             tellFailure(result.failure());
             out.println("to watch it: " + watching(plan));
-            out.println("or, while ./balsa visualize runs, open " + Visualize.usualLink(plan.toString()));
+            out.println("or, while ./balsa visualize runs, open " + VisualizerLink.of(plan.toString()));
             return FAILED;
         }
         if (result.tally().undecided() > 0) {
@@ -128,7 +128,7 @@ public final class Simulate {
                 + failed.plan().seed() + (options.nodes() == 0 ? "" : " --nodes " + options.nodes()));
         out.println("to see the smallest:  ./balsa simulate --plan '" + smallest + "'");
         out.println("to watch it:          " + watching(smallest));
-        out.println("or, while ./balsa visualize runs, open " + Visualize.usualLink(smallest.toString()));
+        out.println("or, while ./balsa visualize runs, open " + VisualizerLink.of(smallest.toString()));
         return FAILED;
     }
 

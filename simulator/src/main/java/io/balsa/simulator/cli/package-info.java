@@ -1,6 +1,6 @@
 /**
- * The commands {@code balsa simulate}, which draws and runs many plans on all cores or tells one as a story, and {@code balsa
- * visualize}. Nothing else of the simulator may import it. Each run is on one thread.
+ * The command {@code balsa simulate}, which runs many plans on all cores or prints the events of one, and what {@code balsa visualize}
+ * shares with it. Nothing else in the simulator may import it. Each run is on one thread.
  */
 @NullMarked
 package io.balsa.simulator.cli;

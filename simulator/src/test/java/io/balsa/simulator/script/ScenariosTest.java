@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -20,10 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each scenario prints what its file says. With {@code -Dbalsa.rewrite=true} the files are made to say what is printed. */
 class ScenariosTest {
-    /** The lessons of {@code balsa visualize} are scenarios too. */
-    private static final List<Path> DIRECTORIES =
-            List.of(Path.of("src/test/resources/scenarios"), Path.of("src/main/resources/io/balsa/simulator/lessons"));
-
+    private static final Path DIRECTORY = Path.of("src/test/resources/scenarios");
     private static final Path DOCUMENT = Path.of("../docs/testing.md");
     private static final Map<String, String> SAMPLES = Map.ofEntries(
             Map.entry("NAME", "old"),
@@ -54,11 +50,9 @@ class ScenariosTest {
 
     @TestFactory
     Stream<DynamicTest> everyScenarioPrintsWhatItSays() throws IOException {
-        List<Path> found = new ArrayList<>();
-        for (Path directory : DIRECTORIES) {
-            try (Stream<Path> files = Files.list(directory)) {
-                files.sorted().forEach(found::add);
-            }
+        List<Path> found;
+        try (Stream<Path> files = Files.list(DIRECTORY)) {
+            found = files.sorted().toList();
         }
         return found.stream()
                 .map(file -> DynamicTest.dynamicTest(file.getFileName().toString(), () -> play(file)));

@@ -1,5 +1,0 @@
-/** Serves the page on which people watch runs. Requests come on threads of their own; each film is made by one. */
-@NullMarked
-package io.balsa.simulator.web;
-
-import org.jspecify.annotations.NullMarked;

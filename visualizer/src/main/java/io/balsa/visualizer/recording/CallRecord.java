@@ -1,0 +1,63 @@
+package io.balsa.visualizer.recording;
+
+import io.balsa.api.Outcome;
+import io.balsa.api.Reason;
+import io.balsa.simulator.Operation;
+import io.balsa.simulator.Registers;
+import io.balsa.simulator.trace.JsonLine;
+import java.util.Locale;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** A call of a client, and what the client was told. */
+final class CallRecord {
+    private CallRecord() {}
+
+    /** {@code state}: a word for how it looks; {@code told}: what the client learned. */
+    static String of(Operation operation) {
+        return new JsonLine()
+                .add("id", operation.id())
+                .add("node", operation.nodeId())
+                .addText("asks", asks(operation))
+                .add("state", state(operation))
+                .addText("told", told(operation))
+                .end();
+    }
+
+    private static String asks(Operation operation) {
+        byte[] payload = operation.payload();
+        if (operation.kind() == Operation.Kind.QUERY) {
+            return "read";
+        }
+        return Registers.inWords(new UnsafeBuffer(payload), 0, payload.length);
+    }
+
+    private static String state(Operation operation) {
+        if (operation.isOpen()) {
+            return "open";
+        }
+        return switch (operation.outcome()) {
+            case Outcome.Applied applied -> "applied";
+            case Outcome.NotAppended refused -> "refused";
+            case Outcome.Unknown unknown -> "unknown";
+            case null -> "unknown";
+        };
+    }
+
+    private static String told(Operation operation) {
+        return switch (operation.outcome()) {
+            case Outcome.Applied applied when operation.kind() == Operation.Kind.QUERY -> valueOf(applied.result());
+            case Outcome.Applied applied -> "applied at index " + applied.index();
+            case Outcome.NotAppended refused -> "certainly not applied: " + inWords(refused.reason());
+            case Outcome.Unknown unknown -> "unknown: " + inWords(unknown.reason());
+            case null -> operation.isOpen() ? "" : "nobody is there to be told";
+        };
+    }
+
+    private static String inWords(Reason reason) {
+        return reason.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+
+    private static String valueOf(byte[] answer) {
+        return answer.length == Registers.ANSWER_LENGTH ? "it is " + Registers.value(answer) : "answered";
+    }
+}

@@ -1,0 +1,182 @@
+package io.balsa.visualizer.recording;
+
+import io.balsa.simulator.Simulation;
+import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.run.Result;
+import io.balsa.simulator.run.Run;
+import io.balsa.simulator.script.Scenario;
+import io.balsa.simulator.script.Spectator;
+import io.balsa.simulator.trace.JsonLine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Plays a run and records it. A run is a text: a scenario, or a plan of the nemesis. Equal texts give equal films, so a text that goes
+ * on gives a film that begins with the same events.
+ */
+public final class Film {
+    /** More than minutes of a busy cluster; a browser still holds them. */
+    private static final int MOST_EVENTS = 200_000;
+
+    private static final String PLAN = "seed=";
+    /** What is done to a cluster and changes no node at once: the story would not say why things go on as they do. */
+    private static final Set<String> TOLD = Set.of(
+            "cut",
+            "isolate",
+            "partition",
+            "heal",
+            "hold",
+            "release",
+            "drop",
+            "deliver",
+            "duplicate",
+            "change",
+            "add-learner",
+            "promote",
+            "transfer",
+            "readmit",
+            "load",
+            "fill",
+            "empty",
+            "stall",
+            "slow",
+            "slow-reads",
+            "fail",
+            "failed-sync",
+            "corrupt",
+            "lose-sector",
+            "misdirect-sector",
+            "damage-snapshot",
+            "backup",
+            "restore",
+            "skew",
+            "leap",
+            "jump",
+            "drift");
+
+    private static final long US = 1_000;
+    private static final long SECOND_US = 1_000_000;
+    private static final String PLACE = "line";
+
+    private final List<String> lines = new ArrayList<>();
+    private final Reel reel;
+    private final Recorder recorder;
+    private String error = "";
+    private int eventsBefore;
+
+    private Film(@Nullable Question question, int mostEvents) {
+        reel = new Reel(mostEvents);
+        recorder = new Recorder(question, reel);
+    }
+
+    /**
+     * The film of a run as a JSON object: its lines, its events, the number of the first of them, how long it is, and what ended it
+     * early. Of a plan that has too many events the last are there.
+     *
+     * @param from number of the first event that is wanted, from 0
+     */
+    public static String of(String run, int from) {
+        return of(run, from, MOST_EVENTS);
+    }
+
+    static String of(String run, int from, int mostEvents) {
+        Film film = new Film(null, mostEvents);
+        film.play(run);
+        return film.toJson(from);
+    }
+
+    /**
+     * Answers a question about a moment of a run.
+     *
+     * @param run   the text of the run
+     * @param event number of the event after which it is asked, from 0, also where a film lacks the first ones
+     * @param what  {@code node 3}, {@code entry 3 17} of node and index, or {@code message 34}
+     * @return a sentence or two
+     * @throws IllegalArgumentException when that is no question
+     */
+    public static String why(String run, int event, String what) {
+        Question question = new Question(event, what);
+        new Film(question, MOST_EVENTS).play(run);
+        String answer = question.answer();
+        return answer.substring(0, 1).toUpperCase(Locale.ROOT) + answer.substring(1);
+    }
+
+    private void play(String run) {
+        try {
+            if (run.stripLeading().startsWith(PLAN)) {
+                playPlan(run.strip());
+            } else {
+                Scenario.play(PLACE, run, new Audience());
+            }
+            recorder.flush();
+            if (reel.count() == 0) {
+                error = "there is nothing to see: a run begins with the command cluster, or is a plan";
+            }
+        } catch (FilmTooLongException | IllegalArgumentException | AssertionError e) {
+            error = String.valueOf(e.getMessage());
+        }
+    }
+
+    private void playPlan(String text) {
+        Plan plan = Plan.parse(text);
+        plan.check();
+        reel.keepEnd();
+        Result result = Run.told(plan, false, line -> {}, recorder::begin);
+        if (result.failure() != null) {
+            String reason = result.failure().text();
+            error = reason.startsWith(result.failure().kind())
+                    ? reason
+                    : result.failure().kind() + ": " + reason;
+        }
+    }
+
+    private final class Audience implements Spectator {
+        @Override
+        public void onCluster(Simulation simulation) {
+            recorder.begin(simulation);
+        }
+
+        @Override
+        public void onLine(Line line) {
+            if (TOLD.contains(line.text().split(" ")[0])) {
+                recorder.say("--- " + line.text());
+            }
+            recorder.onCommand();
+            int firstEvent = eventsBefore;
+            eventsBefore = reel.count();
+            lines.add(new JsonLine()
+                    .add("line", line.number())
+                    .add("event", firstEvent)
+                    .addText("text", line.text())
+                    .addRaw("from", seconds(recorder.beganNs() + line.fromNs()))
+                    .addRaw("to", seconds(recorder.beganNs() + line.toNs()))
+                    .addRaw("said", texts(line.printed()))
+                    .end());
+        }
+    }
+
+    private String toJson(int from) {
+        List<String> events = reel.events();
+        List<String> wanted = events.subList(Math.clamp(from, 0, events.size()), events.size());
+        return new JsonLine()
+                .addRaw("lines", "[" + String.join(",\n", lines) + "]")
+                .addRaw("events", "[" + String.join(",\n", wanted) + "]")
+                .add("first", reel.first())
+                .addRaw("end", seconds(recorder.nowNs()))
+                .addText("error", error)
+                .end();
+    }
+
+    /** A number of JSON, to the microsecond. */
+    static String seconds(long ns) {
+        String micros = String.valueOf(SECOND_US + ns / US % SECOND_US);
+        return ns / US / SECOND_US + "." + micros.substring(1);
+    }
+
+    static String texts(List<String> texts) {
+        return texts.stream().map(JsonLine::quote).toList().toString();
+    }
+}

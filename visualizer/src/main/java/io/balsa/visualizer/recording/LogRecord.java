@@ -1,0 +1,76 @@
+package io.balsa.visualizer.recording;
+
+import io.balsa.simulator.trace.JsonLine;
+import io.balsa.spi.EntryFrame;
+import io.balsa.spi.Recovered;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** The log of a node as its journal has it, and what of it changed. */
+final class LogRecord {
+    private static final int MOST_ENTRIES = 500;
+
+    private final int node;
+    /** What its disk ever held: after a lost truncation an old entry is there again. */
+    private final Map<String, String> words = new TreeMap<>();
+
+    /** Term by index. */
+    private final NavigableMap<Long, Long> terms = new TreeMap<>();
+
+    LogRecord(int node) {
+        this.node = node;
+    }
+
+    void append(Moment moment, EntryFrame entry) {
+        add(moment, entry.index(), entry.term(), EntryWords.ofRegisters(entry));
+    }
+
+    private void add(Moment moment, long index, long term, String text) {
+        terms.put(index, term);
+        words.put(index + "@" + term, text);
+        moment.log(node, "[" + index + "," + term + "," + JsonLine.quote(text) + "]");
+    }
+
+    /** As many of the newest entries as a page keeps. */
+    void tellAll(Moment all) {
+        List<Long> newest = new ArrayList<>(
+                terms.descendingKeySet().stream().limit(MOST_ENTRIES).toList());
+        for (long index : newest.reversed()) {
+            long term = terms.getOrDefault(index, 0L);
+            add(all, index, term, words.getOrDefault(index + "@" + term, "?"));
+        }
+    }
+
+    void cutFrom(Moment moment, long index) {
+        if (!terms.tailMap(index, true).isEmpty()) {
+            terms.tailMap(index, true).clear();
+            moment.log(node, "[" + index + "]");
+        }
+    }
+
+    /** A life begins with what the disk held. */
+    void recover(Moment moment, Recovered recovered) {
+        long index = recovered.firstIndex();
+        while (index <= recovered.lastIndex() && terms.getOrDefault(index, 0L) == termAt(recovered, index)) {
+            index++;
+        }
+        cutFrom(moment, index);
+        for (; index <= recovered.lastIndex(); index++) {
+            long term = termAt(recovered, index);
+            add(moment, index, term, words.getOrDefault(index + "@" + term, "?"));
+        }
+    }
+
+    private static long termAt(Recovered recovered, long index) {
+        long term = 0;
+        for (Recovered.TermRun run : recovered.runs()) {
+            if (run.firstIndex() <= index) {
+                term = run.term();
+            }
+        }
+        return term;
+    }
+}

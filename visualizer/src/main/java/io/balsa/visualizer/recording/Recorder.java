@@ -1,0 +1,184 @@
+package io.balsa.visualizer.recording;
+
+import io.balsa.core.Raft;
+import io.balsa.simulator.Node;
+import io.balsa.simulator.NodeObserver;
+import io.balsa.simulator.Operation;
+import io.balsa.simulator.Simulation;
+import io.balsa.simulator.Step;
+import io.balsa.simulator.StepObserver;
+import io.balsa.simulator.machine.Message;
+import io.balsa.spi.EntryFrame;
+import io.balsa.spi.Recovered;
+import io.balsa.spi.SnapshotHead;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Turns what happens in a cluster into events. Each has only what changed; an event in which nothing changed is none. */
+final class Recorder implements StepObserver, NodeObserver {
+    /** How the story tells what was done to the cluster. */
+    private static final String DONE = "--- ";
+
+    private static final Pattern CANDIDATE = Pattern.compile("node (\\d+) is CANDIDATE in term \\d+");
+
+    private final Reel reel;
+    /** What was done to the cluster, in words. */
+    private final List<String> done = new ArrayList<>();
+
+    private final @Nullable Question question;
+    private final Map<Integer, NodeRecord> nodes = new TreeMap<>();
+    private final MessageRecord messages = new MessageRecord();
+    private Moment moment = new Moment();
+    private @Nullable Simulation simulation;
+    private long beganNs;
+    private boolean isDisturbed;
+
+    Recorder(@Nullable Question question, Reel reel) {
+        this.question = question;
+        this.reel = reel;
+    }
+
+    /** When the present cluster began, in the time of the film. */
+    long beganNs() {
+        return beganNs;
+    }
+
+    long nowNs() {
+        return simulation == null ? 0 : beganNs + simulation.nowNs();
+    }
+
+    /** A cluster begins; the one before is gone. */
+    void begin(Simulation begun) {
+        flush();
+        beganNs = nowNs();
+        simulation = begun;
+        nodes.clear();
+        messages.begin(begun.network());
+        moment.begins();
+        // Lines come with their time, which the event has too.
+        begun.tell(line -> say(namingPreVotes(begun, line.stripLeading().replaceFirst("^\\S+ ", ""))), false);
+        begun.observe((StepObserver) this);
+        begun.observe((NodeObserver) this);
+        lookAround(begun);
+        flush();
+    }
+
+    /** The engine is a candidate in both rounds. In the second it has just voted for itself, in a term that is not on its disk yet. */
+    private static String namingPreVotes(Simulation simulation, String line) {
+        Matcher candidate = CANDIDATE.matcher(line);
+        if (!candidate.matches()) {
+            return line;
+        }
+        Node node = simulation.node(Integer.parseInt(candidate.group(1)));
+        Raft raft = node.raft();
+        boolean isElection = raft != null && node.votedFor() == node.id() && !raft.isTermDurable();
+        return isElection ? line : node + " asks for pre-votes, and stays in term " + node.term();
+    }
+
+    /** Tells something in the present event. */
+    void say(String line) {
+        moment.say(line);
+        if (line.startsWith(DONE)) {
+            done.add(line);
+        }
+        isDisturbed = true;
+    }
+
+    /** Somebody did something to the cluster, between two steps or in one. */
+    void onCommand() {
+        if (simulation != null) {
+            lookAround(simulation);
+            flush();
+        }
+    }
+
+    private void lookAround(Simulation present) {
+        present.nodes().forEach(this::look);
+        messages.lookAround(moment);
+        isDisturbed = false;
+    }
+
+    private void look(Node node) {
+        recordOf(node).look(moment, simulation == null ? 0 : nowNs());
+    }
+
+    private NodeRecord recordOf(Node node) {
+        return nodes.computeIfAbsent(node.id(), id -> new NodeRecord(node));
+    }
+
+    @Override
+    public void afterStep(Simulation present, Step step) {
+        for (Message message : step.sent()) {
+            messages.onSent(moment, message);
+        }
+        for (Message message : step.arrived()) {
+            messages.onArrived(moment, message);
+        }
+        Node turned = step.turned();
+        if (isDisturbed) {
+            lookAround(present);
+        } else if (turned != null) {
+            look(turned);
+        }
+        for (Operation operation : step.invoked()) {
+            moment.call(CallRecord.of(operation));
+        }
+        for (Operation operation : step.ended()) {
+            moment.call(CallRecord.of(operation));
+        }
+        flush();
+    }
+
+    @Override
+    public void onStart(Node node, Recovered recovered) {
+        recordOf(node).log().recover(moment, recovered);
+    }
+
+    @Override
+    public void onAppend(Node node, EntryFrame entry, long position) {
+        recordOf(node).log().append(moment, entry);
+    }
+
+    @Override
+    public void onTruncate(Node node, long fromIndex, long position) {
+        recordOf(node).log().cutFrom(moment, fromIndex);
+    }
+
+    @Override
+    public void onBeginAfter(Node node, SnapshotHead head, long position) {
+        recordOf(node).log().cutFrom(moment, 0);
+    }
+
+    @Override
+    public void onWipe(Node node) {
+        recordOf(node).log().cutFrom(moment, 0);
+    }
+
+    /** Ends the present event. */
+    void flush() {
+        if (moment.isEmpty() || simulation == null) {
+            return;
+        }
+        reel.requireRoom();
+        if (question != null) {
+            question.look(simulation, reel.count());
+        }
+        reel.add(moment.end(nowNs()), this::state);
+        moment = new Moment();
+    }
+
+    /** All that is so now, as an event. */
+    private String state() {
+        Moment all = new Moment();
+        all.begins();
+        nodes.values().forEach(node -> node.tellAll(all));
+        messages.tellAll(all);
+        done.forEach(line -> all.say(line.replaceFirst(DONE, DONE + "earlier: ")));
+        return all.end(nowNs());
+    }
+}

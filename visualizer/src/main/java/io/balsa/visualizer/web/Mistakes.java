@@ -1,0 +1,58 @@
+package io.balsa.visualizer.web;
+
+import io.balsa.simulator.mutant.MemoryCompiler;
+import io.balsa.simulator.mutant.Mutant;
+import io.balsa.simulator.mutant.MutantWorld;
+import io.balsa.simulator.nemesis.Nemesis;
+import io.balsa.simulator.run.Jury;
+import io.balsa.simulator.trace.JsonLine;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The mutants of the checkout that the program runs from, each with a run in which it shows. None without a checkout. */
+final class Mistakes {
+    /** Only those that one run shows: a page plays no run twice to compare them. */
+    private final List<Mutant> mutants = Mutant.all().stream()
+            .filter(mutant -> !mutant.alone().containsKey(Jury.DETERMINISM))
+            .toList();
+
+    private final Map<String, MutantWorld> worlds = new ConcurrentHashMap<>();
+
+    /** {@code [{name, title, rule, text}]}. */
+    String toJson() {
+        return mutants.stream()
+                .map(mutant -> new JsonLine()
+                        .addText("name", mutant.name())
+                        .addText("title", mutant.name().replace('-', ' '))
+                        .addText("rule", mutant.rule())
+                        .addText("text", runOf(mutant))
+                        .end())
+                .toList()
+                .toString();
+    }
+
+    private static String runOf(Mutant mutant) {
+        int seed = mutant.alone().values().stream().findFirst().orElse(mutant.seed());
+        return switch (mutant.plan()) {
+            case "" -> Nemesis.drawWholeLogs(seed).toString();
+            case Mutant.SNAPSHOTS -> Nemesis.drawFixedMembers(seed).toString();
+            case Mutant.CHANGES -> Nemesis.drawLastingSessions(seed).toString();
+            case Mutant.EXPIRY, Mutant.BATCHES -> Nemesis.draw(seed).toString();
+            default -> "seed=" + seed + " " + mutant.plan();
+        };
+    }
+
+    /** @throws IllegalArgumentException when there is no such mutant */
+    MutantWorld world(String name) {
+        return worlds.computeIfAbsent(name, this::make);
+    }
+
+    private MutantWorld make(String name) {
+        Mutant mutant = mutants.stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("there is no mistake '" + name + "'"));
+        return new MutantWorld(MemoryCompiler.compile(mutant.sources()));
+    }
+}
