@@ -34,6 +34,18 @@
       <artifactId>balsa-engine</artifactId>
       <type>test-jar</type>
     </dependency>
+    <!-- Writes protocol traces. Has no dependencies of its own. -->
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+      <version>${jackson.version}</version>
+    </dependency>
+    <!-- Only for balsa simulate: projects that use the test kit do not inherit it. -->
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>

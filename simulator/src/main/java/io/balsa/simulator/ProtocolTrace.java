@@ -1,15 +1,15 @@
 package io.balsa.simulator;
 
 import io.balsa.simulator.machine.Message;
-import io.balsa.simulator.trace.JsonLine;
+import io.balsa.simulator.trace.Json;
 import io.balsa.simulator.trace.MessageJson;
 import io.balsa.spi.Recovered;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * Writes down what the core of every node does, a line of JSON for each turn in which it did anything, so that it can be
@@ -22,7 +22,7 @@ public final class ProtocolTrace implements StepObserver, NodeObserver {
     private final MessageJson messages = new MessageJson();
 
     /** By what a message says: where it was said first. A copy of a message says the same. */
-    private final TreeMap<String, String> places = new TreeMap<>();
+    private final TreeMap<String, Place> places = new TreeMap<>();
 
     private final TreeMap<Integer, String> states = new TreeMap<>();
 
@@ -30,6 +30,9 @@ public final class ProtocolTrace implements StepObserver, NodeObserver {
     private final TreeMap<Integer, Long> votes = new TreeMap<>();
 
     private long written;
+
+    /** A line of the trace and a position among the messages sent in it, both from 1. */
+    private record Place(long line, int position) {}
 
     private ProtocolTrace(Consumer<String> lines) {
         this.lines = lines;
@@ -42,9 +45,11 @@ public final class ProtocolTrace implements StepObserver, NodeObserver {
      */
     public static ProtocolTrace begin(Simulation simulation, Consumer<String> lines) {
         ProtocolTrace trace = new ProtocolTrace(lines);
-        StringJoiner ids = new StringJoiner(",", "[", "]");
-        simulation.nodes().forEach(node -> ids.add(Integer.toString(node.id())));
-        trace.write(new JsonLine().add("step", "begin").addRaw("nodes", ids.toString()));
+        trace.write(json -> {
+            json.writeStringProperty("step", "begin").writeArrayPropertyStart("nodes");
+            simulation.nodes().forEach(node -> json.writeNumber(node.id()));
+            json.writeEndArray();
+        });
         simulation.observe((StepObserver) trace);
         simulation.observe((NodeObserver) trace);
         return trace;
@@ -59,15 +64,14 @@ public final class ProtocolTrace implements StepObserver, NodeObserver {
     public void onStart(Node node, Recovered recovered) {
         states.remove(node.id());
         votes.remove(node.id());
-        JsonLine line = new JsonLine()
-                .add("step", "start")
-                .add("node", node.id())
-                .add("term", recovered.term())
-                .add("vote", recovered.votedFor());
-        StringJoiner runs = new StringJoiner(",", "[", "]");
-        recovered.runs().forEach(run -> runs.add(run(run.firstIndex(), run.term())));
-        addKept(line, recovered.firstIndex(), node);
-        write(line.addRaw("log", runs.toString()).add("last", recovered.lastIndex()));
+        write(json -> {
+            writeStep(json, "start", node);
+            json.writeNumberProperty("term", recovered.term()).writeNumberProperty("vote", recovered.votedFor());
+            writeKept(json, recovered.firstIndex(), node);
+            json.writeArrayPropertyStart("log");
+            recovered.runs().forEach(run -> writePair(json, run.firstIndex(), run.term()));
+            json.writeEndArray().writeNumberProperty("last", recovered.lastIndex());
+        });
     }
 
     @Override
@@ -88,94 +92,109 @@ public final class ProtocolTrace implements StepObserver, NodeObserver {
         if (node == null) {
             return;
         }
-        String got = got(step.taken());
-        String sent = sent(step.sent());
+        List<Place> got = got(step.taken());
+        List<String> sent = sent(step.sent());
         if (!node.isUp()) {
-            JsonLine line =
-                    new JsonLine().add("step", "fail").add("node", node.id()).add("last", node.lastIndex());
-            write(line.addRaw("got", got).addRaw("sent", sent));
+            write(json -> {
+                writeStep(json, "fail", node);
+                json.writeNumberProperty("last", node.lastIndex());
+                writeMessages(json, got, sent);
+            });
             return;
         }
-        JsonLine line = state(node);
-        String state = line.end();
+        String state = Json.object(json -> writeState(json, node));
         boolean changed = !state.equals(states.put(node.id(), state));
-        if (changed || got.length() > 2 || sent.length() > 2) {
-            write(line.addRaw("got", got).addRaw("sent", sent));
+        if (changed || !got.isEmpty() || !sent.isEmpty()) {
+            write(json -> {
+                writeState(json, node);
+                writeMessages(json, got, sent);
+            });
         }
     }
 
-    private JsonLine state(Node node) {
-        JsonLine line = new JsonLine()
-                .add("step", "turn")
-                .add("node", node.id())
-                .add("role", node.role().name())
-                .add("term", node.term())
-                .add("vote", node.votedFor())
-                .addRaw("settled", String.valueOf(!votes.containsKey(node.id())))
-                .add("leader", node.leaderId());
-        addKept(line, node.firstIndex(), node);
-        return line.addRaw("log", runs(node))
-                .add("last", node.lastIndex())
-                .add("durable", node.durableIndex())
-                .add("commit", node.commitIndex());
+    private static void writeStep(JsonGenerator json, String step, Node node) {
+        json.writeStringProperty("step", step).writeNumberProperty("node", node.id());
+    }
+
+    private void writeState(JsonGenerator json, Node node) {
+        writeStep(json, "turn", node);
+        json.writeStringProperty("role", node.role().name())
+                .writeNumberProperty("term", node.term())
+                .writeNumberProperty("vote", node.votedFor())
+                .writeBooleanProperty("settled", !votes.containsKey(node.id()))
+                .writeNumberProperty("leader", node.leaderId());
+        writeKept(json, node.firstIndex(), node);
+        writeLog(json, node);
+        json.writeNumberProperty("last", node.lastIndex())
+                .writeNumberProperty("durable", node.durableIndex())
+                .writeNumberProperty("commit", node.commitIndex());
     }
 
     /** What a node has of snapshots and has no more of its log; nothing as long as it keeps all of it and no snapshot. */
-    private static void addKept(JsonLine line, long firstIndex, Node node) {
+    private static void writeKept(JsonGenerator json, long firstIndex, Node node) {
         if (firstIndex > 1 || !node.snapshots().isEmpty()) {
-            StringJoiner indices = new StringJoiner(",", "[", "]");
-            node.snapshots().forEach(head -> indices.add(String.valueOf(head.index())));
-            line.add("first", firstIndex).addRaw("snapshots", indices.toString());
+            json.writeNumberProperty("first", firstIndex).writeArrayPropertyStart("snapshots");
+            node.snapshots().forEach(head -> json.writeNumber(head.index()));
+            json.writeEndArray();
         }
     }
 
-    private static String runs(Node node) {
-        StringJoiner runs = new StringJoiner(",", "[", "]");
+    /** First index and term of each run of entries. */
+    private static void writeLog(JsonGenerator json, Node node) {
+        json.writeArrayPropertyStart("log");
         long term = 0;
         for (long index = node.firstIndex(); index <= node.lastIndex(); index++) {
             if (node.termAt(index) != term) {
                 term = node.termAt(index);
-                runs.add(run(index, term));
+                writePair(json, index, term);
             }
         }
-        return runs.toString();
+        json.writeEndArray();
     }
 
-    private static String run(long firstIndex, long term) {
-        return "[" + firstIndex + "," + term + "]";
+    private static void writeMessages(JsonGenerator json, List<Place> got, List<String> sent) {
+        json.writeArrayPropertyStart("got");
+        got.forEach(place -> writePair(json, place.line(), place.position()));
+        json.writeEndArray().writeArrayPropertyStart("sent");
+        sent.forEach(json::writeRawValue);
+        json.writeEndArray();
     }
 
-    /** Line and place of each message that the turn took. */
-    private String got(List<Message> taken) {
-        StringJoiner places = new StringJoiner(",", "[", "]");
+    private static void writePair(JsonGenerator json, long first, long second) {
+        json.writeStartArray().writeNumber(first).writeNumber(second).writeEndArray();
+    }
+
+    /** Where each message that the turn took was sent. */
+    private List<Place> got(List<Message> taken) {
+        List<Place> got = new ArrayList<>();
         for (Message message : taken) {
             String json = json(message);
-            String place = json == null ? null : this.places.get(json);
+            Place place = json == null ? null : places.get(json);
             if (place != null) {
-                places.add(place);
+                got.add(place);
             }
         }
-        return places.toString();
+        return got;
     }
 
-    private String sent(List<Message> sent) {
+    private List<String> sent(List<Message> sent) {
         List<String> said = new ArrayList<>();
         for (Message message : sent) {
             String json = json(message);
             if (json != null) {
                 said.add(json);
-                places.putIfAbsent(json, "[" + (written + 1) + "," + said.size() + "]");
+                places.putIfAbsent(json, new Place(written + 1, said.size()));
             }
         }
-        return said.toString().replace(", {", ",{");
+        return said;
     }
 
     private @Nullable String json(Message message) {
         return message.from() == 0 || message.to() == 0 ? null : messages.of(message.frame(), message.length());
     }
 
-    private void write(JsonLine line) {
+    private void write(Consumer<JsonGenerator> line) {
         written++;
-        lines.accept(line.end());
+        lines.accept(Json.object(line));
     }
 }

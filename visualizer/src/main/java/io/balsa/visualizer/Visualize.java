@@ -1,7 +1,7 @@
 package io.balsa.visualizer;
 
 import io.balsa.config.HomePaths;
-import io.balsa.config.Spelling;
+import io.balsa.simulator.cli.Arguments;
 import io.balsa.simulator.cli.Silence;
 import io.balsa.simulator.cli.VisualizerLink;
 import io.balsa.spi.JournalException;
@@ -13,40 +13,66 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code balsa visualize}. */
+@Command(
+        name = "visualize",
+        sortOptions = false,
+        synopsisHeading = "usage: ",
+        customSynopsis = "balsa visualize [--port N] [--address HOST] [--plan 'PLAN' | --scenario FILE | DIRECTORY...]",
+        description = {
+            "",
+            "Serves a page that shows a cluster at work: the engine itself, on a simulated network, clock and disk."
+                    + " Open the",
+            "address that is printed in a browser. Ctrl-C ends it.",
+            ""
+        },
+        footer = {"", "Exit codes: 0 ended, 1 cannot listen there, 2 what was given is wrong."})
 public final class Visualize {
     private static final int OK = 0;
     private static final int FAILED = 1;
     private static final int WRONG_USAGE = 2;
     private static final int MOST_PORT = 65_535;
-    private static final List<String> NAMES = List.of("--port", "--address", "--plan", "--scenario", "--help");
 
-    private static final String USAGE = """
-        usage: balsa visualize [--port N] [--address HOST] [--plan 'PLAN' | --scenario FILE | DIRECTORY...]
+    @Option(names = "--port", paramLabel = "N", description = "where to listen (default 8160; 0: any that is free)")
+    private String port = String.valueOf(VisualizerLink.DEFAULT_PORT);
 
-        Serves a page on which a cluster is seen at work: the engine itself, on a simulated network, clock and disk. Open the
-        address that is printed in a browser. Ctrl-C ends it.
-
-          --port N         where to listen (default 8160; 0: any that is free)
-          --address HOST   the address to listen on (default 127.0.0.1). Whoever reaches it can use the page
-          --plan PLAN      prints the address of a run that 'balsa simulate' printed
-          --scenario FILE  the same for a scenario
-          DIRECTORY...     the data of nodes of one cluster that do not run: shows what happened to them
-
-        Exit codes: 0 ended, 1 cannot listen there, 2 what was given is wrong.\
-        """;
-
-    private int port = VisualizerLink.DEFAULT_PORT;
+    @Option(
+            names = "--address",
+            paramLabel = "HOST",
+            description = "the address to listen on (default 127.0.0.1). Anyone who can reach it can use the page")
     private String address = VisualizerLink.DEFAULT_ADDRESS;
-    private String run = "";
-    private final List<Path> journals = new ArrayList<>();
+
+    @Parameters(
+            paramLabel = "DIRECTORY",
+            description = "the data of stopped nodes of one cluster: shows what happened to them")
+    private List<String> directories = new ArrayList<>();
+
+    private String plan = "";
+    private @Nullable String scenario;
 
     private Visualize() {}
+
+    /** Of --plan and --scenario the last one counts. */
+    @Option(
+            names = "--plan",
+            paramLabel = "PLAN",
+            description = "prints the address of a run that 'balsa simulate' printed")
+    void plan(String text) {
+        plan = text.strip().replaceFirst("^plan: ", "");
+        scenario = null;
+    }
+
+    @Option(names = "--scenario", paramLabel = "FILE", description = "the same for a scenario")
+    void scenario(String file) {
+        scenario = file;
+    }
 
     /** Ends the process with the exit code. */
     public static void main(String[] arguments) throws InterruptedException {
@@ -56,18 +82,11 @@ public final class Visualize {
 
     /** Runs the command. @return the exit code */
     public static int run(PrintStream out, PrintStream err, String... arguments) throws InterruptedException {
-        List<String> given = Arrays.asList(arguments);
-        if (given.contains("--help") || given.contains("-h")) {
-            out.println(USAGE);
-            return OK;
-        }
         try {
             Visualize command = new Visualize();
-            command.read(given);
-            if (!command.journals.isEmpty()) {
-                err.println("reading the journals; long ones take some seconds");
+            if (Arguments.parse(command, out, arguments)) {
+                command.serve(out, err);
             }
-            command.serve(out);
             return OK;
         } catch (IllegalArgumentException wrong) {
             err.println("balsa: " + wrong.getMessage());
@@ -75,35 +94,6 @@ public final class Visualize {
         } catch (IOException failure) {
             err.println("balsa: " + failure.getMessage());
             return FAILED;
-        }
-    }
-
-    private void read(List<String> given) {
-        Iterator<String> words = given.iterator();
-        while (words.hasNext()) {
-            String word = words.next();
-            if (!word.startsWith("--")) {
-                journals.add(HomePaths.expand(word));
-            } else if (!NAMES.contains(word)) {
-                throw new IllegalArgumentException(
-                        "there is no option '" + word + "'; " + Spelling.advice(word, NAMES));
-            } else if (!words.hasNext()) {
-                throw new IllegalArgumentException(word + " needs a value");
-            } else {
-                read(word, words.next());
-            }
-        }
-        if (!journals.isEmpty() && !run.isEmpty()) {
-            throw new IllegalArgumentException("show either journals or a run");
-        }
-    }
-
-    private void read(String name, String value) {
-        switch (name) {
-            case "--port" -> port = portOf(value);
-            case "--address" -> address = value;
-            case "--plan" -> run = value.strip().replaceFirst("^plan: ", "");
-            default -> run = contentOf(HomePaths.expand(value));
         }
     }
 
@@ -127,9 +117,19 @@ public final class Visualize {
         }
     }
 
-    private void serve(PrintStream out) throws IOException, InterruptedException {
-        String film = journals.isEmpty() ? "" : filmOfJournals();
-        try (Site site = open(film)) {
+    private void serve(PrintStream out, PrintStream err) throws IOException, InterruptedException {
+        int portNumber = portOf(port);
+        String run = scenario == null ? plan : contentOf(HomePaths.expand(scenario));
+        String film = "";
+        if (!directories.isEmpty()) {
+            if (!run.isEmpty()) {
+                throw new IllegalArgumentException("show either journals or a run");
+            }
+            err.println("reading the journals; long ones take some seconds");
+            run = "journals";
+            film = filmOfJournals();
+        }
+        try (Site site = open(portNumber, film)) {
             out.println("open " + VisualizerLink.of(address, site.port(), run));
             new CountDownLatch(1).await();
         }
@@ -137,15 +137,14 @@ public final class Visualize {
 
     private String filmOfJournals() {
         try {
-            run = "journals";
-            return JournalFilm.of(journals);
+            return JournalFilm.of(directories.stream().map(HomePaths::expand).toList());
         } catch (JournalException refusal) {
             throw new IllegalArgumentException(refusal.getMessage(), refusal);
         }
     }
 
-    private Site open(String film) throws IOException {
-        InetSocketAddress place = new InetSocketAddress(address, port);
+    private Site open(int portNumber, String film) throws IOException {
+        InetSocketAddress place = new InetSocketAddress(address, portNumber);
         if (place.isUnresolved()) {
             throw new IllegalArgumentException("--address: nobody knows where '" + address + "' is");
         }
@@ -153,8 +152,8 @@ public final class Visualize {
             return Site.open(place, film);
         } catch (IOException failure) {
             throw new IOException(
-                    "cannot listen on " + address + ":" + port + " (" + failure.getMessage()
-                            + "); --port 0 takes any that is" + " free",
+                    "cannot listen on " + address + ":" + portNumber + " (" + failure.getMessage()
+                            + "); --port 0 takes any that is free",
                     failure);
         }
     }

@@ -8,6 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code balsa visualize} before it serves anything. */
 class VisualizeTest {
@@ -29,6 +31,19 @@ class VisualizeTest {
     void saysThatItReadsJournalsAndWhichItCannot() throws InterruptedException {
         assertThat(run(folder.toString())).isEqualTo(2);
         assertThat(told()).startsWith("reading the journals").contains(folder.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        --port                  | --port needs a value
+        --port 65536            | --port needs a number from 0 to 65535, not '65536'
+        --port=many             | --port needs a number from 0 to 65535, not 'many'
+        --scenario no-such-file | --scenario: cannot read no-such-file
+        --plan seed=1 data      | show either journals or a run
+        """)
+    void wrongUsageIsOneLineAndExitCodeTwo(String arguments, String message) throws InterruptedException {
+        assertThat(run(arguments.split(" "))).isEqualTo(2);
+        assertThat(told()).isEqualTo("balsa: " + message + "\n");
     }
 
     @Test

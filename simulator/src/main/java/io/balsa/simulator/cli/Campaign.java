@@ -1,6 +1,8 @@
 package io.balsa.simulator.cli;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.balsa.simulator.nemesis.Nemesis;
+import io.balsa.simulator.nemesis.Plan;
 import io.balsa.simulator.run.Result;
 import io.balsa.simulator.run.Run;
 import io.balsa.simulator.run.Tally;
@@ -19,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class Campaign {
     private static final long MINUTE_NS = 60_000_000_000L;
 
-    private final Options options;
+    private final long from;
+    private final long seeds;
+    private final int nodes;
+    private final long minutes;
     private final OperatingSystemMXBean process = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
     private final int cores = Runtime.getRuntime().availableProcessors();
     private final AtomicLong begun = new AtomicLong();
@@ -32,8 +37,22 @@ final class Campaign {
     private final ConcurrentLinkedQueue<Throwable> broken = new ConcurrentLinkedQueue<>();
     private final long startNs = System.nanoTime();
 
-    Campaign(Options options) {
-        this.options = options;
+    /**
+     * @param from    the first seed
+     * @param seeds   how many to run
+     * @param nodes   of every cluster; 0: as the seed says
+     * @param minutes after which no other run begins; 0: no limit
+     */
+    Campaign(long from, long seeds, int nodes, long minutes) {
+        this.from = from;
+        this.seeds = seeds;
+        this.nodes = nodes;
+        this.minutes = minutes;
+    }
+
+    /** The plan of a seed. */
+    static Plan draw(long seed, int nodes) {
+        return nodes == 0 ? Nemesis.draw(seed) : Nemesis.draw(seed, nodes);
     }
 
     /** Runs; calls {@code onProgress} now and then. @return the first run that failed, by seed; null when none did */
@@ -59,10 +78,8 @@ final class Campaign {
 
     private void work() {
         try {
-            for (long next = begun.getAndIncrement();
-                    next < options.seeds() && mayBegin();
-                    next = begun.getAndIncrement()) {
-                Result result = Run.of(Options.drawn(options.from() + next, options.nodes()));
+            for (long next = begun.getAndIncrement(); next < seeds && mayBegin(); next = begun.getAndIncrement()) {
+                Result result = Run.of(draw(from + next, nodes));
                 done.increment();
                 simulatedNs.add(result.simulatedNs());
                 finished.add(result);
@@ -76,7 +93,7 @@ final class Campaign {
     }
 
     private boolean mayBegin() {
-        boolean inTime = options.minutes() == 0 || elapsedNs() < options.minutes() * MINUTE_NS;
+        boolean inTime = minutes == 0 || elapsedNs() < minutes * MINUTE_NS;
         return inTime && failures.isEmpty() && broken.isEmpty();
     }
 

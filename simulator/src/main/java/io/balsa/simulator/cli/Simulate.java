@@ -1,5 +1,6 @@
 package io.balsa.simulator.cli;
 
+import io.balsa.config.HomePaths;
 import io.balsa.simulator.ProtocolTrace;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.nemesis.Plan;
@@ -14,21 +15,77 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code balsa simulate}. */
+@Command(
+        name = "simulate",
+        sortOptions = false,
+        synopsisHeading = "usage: ",
+        customSynopsis = {
+            "balsa simulate [--seeds N] [--from S] [--nodes K] [--minutes M]",
+            "       balsa simulate --replay SEED [--nodes K] [--messages] [--trace FILE]",
+            "       balsa simulate --plan 'PLAN' [--messages] [--trace FILE]"
+        },
+        description = {
+            "",
+            "Runs clusters of real nodes on a simulated clock, network and disk through faults drawn from seeds, and"
+                    + " checks",
+            "the invariants. A run that fails is shrunk to the smallest list of actions found.",
+            ""
+        },
+        footer = {"", "Exit codes: 0 all is well, 1 a run failed, 2 what was given is wrong."})
 public final class Simulate {
     private static final int OK = 0;
     private static final int FAILED = 1;
     private static final int WRONG_USAGE = 2;
     private static final int MOST_SHRINKING_RUNS = 2_000;
     private static final int LINES_BETWEEN = 15;
+    private static final long DEFAULT_SEEDS = 1_000;
+    private static final int MAX_NODES = 7;
+
+    /** Printed before a plan, and accepted before one, so that the whole line can be copied. */
+    private static final String PLAN = "plan: ";
+
+    @Option(
+            names = "--seeds",
+            paramLabel = "N",
+            description = "how many seeds to run (default 1000; with --minutes no limit)")
+    private @Nullable Long seeds;
+
+    @Option(names = "--from", paramLabel = "S", description = "the first of them (default 1)")
+    private @Nullable Long from;
+
+    @Option(
+            names = "--nodes",
+            paramLabel = "K",
+            description = "size of every cluster, 1 to 7 (default: drawn from the seed)")
+    private @Nullable Long nodes;
+
+    @Option(names = "--minutes", paramLabel = "M", description = "begin no run after so many minutes")
+    private @Nullable Long minutes;
+
+    @Option(names = "--replay", paramLabel = "SEED", description = "prints what happens in the run of one seed")
+    private @Nullable Long replay;
+
+    @Option(names = "--plan", paramLabel = "PLAN", description = "the same for a plan as a failure prints it")
+    private @Nullable String planText;
+
+    @Option(names = "--messages", arity = "0", description = "prints every message too")
+    private boolean messages;
+
+    @Option(
+            names = "--trace",
+            paramLabel = "FILE",
+            description = "writes what the protocol did, for docs/spec, a line of JSON for each turn")
+    private @Nullable String traceFile;
 
     private final PrintStream out;
     private final boolean isTerminal;
@@ -48,30 +105,84 @@ public final class Simulate {
 
     /** Runs the command. @return the exit code */
     public static int run(PrintStream out, PrintStream err, String... arguments) throws InterruptedException {
-        List<String> given = Arrays.asList(arguments);
-        if (given.contains("--help") || given.contains("-h")) {
-            out.println(Options.USAGE);
-            return OK;
-        }
         try {
-            Options options = Options.parse(arguments);
             Simulate command = new Simulate(out);
-            return options.told() == null ? command.runMany(options) : command.tell(options, options.told());
+            return Arguments.parse(command, out, arguments) ? command.run() : OK;
         } catch (UsageException e) {
             err.println("balsa: " + e.getMessage());
             return WRONG_USAGE;
         }
     }
 
-    private int tell(Options options, Plan plan) {
-        Path trace = options.trace();
+    private int run() throws InterruptedException {
+        requireRange("--seeds", seeds, Long.MAX_VALUE);
+        requireRange("--nodes", nodes, MAX_NODES);
+        requireRange("--minutes", minutes, Integer.MAX_VALUE);
+        Plan plan = planText == null ? null : parsePlan(planText);
+        Path trace = traceFile == null ? null : expand(traceFile);
+        requireOneMode();
+        if (replay != null) {
+            return tell(Campaign.draw(replay, nodeCount()), trace);
+        }
+        return plan == null ? runMany() : tell(plan, trace);
+    }
+
+    private static void requireRange(String name, @Nullable Long value, long most) {
+        if (value != null && (value < 1 || value > most)) {
+            String range = most >= Integer.MAX_VALUE ? "1 or more" : "1 to " + most;
+            throw new UsageException(name + " must be " + range + ", not " + value);
+        }
+    }
+
+    private void requireOneMode() {
+        boolean isOneRun = replay != null || planText != null;
+        if (replay != null && planText != null) {
+            throw new UsageException("--replay and --plan each name one run; give one of them");
+        }
+        if (isOneRun && (seeds != null || from != null || minutes != null)) {
+            throw new UsageException("--replay and --plan tell one run; --seeds, --from and --minutes are for many");
+        }
+        if (planText != null && nodes != null) {
+            throw new UsageException("a plan says itself how many nodes there are; leave out --nodes");
+        }
+        if (!isOneRun && messages) {
+            throw new UsageException("--messages belongs to a story; add --replay SEED or --plan PLAN");
+        }
+        if (!isOneRun && traceFile != null) {
+            throw new UsageException("--trace is of one run; add --replay SEED or --plan PLAN");
+        }
+    }
+
+    private static Plan parsePlan(String text) {
+        try {
+            Plan plan = Plan.parse(text.strip().startsWith(PLAN) ? text.strip().substring(PLAN.length()) : text);
+            plan.check();
+            return plan;
+        } catch (IllegalArgumentException e) {
+            throw new UsageException("--plan: " + e.getMessage());
+        }
+    }
+
+    private static Path expand(String traceFile) {
+        try {
+            return HomePaths.expand(traceFile);
+        } catch (IllegalArgumentException e) {
+            throw new UsageException("--trace: " + e.getMessage());
+        }
+    }
+
+    /** 0 when the seed decides. */
+    private int nodeCount() {
+        return nodes == null ? 0 : nodes.intValue();
+    }
+
+    private int tell(Plan plan, @Nullable Path trace) {
         if (trace == null) {
-            return tell(plan, options.messages(), simulation -> {});
+            return tellObserved(plan, simulation -> {});
         }
         try (PrintWriter file = new PrintWriter(trace.toFile(), StandardCharsets.UTF_8)) {
-            int code = tell(
+            int code = tellObserved(
                     plan,
-                    options.messages(),
                     simulation -> ProtocolTrace.begin(
                             simulation, line -> file.append(line).append('\n')));
             if (file.checkError()) {
@@ -83,9 +194,9 @@ public final class Simulate {
         }
     }
 
-    private int tell(Plan plan, boolean withMessages, Consumer<Simulation> onBegin) {
-        out.println(Options.PLAN + plan);
-        Result result = Run.told(plan, withMessages, out::println, onBegin);
+    private int tellObserved(Plan plan, Consumer<Simulation> onBegin) {
+        out.println(PLAN + plan);
+        Result result = Run.told(plan, messages, out::println, onBegin);
         if (result.failure() != null && result.failure().cause() instanceof UnfitPlanException) {
             throw new UsageException(result.failure().text());
         }
@@ -102,8 +213,9 @@ public final class Simulate {
         return OK;
     }
 
-    private int runMany(Options options) throws InterruptedException {
-        Campaign campaign = new Campaign(options);
+    private int runMany() throws InterruptedException {
+        long runs = seeds != null ? seeds : minutes != null ? Long.MAX_VALUE : DEFAULT_SEEDS;
+        Campaign campaign = new Campaign(from == null ? 1 : from, runs, nodeCount(), minutes == null ? 0 : minutes);
         Result failed = campaign.run(() -> showProgress(campaign, false));
         showProgress(campaign, true);
         endProgress();
@@ -125,7 +237,7 @@ public final class Simulate {
         out.println("smallest plan found, " + smallest.actions().size() + " actions:");
         smallest.actions().forEach(timed -> out.println("  " + timed));
         out.println("to see the whole run: ./balsa simulate --replay "
-                + failed.plan().seed() + (options.nodes() == 0 ? "" : " --nodes " + options.nodes()));
+                + failed.plan().seed() + (nodes == null ? "" : " --nodes " + nodes));
         out.println("to see the smallest:  ./balsa simulate --plan '" + smallest + "'");
         out.println("to watch it:          " + watching(smallest));
         out.println("or, while ./balsa visualize runs, open " + VisualizerLink.of(smallest.toString()));

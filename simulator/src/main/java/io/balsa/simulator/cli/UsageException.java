@@ -1,7 +1,7 @@
 package io.balsa.simulator.cli;
 
 /** What was given on the command line is wrong; the message says what. */
-final class UsageException extends RuntimeException {
+final class UsageException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
     UsageException(String message) {

@@ -2,9 +2,10 @@ package io.balsa.simulator.trace;
 
 import io.balsa.simulator.frame.SentFrame;
 import io.balsa.spi.EntryFrame;
-import java.util.StringJoiner;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /** What members say to each other as JSON, in the words of the specification ({@code docs/spec}). Reused; one thread. */
 public final class MessageJson {
@@ -17,65 +18,60 @@ public final class MessageJson {
     public @Nullable String of(DirectBuffer buffer, int length) {
         frame.wrap(buffer, length);
         return switch (frame.kind()) {
-            case VOTE_REQUEST -> voteRequest();
-            case VOTE_REPLY -> voteReply();
-            case APPEND_ENTRIES -> append();
-            case APPEND_REPLY -> appendReply();
+            case VOTE_REQUEST -> message("voteRequest", this::voteRequest);
+            case VOTE_REPLY -> message("voteReply", this::voteReply);
+            case APPEND_ENTRIES -> message("append", this::append);
+            case APPEND_REPLY -> message("appendReply", this::appendReply);
             default -> null;
         };
     }
 
-    private String voteRequest() {
-        return begin("voteRequest")
-                .add("kind", voteKind())
-                .add("campaign", frame.campaignId())
-                .add("lastIndex", frame.lastLogIndex())
-                .add("lastTerm", frame.lastLogTerm())
-                .end();
+    private String message(String type, Consumer<JsonGenerator> body) {
+        return Json.object(json -> body.accept(json.writeStringProperty("type", type)
+                .writeNumberProperty("from", frame.sender())
+                .writeNumberProperty("to", frame.receiver())
+                .writeNumberProperty("term", frame.term())));
     }
 
-    private String voteReply() {
-        return begin("voteReply")
-                .add("kind", voteKind())
-                .add("campaign", frame.campaignId())
-                .addRaw("granted", String.valueOf(frame.isGranted()))
-                .end();
+    private void voteRequest(JsonGenerator json) {
+        json.writeStringProperty("kind", voteKind())
+                .writeNumberProperty("campaign", frame.campaignId())
+                .writeNumberProperty("lastIndex", frame.lastLogIndex())
+                .writeNumberProperty("lastTerm", frame.lastLogTerm());
+    }
+
+    private void voteReply(JsonGenerator json) {
+        json.writeStringProperty("kind", voteKind())
+                .writeNumberProperty("campaign", frame.campaignId())
+                .writeBooleanProperty("granted", frame.isGranted());
     }
 
     private String voteKind() {
         return frame.isPreVote() ? "prevote" : "vote";
     }
 
-    private String append() {
-        return begin("append")
-                .add("request", frame.requestId())
-                .add("prevIndex", frame.prevLogIndex())
-                .add("prevTerm", frame.prevLogTerm())
-                .add("commit", frame.leaderCommit())
-                .addRaw("entries", termsOfEntries())
-                .end();
-    }
-
-    /** One for each index: the specification has no batches. */
-    private String termsOfEntries() {
-        StringJoiner terms = new StringJoiner(",", "[", "]");
+    private void append(JsonGenerator json) {
+        json.writeNumberProperty("request", frame.requestId())
+                .writeNumberProperty("prevIndex", frame.prevLogIndex())
+                .writeNumberProperty("prevTerm", frame.prevLogTerm())
+                .writeNumberProperty("commit", frame.leaderCommit())
+                .writeArrayPropertyStart("entries");
+        // One term for each index: the specification has no batches.
         for (EntryFrame entry : frame.entries()) {
             for (int i = 0; i < entry.indexCount(); i++) {
-                terms.add(Long.toString(entry.term()));
+                json.writeNumber(entry.term());
             }
         }
-        return terms.toString();
+        json.writeEndArray();
     }
 
-    private String appendReply() {
-        return begin("appendReply")
-                .add("request", frame.requestId())
-                .add("result", appendResult())
-                .add("match", frame.matchIndex())
-                .add("conflictTerm", frame.conflictTerm())
-                .add("conflictIndex", frame.conflictIndex())
-                .add("rejected", frame.rejectedIndex())
-                .end();
+    private void appendReply(JsonGenerator json) {
+        json.writeNumberProperty("request", frame.requestId())
+                .writeStringProperty("result", appendResult())
+                .writeNumberProperty("match", frame.matchIndex())
+                .writeNumberProperty("conflictTerm", frame.conflictTerm())
+                .writeNumberProperty("conflictIndex", frame.conflictIndex())
+                .writeNumberProperty("rejected", frame.rejectedIndex());
     }
 
     private String appendResult() {
@@ -83,13 +79,5 @@ public final class MessageJson {
             return "accepted";
         }
         return frame.isConflict() ? "conflict" : "stale";
-    }
-
-    private JsonLine begin(String type) {
-        return new JsonLine()
-                .add("type", type)
-                .add("from", frame.sender())
-                .add("to", frame.receiver())
-                .add("term", frame.term());
     }
 }

@@ -39,6 +39,12 @@ class SimulateTest {
     }
 
     @Test
+    void theLastOfARepeatedOptionCountsAndSeedsMayBeNegative() throws InterruptedException {
+        assertThat(run("--replay", "7", "--replay", "-7", "--nodes=1")).isZero();
+        assertThat(out.toString(StandardCharsets.UTF_8)).startsWith("plan: seed=-7 ");
+    }
+
+    @Test
     void aReplayTellsTheStory() throws InterruptedException {
         assertThat(run("--replay", "7")).isZero();
         assertThat(out.toString(StandardCharsets.UTF_8))
@@ -114,6 +120,9 @@ class SimulateTest {
         --seeds many            | --seeds needs a whole number, not 'many'
         --seeds=many            | --seeds needs a whole number, not 'many'
         --seeds=                | --seeds needs a whole number, not ''
+        --messages=true         | --messages takes no value
+        --seeds --nodes 3       | --seeds needs a
+        @seeds                  | there is no option '@seeds'
         --messages=yes          | --messages takes no value
         --moons=3               | there is no option '--moons';
         --seeds 0               | --seeds must be 1 or more, not 0

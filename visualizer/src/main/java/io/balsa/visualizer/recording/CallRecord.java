@@ -4,23 +4,22 @@ import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.Registers;
-import io.balsa.simulator.trace.JsonLine;
 import java.util.Locale;
 import org.agrona.concurrent.UnsafeBuffer;
+import tools.jackson.databind.JsonNode;
 
 /** A call of a client, and what the client was told. */
 final class CallRecord {
     private CallRecord() {}
 
     /** {@code state}: a word for how it looks; {@code told}: what the client learned. */
-    static String of(Operation operation) {
-        return new JsonLine()
-                .add("id", operation.id())
-                .add("node", operation.nodeId())
-                .addText("asks", asks(operation))
-                .add("state", state(operation))
-                .addText("told", told(operation))
-                .end();
+    static JsonNode of(Operation operation) {
+        return Json.object()
+                .put("id", operation.id())
+                .put("node", operation.nodeId())
+                .put("asks", asks(operation))
+                .put("state", state(operation))
+                .put("told", told(operation));
     }
 
     private static String asks(Operation operation) {

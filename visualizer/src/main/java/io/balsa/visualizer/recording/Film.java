@@ -6,7 +6,6 @@ import io.balsa.simulator.run.Result;
 import io.balsa.simulator.run.Run;
 import io.balsa.simulator.script.Scenario;
 import io.balsa.simulator.script.Spectator;
-import io.balsa.simulator.trace.JsonLine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -57,8 +56,6 @@ public final class Film {
             "jump",
             "drift");
 
-    private static final long US = 1_000;
-    private static final long SECOND_US = 1_000_000;
     private static final String PLACE = "line";
 
     private final List<String> lines = new ArrayList<>();
@@ -147,36 +144,26 @@ public final class Film {
             recorder.onCommand();
             int firstEvent = eventsBefore;
             eventsBefore = reel.count();
-            lines.add(new JsonLine()
-                    .add("line", line.number())
-                    .add("event", firstEvent)
-                    .addText("text", line.text())
-                    .addRaw("from", seconds(recorder.beganNs() + line.fromNs()))
-                    .addRaw("to", seconds(recorder.beganNs() + line.toNs()))
-                    .addRaw("said", texts(line.printed()))
-                    .end());
+            lines.add(Json.object()
+                    .put("line", line.number())
+                    .put("event", firstEvent)
+                    .put("text", line.text())
+                    .put("from", Json.seconds(recorder.beganNs() + line.fromNs()))
+                    .put("to", Json.seconds(recorder.beganNs() + line.toNs()))
+                    .set("said", Json.array(line.printed()))
+                    .toString());
         }
     }
 
     private String toJson(int from) {
         List<String> events = reel.events();
         List<String> wanted = events.subList(Math.clamp(from, 0, events.size()), events.size());
-        return new JsonLine()
-                .addRaw("lines", "[" + String.join(",\n", lines) + "]")
-                .addRaw("events", "[" + String.join(",\n", wanted) + "]")
-                .add("first", reel.first())
-                .addRaw("end", seconds(recorder.nowNs()))
-                .addText("error", error)
-                .end();
-    }
-
-    /** A number of JSON, to the microsecond. */
-    static String seconds(long ns) {
-        String micros = String.valueOf(SECOND_US + ns / US % SECOND_US);
-        return ns / US / SECOND_US + "." + micros.substring(1);
-    }
-
-    static String texts(List<String> texts) {
-        return texts.stream().map(JsonLine::quote).toList().toString();
+        return Json.object()
+                .putRawValue("lines", Json.lines(lines))
+                .putRawValue("events", Json.lines(wanted))
+                .put("first", reel.first())
+                .put("end", Json.seconds(recorder.nowNs()))
+                .put("error", error)
+                .toString();
     }
 }

@@ -3,7 +3,6 @@ package io.balsa.visualizer.recording;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.journal.JournalDump;
-import io.balsa.simulator.trace.JsonLine;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.visualizer.recording.Writing.Note;
@@ -31,6 +30,7 @@ public final class JournalFilm {
     private final Map<Integer, Written> nodes = new TreeMap<>();
     private final Elections elections;
     private final long beganMs;
+    private long endNs;
 
     private JournalFilm(Iterable<Integer> ids, Elections elections, long beganMs) {
         ids.forEach(id -> nodes.put(id, new Written(id)));
@@ -125,7 +125,8 @@ public final class JournalFilm {
             Moment moment = new Moment();
             take(moment, note);
             if (!moment.isEmpty()) {
-                events.add(moment.end(Math.max(0, note.timeMs() - beganMs) * MS));
+                endNs = Math.max(0, note.timeMs() - beganMs) * MS;
+                events.add(moment.end(endNs));
             }
         }
     }
@@ -175,13 +176,12 @@ public final class JournalFilm {
     }
 
     private String toJson() {
-        String last = events.getLast();
-        return new JsonLine()
-                .addRaw("lines", "[]")
-                .addRaw("events", "[" + String.join(",\n", events) + "]")
-                .addRaw("end", last.substring(last.indexOf(':') + 1, last.indexOf(',')))
-                .add("clock", beganMs)
-                .addText("error", "")
-                .end();
+        return Json.object()
+                .set("lines", Json.array())
+                .putRawValue("events", Json.lines(events))
+                .put("end", Json.seconds(endNs))
+                .put("clock", beganMs)
+                .put("error", "")
+                .toString();
     }
 }

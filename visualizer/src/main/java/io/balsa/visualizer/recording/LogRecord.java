@@ -1,6 +1,5 @@
 package io.balsa.visualizer.recording;
 
-import io.balsa.simulator.trace.JsonLine;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
 import java.util.ArrayList;
@@ -31,7 +30,7 @@ final class LogRecord {
     private void add(Moment moment, long index, long term, String text) {
         terms.put(index, term);
         words.put(index + "@" + term, text);
-        moment.log(node, "[" + index + "," + term + "," + JsonLine.quote(text) + "]");
+        moment.appended(node, index, term, text);
     }
 
     /** As many of the newest entries as a page keeps. */
@@ -47,7 +46,7 @@ final class LogRecord {
     void cutFrom(Moment moment, long index) {
         if (!terms.tailMap(index, true).isEmpty()) {
             terms.tailMap(index, true).clear();
-            moment.log(node, "[" + index + "]");
+            moment.truncated(node, index);
         }
     }
 

@@ -10,13 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Messages under way and links that are cut, and what of them changed. */
 final class MessageRecord {
     /** Whether each is held, by its number. */
     private final Map<Long, Boolean> pending = new TreeMap<>();
 
-    private List<String> cuts = List.of();
+    private List<JsonNode> cuts = List.of();
     private @Nullable Network network;
 
     /** A network on which nothing is under way that a page would have to know. */
@@ -46,10 +47,17 @@ final class MessageRecord {
     }
 
     /** {@code [number, from, to, type, term, first, last, commit, positive]}. */
-    private static String toJson(InFlight message) {
-        return "[" + message.id() + "," + message.from() + "," + message.to() + ",\"" + message.type() + "\","
-                + message.term() + "," + message.firstIndex() + "," + message.lastIndex() + "," + message.commit() + ","
-                + message.isPositive() + "]";
+    private static JsonNode toJson(InFlight message) {
+        return Json.array()
+                .add(message.id())
+                .add(message.from())
+                .add(message.to())
+                .add(message.type().name())
+                .add(message.term())
+                .add(message.firstIndex())
+                .add(message.lastIndex())
+                .add(message.commit())
+                .add(message.isPositive());
     }
 
     /** Somebody may have dropped, held, let go or repeated messages, or cut links. */
@@ -95,7 +103,7 @@ final class MessageRecord {
     }
 
     private void lookAtLinks(Moment moment, Network present) {
-        List<String> cut = new ArrayList<>();
+        List<JsonNode> cut = new ArrayList<>();
         present.everyLink(link -> {
             if (link.isCut()) {
                 cut.add(toJson(link));
@@ -107,7 +115,7 @@ final class MessageRecord {
         }
     }
 
-    private static String toJson(Link link) {
-        return "[" + link.from() + "," + link.to() + "]";
+    private static JsonNode toJson(Link link) {
+        return Json.array().add(link.from()).add(link.to());
     }
 }

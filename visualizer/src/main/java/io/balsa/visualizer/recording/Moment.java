@@ -1,16 +1,17 @@
 package io.balsa.visualizer.recording;
 
-import io.balsa.simulator.trace.JsonLine;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What changed in one event, as JSON. {@code film.js} of the page reads it, and names each part. */
 final class Moment {
-    private final Map<Integer, JsonLine> nodes = new TreeMap<>();
-    private final Map<Integer, List<String>> logs = new TreeMap<>();
-    private final Map<String, List<String>> lists = new TreeMap<>();
+    private final Map<Integer, ObjectNode> nodes = new TreeMap<>();
+    private final Map<Integer, ArrayNode> logs = new TreeMap<>();
+    private final Map<String, ArrayNode> lists = new TreeMap<>();
     private boolean begins;
 
     /** Nothing from before counts any more. */
@@ -19,74 +20,74 @@ final class Moment {
     }
 
     /** What changed of a node. */
-    JsonLine node(int id) {
-        return nodes.computeIfAbsent(id, node -> new JsonLine());
+    ObjectNode node(int id) {
+        return nodes.computeIfAbsent(id, node -> Json.object());
     }
 
-    /** A change of a node's log: {@code [index, term, words]}, or {@code [index]} for all from there on being removed. */
-    void log(int node, String change) {
-        logs.computeIfAbsent(node, id -> new ArrayList<>()).add(change);
+    /** An entry was added to a node's log. */
+    void appended(int node, long index, long term, String words) {
+        log(node).addArray().add(index).add(term).add(words);
+    }
+
+    /** The entries from an index on were removed from a node's log. */
+    void truncated(int node, long fromIndex) {
+        log(node).addArray().add(fromIndex);
+    }
+
+    private ArrayNode log(int node) {
+        return logs.computeIfAbsent(node, id -> Json.array());
     }
 
     /** A message that was sent. */
-    void sent(String message) {
-        add("sent", message);
+    void sent(JsonNode message) {
+        list("sent").add(message);
     }
 
     /** A message that is under way no more: its number, and whether it arrived. */
     void gone(long message, boolean arrived) {
-        add("gone", "[" + message + "," + arrived + "]");
+        list("gone").addArray().add(message).add(arrived);
     }
 
     /** A message that waits, or goes on. */
     void held(long message, boolean isHeld) {
-        add("held", "[" + message + "," + isHeld + "]");
+        list("held").addArray().add(message).add(isHeld);
     }
 
     /** Every link that is cut. */
-    void cuts(List<String> links) {
-        lists.put("cuts", new ArrayList<>(links));
+    void cuts(List<JsonNode> links) {
+        lists.put("cuts", Json.array().addAll(links));
     }
 
-    void call(String call) {
-        add("calls", call);
+    void call(JsonNode call) {
+        list("calls").add(call);
     }
 
     void say(String line) {
-        add("said", JsonLine.quote(line));
+        list("said").add(line);
     }
 
-    private void add(String list, String json) {
-        lists.computeIfAbsent(list, name -> new ArrayList<>()).add(json);
+    private ArrayNode list(String name) {
+        return lists.computeIfAbsent(name, absent -> Json.array());
     }
 
     boolean isEmpty() {
         return !begins
                 && logs.isEmpty()
                 && lists.isEmpty()
-                && nodes.values().stream().allMatch(JsonLine::isEmpty);
+                && nodes.values().stream().allMatch(ObjectNode::isEmpty);
     }
 
     String end(long nowNs) {
-        JsonLine line = new JsonLine().addRaw("t", Film.seconds(nowNs));
+        ObjectNode event = Json.object().put("t", Json.seconds(nowNs));
         if (begins) {
-            line.addRaw("begins", "true");
+            event.put("begins", true);
         }
-        JsonLine changed = new JsonLine();
         nodes.forEach((id, node) -> {
             if (!node.isEmpty()) {
-                changed.addRaw(String.valueOf(id), node.end());
+                event.withObjectProperty("nodes").set(id.toString(), node);
             }
         });
-        if (!changed.isEmpty()) {
-            line.addRaw("nodes", changed.end());
-        }
-        if (!logs.isEmpty()) {
-            JsonLine changes = new JsonLine();
-            logs.forEach((id, log) -> changes.addRaw(String.valueOf(id), "[" + String.join(",", log) + "]"));
-            line.addRaw("logs", changes.end());
-        }
-        lists.forEach((name, list) -> line.addRaw(name, "[" + String.join(",", list) + "]"));
-        return line.end();
+        logs.forEach((id, log) -> event.withObjectProperty("logs").set(id.toString(), log));
+        return event.setAll(lists).toString();
     }
 }

@@ -6,11 +6,10 @@ import io.balsa.api.PeerStatus;
 import io.balsa.api.RoleName;
 import io.balsa.core.Raft;
 import io.balsa.simulator.Node;
-import io.balsa.simulator.trace.JsonLine;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What a page shows of a node, field by field, and what of it changed. */
 final class NodeRecord {
@@ -21,7 +20,7 @@ final class NodeRecord {
 
     private final Node node;
     private final LogRecord log;
-    private final Map<String, String> fields = new TreeMap<>();
+    private ObjectNode fields = Json.object();
     private int lastGlance;
 
     NodeRecord(Node node) {
@@ -44,8 +43,7 @@ final class NodeRecord {
 
     /** What {@link #look} saw last, and the log. */
     void tellAll(Moment all) {
-        JsonLine line = all.node(node.id());
-        fields.forEach(line::addRaw);
+        all.node(node.id()).setAll(fields);
         log.tellAll(all);
     }
 
@@ -71,38 +69,39 @@ final class NodeRecord {
     }
 
     private void describe(Moment moment, long nowNs) {
-        JsonLine changed = moment.node(node.id());
         boolean isUp = node.isUp();
-        put(changed, "up", String.valueOf(isUp));
-        put(changed, "paused", String.valueOf(node.isPaused()));
-        put(
-                changed,
-                "role",
-                '"' + (!isUp ? "DOWN" : isPreVote() ? "PRE_VOTE" : node.role().name()) + '"');
         boolean hasForgotten = hasForgotten();
-        put(changed, "term", hasForgotten ? 0 : node.term());
-        put(changed, "vote", hasForgotten ? 0 : node.votedFor());
-        put(changed, "leader", isUp ? node.leaderId() : 0);
-        put(changed, "first", hasForgotten ? 0 : node.firstIndex());
-        put(changed, "last", hasForgotten ? 0 : node.lastIndex());
-        put(changed, "durable", hasForgotten ? 0 : node.durableIndex());
-        put(changed, "commit", hasForgotten ? 0 : node.commitIndex());
-        put(changed, "applied", hasForgotten ? 0 : node.appliedIndex());
         long campaignsMs = campaignsMs(nowNs);
-        put(changed, "campaigns", campaignsMs == NEVER ? "null" : Film.seconds(campaignsMs * MS));
-        put(changed, "members", members(node.membership()));
-        put(changed, "peers", peers());
-        put(
-                changed,
-                "snapshots",
-                node.snapshots().stream().map(head -> head.index()).toList().toString());
-        put(
-                changed,
-                "failure",
-                JsonLine.quote(
-                        node.failure() == null
-                                ? ""
-                                : String.valueOf(node.failure().getMessage())));
+        Throwable failure = node.failure();
+        ObjectNode before = fields;
+        fields = Json.object()
+                .put("up", isUp)
+                .put("paused", node.isPaused())
+                .put(
+                        "role",
+                        !isUp ? "DOWN" : isPreVote() ? "PRE_VOTE" : node.role().name())
+                .put("term", hasForgotten ? 0 : node.term())
+                .put("vote", hasForgotten ? 0 : node.votedFor())
+                .put("leader", isUp ? node.leaderId() : 0)
+                .put("first", hasForgotten ? 0 : node.firstIndex())
+                .put("last", hasForgotten ? 0 : node.lastIndex())
+                .put("durable", hasForgotten ? 0 : node.durableIndex())
+                .put("commit", hasForgotten ? 0 : node.commitIndex())
+                .put("applied", hasForgotten ? 0 : node.appliedIndex())
+                .put("campaigns", campaignsMs == NEVER ? null : Json.seconds(campaignsMs * MS))
+                .set("members", members(node.membership()))
+                .set("peers", peers())
+                .set(
+                        "snapshots",
+                        Json.array(node.snapshots().stream()
+                                .map(head -> head.index())
+                                .toList()))
+                .put("failure", failure == null ? "" : String.valueOf(failure.getMessage()));
+        fields.forEachEntry((name, value) -> {
+            if (!value.equals(before.get(name))) {
+                moment.node(node.id()).set(name, value);
+            }
+        });
     }
 
     private boolean isPreVote() {
@@ -115,16 +114,6 @@ final class NodeRecord {
         return !node.isUp() && node.storage().isEmpty();
     }
 
-    private void put(JsonLine changed, String name, long value) {
-        put(changed, name, Long.toString(value));
-    }
-
-    private void put(JsonLine changed, String name, String json) {
-        if (!json.equals(fields.put(name, json))) {
-            changed.addRaw(name, json);
-        }
-    }
-
     /** When it loses patience; {@link #NEVER} for who leads, or is down. */
     private long campaignsMs(long nowNs) {
         Raft raft = node.raft();
@@ -135,28 +124,32 @@ final class NodeRecord {
     }
 
     /** As the page reads them. */
-    static String members(Membership members) {
-        return new JsonLine()
-                .addRaw("voters", ids(members.voters()))
-                .addRaw("outgoing", ids(members.outgoing()))
-                .addRaw("learners", ids(members.learners()))
-                .end();
+    static JsonNode members(Membership members) {
+        return members(ids(members.voters()), ids(members.outgoing()), ids(members.learners()));
     }
 
-    private static String ids(List<Member> members) {
-        return members.stream().map(Member::id).toList().toString();
+    static JsonNode members(List<Integer> voters, List<Integer> outgoing, List<Integer> learners) {
+        return Json.object()
+                .set("voters", Json.array(voters))
+                .set("outgoing", Json.array(outgoing))
+                .set("learners", Json.array(learners));
+    }
+
+    private static List<Integer> ids(List<Member> members) {
+        return members.stream().map(Member::id).toList();
     }
 
     /** By their ids: how they are replicated to, what they have, and what they get next. */
-    private String peers() {
-        JsonLine peers = new JsonLine();
+    private JsonNode peers() {
+        ObjectNode peers = Json.object();
         if (node.isUp()) {
             for (PeerStatus peer : node.peers()) {
-                peers.addRaw(
-                        String.valueOf(peer.nodeId()),
-                        "[\"" + peer.state() + "\"," + peer.matchIndex() + "," + peer.nextIndex() + "]");
+                peers.putArray(String.valueOf(peer.nodeId()))
+                        .add(peer.state().toString())
+                        .add(peer.matchIndex())
+                        .add(peer.nextIndex());
             }
         }
-        return peers.end();
+        return peers;
     }
 }

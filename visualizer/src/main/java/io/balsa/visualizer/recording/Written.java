@@ -1,7 +1,6 @@
 package io.balsa.visualizer.recording;
 
 import io.balsa.api.Membership;
-import io.balsa.simulator.trace.JsonLine;
 import io.balsa.visualizer.recording.Writing.Appended;
 import io.balsa.visualizer.recording.Writing.Began;
 import io.balsa.visualizer.recording.Writing.Ended;
@@ -60,31 +59,31 @@ final class Written {
     void show(Moment moment, List<Integer> journals) {
         Membership members = members();
         moment.node(id)
-                .addRaw("up", String.valueOf(!role.equals(DOWN)))
-                .addRaw("paused", "false")
-                .add("role", role)
-                .add("term", term)
-                .add("vote", votedFor)
-                .add("leader", leader)
-                .add("first", first)
-                .add("last", last)
-                .add("durable", last)
-                .add("commit", commit)
-                .add("applied", commit)
-                .addRaw("campaigns", "null")
-                .addRaw(
+                .put("up", !role.equals(DOWN))
+                .put("paused", false)
+                .put("role", role)
+                .put("term", term)
+                .put("vote", votedFor)
+                .put("leader", leader)
+                .put("first", first)
+                .put("last", last)
+                .put("durable", last)
+                .put("commit", commit)
+                .put("applied", commit)
+                .putNull("campaigns")
+                .set(
                         "members",
                         members == null
-                                ? "{\"voters\":" + journals + ",\"outgoing\":[],\"learners\":[]}"
+                                ? NodeRecord.members(journals, List.of(), List.of())
                                 : NodeRecord.members(members))
-                .addRaw("peers", "{}")
-                .addRaw("snapshots", "[]")
-                .add("failure", "");
+                .set("peers", Json.object())
+                .set("snapshots", Json.array())
+                .put("failure", "");
         newestLines.values().forEach(line -> show(moment, line));
     }
 
     private void show(Moment moment, Line line) {
-        moment.log(id, "[" + line.index() + "," + line.term() + "," + JsonLine.quote(line.words()) + "]");
+        moment.appended(id, line.index(), line.term(), line.words());
     }
 
     void take(Moment moment, Note note, Elections elections) {
@@ -92,7 +91,7 @@ final class Written {
             case Began began -> begin(moment, began);
             case Ended ended -> {
                 moment.say("node " + id + " wrote nothing more: it was killed, or stopped");
-                moment.node(id).addRaw("up", "false");
+                moment.node(id).put("up", false);
                 become(moment, DOWN, 0);
             }
             case Voted voted -> vote(moment, voted);
@@ -118,7 +117,7 @@ final class Written {
         term = began.term();
         votedFor = began.votedFor();
         moment.say("node " + id + " starts, life " + incarnation + " of its directory");
-        moment.node(id).addRaw("up", "true").add("term", term).add("vote", votedFor);
+        moment.node(id).put("up", true).put("term", term).put("vote", votedFor);
         become(moment, "FOLLOWER", 0);
     }
 
@@ -127,14 +126,14 @@ final class Written {
         remove(moment, 1);
         first = index + 1;
         commit = index;
-        moment.node(id).add("first", first).add("commit", commit).add("applied", commit);
+        moment.node(id).put("first", first).put("commit", commit).put("applied", commit);
         endAt(moment, index);
     }
 
     private void vote(Moment moment, Voted voted) {
         term = voted.term();
         votedFor = voted.votedFor();
-        moment.node(id).add("term", term).add("vote", votedFor);
+        moment.node(id).put("term", term).put("vote", votedFor);
         if (votedFor != 0) {
             moment.say("node " + id + " votes for " + (votedFor == id ? "itself" : "node " + votedFor) + " in term "
                     + term);
@@ -150,18 +149,18 @@ final class Written {
     private void remove(Moment moment, long fromIndex) {
         terms.cutFrom(fromIndex);
         newestLines.tailMap(fromIndex, true).clear();
-        moment.log(id, "[" + fromIndex + "]");
+        moment.truncated(id, fromIndex);
         configurations.tailMap(fromIndex, true).clear();
         Membership members = members();
         if (members != null) {
-            moment.node(id).addRaw("members", NodeRecord.members(members));
+            moment.node(id).set("members", NodeRecord.members(members));
         }
     }
 
     private void endAt(Moment moment, long index) {
         last = index;
         lastTerm = terms.last();
-        moment.node(id).add("last", last).add("durable", last);
+        moment.node(id).put("last", last).put("durable", last);
     }
 
     private void append(Moment moment, Appended appended, Elections elections) {
@@ -170,7 +169,7 @@ final class Written {
             Membership members = turn.members();
             if (members != null) {
                 configurations.put(turn.index(), members);
-                moment.node(id).addRaw("members", NodeRecord.members(members));
+                moment.node(id).set("members", NodeRecord.members(members));
             }
         }
         for (Line line : appended.entries()) {
@@ -189,11 +188,11 @@ final class Written {
     private void become(Moment moment, String part, int known) {
         if (known != leader) {
             leader = known;
-            moment.node(id).add("leader", leader);
+            moment.node(id).put("leader", leader);
         }
         if (!part.equals(role)) {
             role = part;
-            moment.node(id).add("role", part);
+            moment.node(id).put("role", part);
             if (part.equals("LEADER") || part.equals("CANDIDATE")) {
                 moment.say("node " + id + " is " + part + " in term " + term);
             }
@@ -208,7 +207,7 @@ final class Written {
         long own = terms.agreement(newest.terms, Math.min(committed, last));
         if (own > commit) {
             commit = own;
-            moment.node(id).add("commit", commit).add("applied", commit);
+            moment.node(id).put("commit", commit).put("applied", commit);
         }
     }
 }

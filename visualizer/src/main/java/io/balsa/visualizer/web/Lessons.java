@@ -1,12 +1,13 @@
 package io.balsa.visualizer.web;
 
-import io.balsa.simulator.trace.JsonLine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** The lessons of the page: scenarios whose comments explain what is seen, in the order in which one learns. */
 final class Lessons {
@@ -26,16 +27,15 @@ final class Lessons {
 
     /** {@code [{name, title, text}]}. */
     static String toJson() {
-        return NAMES.stream().map(Lessons::toJson).toList().toString();
-    }
-
-    private static String toJson(String name) {
-        String text = read(name);
-        return new JsonLine()
-                .addText("name", name)
-                .addText("title", text.lines().findFirst().orElse(name).replaceFirst("^#\\s*", ""))
-                .addText("text", text)
-                .end();
+        ArrayNode lessons = JsonNodeFactory.instance.arrayNode();
+        for (String name : NAMES) {
+            String text = read(name);
+            lessons.addObject()
+                    .put("name", name)
+                    .put("title", text.lines().findFirst().orElse(name).replaceFirst("^#\\s*", ""))
+                    .put("text", text);
+        }
+        return lessons.toString();
     }
 
     private static String read(String name) {

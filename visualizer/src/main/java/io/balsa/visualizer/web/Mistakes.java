@@ -5,10 +5,11 @@ import io.balsa.simulator.mutant.Mutant;
 import io.balsa.simulator.mutant.MutantWorld;
 import io.balsa.simulator.nemesis.Nemesis;
 import io.balsa.simulator.run.Jury;
-import io.balsa.simulator.trace.JsonLine;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** The mutants of the checkout that the program runs from, each with a run in which it shows. None without a checkout. */
 final class Mistakes {
@@ -21,15 +22,15 @@ final class Mistakes {
 
     /** {@code [{name, title, rule, text}]}. */
     String toJson() {
-        return mutants.stream()
-                .map(mutant -> new JsonLine()
-                        .addText("name", mutant.name())
-                        .addText("title", mutant.name().replace('-', ' '))
-                        .addText("rule", mutant.rule())
-                        .addText("text", runOf(mutant))
-                        .end())
-                .toList()
-                .toString();
+        ArrayNode list = JsonNodeFactory.instance.arrayNode();
+        for (Mutant mutant : mutants) {
+            list.addObject()
+                    .put("name", mutant.name())
+                    .put("title", mutant.name().replace('-', ' '))
+                    .put("rule", mutant.rule())
+                    .put("text", runOf(mutant));
+        }
+        return list.toString();
     }
 
     private static String runOf(Mutant mutant) {

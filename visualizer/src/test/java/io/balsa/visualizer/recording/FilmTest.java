@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A film has what happened, and the engine itself says why. */
 class FilmTest {
@@ -50,13 +51,14 @@ class FilmTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         cluster\\nrun 1s\\ncrash 9              | line:3: 'crash 9': there is no node 9
-        cluster\\n<b>x</b>                      | there is no command '\\u003cb\\u003ex\\u003c/b\\u003e'
+        cluster\\n<b>x</b>                      | there is no command '<b>x</b>'
         seed=1 nodes=99                          | nodes
         # nothing but words                      | there is nothing to see
         """)
     void whatIsWrongWithARunEndsItsFilm(String run, String error) {
         String film = Film.of(run.replace("\\n", "\n"), 0);
-        assertThat(film.substring(film.indexOf("\"error\":"))).contains(error);
+        assertThat(JsonMapper.shared().readTree(film).get("error").stringValue())
+                .contains(error);
     }
 
     @Test
