@@ -152,7 +152,7 @@ class RealMessagesTest {
 
     @Test
     void theManualShowsTheSources() throws IOException {
-        String manual = Files.readString(ROOT.resolve("docs/embedding.md"));
+        String manual = Files.readString(ROOT.resolve("docs/messages.md"));
         for (String type : List.of("Ticker", "PriceClient")) {
             String source = Files.readString(SOURCES.resolve(type + ".java"));
             assertThat(manual).contains("```java\n" + source.substring(source.indexOf("import ")) + "```\n");

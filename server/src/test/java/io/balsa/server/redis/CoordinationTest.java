@@ -25,7 +25,7 @@ import redis.clients.jedis.params.SetParams;
 /** What programs use to agree with each other, on the nodes of a real cluster. */
 class CoordinationTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Path PAGE = Path.of(System.getProperty("repository.root"), "docs/redis.md");
+    private static final Path PAGE = Path.of(System.getProperty("repository.root"), "docs/redis-clients.md");
     private static final Path LOCK = Path.of("src/test/java/io/balsa/server/redis/FencedLock.java");
 
     private static LocalCluster cluster;

@@ -22,7 +22,7 @@ class DocumentTest {
 
     @Test
     void theStateMachineThatCountsOnceIsTheOneThatRuns() throws IOException {
-        assertThat(Files.readString(DOCUMENTS.resolve("embedding.md"))).contains(block("OnceCounter"));
+        assertThat(Files.readString(DOCUMENTS.resolve("retries.md"))).contains(block("OnceCounter"));
     }
 
     /** Without the package, which a reader's file has not. */
