@@ -19,20 +19,19 @@ import org.jspecify.annotations.Nullable;
  * variables count only where the file names them: {@code id = ${?NODE_ID}}.
  */
 public final class BalsaConfig {
-    private final Written written;
-    private final Reference reference;
+    private final ConfigFile input;
+    private final Schema schema;
     private final boolean skipsForeign;
     private final Config values;
     private final Map<Class<?>, Record> sections;
 
     /** @param skipped null when a section that is not on the class path is an error */
-    BalsaConfig(Written written, Reference reference, @Nullable Consumer<String> skipped) {
-        this.written = written;
-        this.reference = reference;
+    BalsaConfig(ConfigFile input, Schema schema, @Nullable Consumer<String> skipped) {
+        this.input = input;
+        this.schema = schema;
         this.skipsForeign = skipped != null;
-        this.values =
-                skipped == null ? written.over(reference.unresolved()) : written.withoutForeign(reference, skipped);
-        this.sections = new Reading(written, reference, values).sections();
+        this.values = skipped == null ? input.over(schema.unresolved()) : input.withoutForeign(schema, skipped);
+        this.sections = new Reading(input, schema, values).sections();
     }
 
     /**
@@ -41,8 +40,7 @@ public final class BalsaConfig {
      * @throws ConfigException with every error of the file and of the system properties
      */
     public static BalsaConfig load(Path file) {
-        return new BalsaConfig(
-                Written.file(file).withSystemProperties(Reference.CLASS_PATH), Reference.CLASS_PATH, null);
+        return new BalsaConfig(ConfigFile.file(file).withSystemProperties(Schema.CLASS_PATH), Schema.CLASS_PATH, null);
     }
 
     /**
@@ -54,7 +52,7 @@ public final class BalsaConfig {
      */
     public static BalsaConfig loadSkippingUnknownSections(Path file, Consumer<String> skipped) {
         return new BalsaConfig(
-                Written.file(file).withSystemProperties(Reference.CLASS_PATH), Reference.CLASS_PATH, skipped);
+                ConfigFile.file(file).withSystemProperties(Schema.CLASS_PATH), Schema.CLASS_PATH, skipped);
     }
 
     /**
@@ -64,7 +62,7 @@ public final class BalsaConfig {
      * @throws ConfigException with every error of the text
      */
     public static BalsaConfig parse(String hocon, String originName) {
-        return new BalsaConfig(Written.text(hocon, originName), Reference.CLASS_PATH, null);
+        return new BalsaConfig(ConfigFile.text(hocon, originName), Schema.CLASS_PATH, null);
     }
 
     /**
@@ -73,7 +71,7 @@ public final class BalsaConfig {
      * @throws ConfigException with every error; those of the new values are said to be in {@code override}
      */
     public BalsaConfig with(String hocon) {
-        return new BalsaConfig(written.with(hocon), reference, skipsForeign ? path -> {} : null);
+        return new BalsaConfig(input.with(hocon), schema, skipsForeign ? path -> {} : null);
     }
 
     /**
@@ -82,7 +80,7 @@ public final class BalsaConfig {
      * @hidden Internal, not part of the API.
      */
     public List<Setting> settings() {
-        return reference.keysOf(values).entrySet().stream()
+        return schema.keysOf(values).entrySet().stream()
                 .map(entry -> setting(entry.getKey(), entry.getValue()))
                 .sorted(Comparator.comparing(Setting::key))
                 .toList();

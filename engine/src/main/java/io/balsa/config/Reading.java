@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One pass over what was written: every section on the class path read, every error collected. */
 final class Reading {
-    private static final String ROOT = Reference.ROOT;
+    private static final String ROOT = Schema.ROOT;
     /** Between what a caller hands over and what the queue or the log holds: headers and padding. */
     private static final int OVERHEAD = 128;
 
@@ -22,16 +22,14 @@ final class Reading {
     private final Map<Class<?>, Record> sections = new HashMap<>();
 
     /** @throws ConfigException when there was any error */
-    Reading(Written written, Reference reference, Config values) {
-        Config defaults = reference.resolved();
-        known = new KnownKeys(KnownKeys.of(defaults.root(), ""));
-        errors = new Errors(written.origin());
-        source = new Source(
-                values.root(), "", new Source.Context(defaults.root(), known.keys(), errors, written.directory()));
+    Reading(ConfigFile input, Schema schema, Config values) {
+        known = schema.known();
+        errors = new Errors(input.origin());
+        source = new Source(values.root(), schema.resolved().root(), errors, input.directory());
 
-        known.reject(reference.keysOf(values).root(), "", errors);
-        rejectMistypedRoot(values, reference);
-        reference.sections().forEach(this::read);
+        known.reject(schema.keysOf(values).root(), "", errors);
+        rejectMistypedRoot(values, schema);
+        schema.sections().forEach(this::read);
         source.rejectUnknownInMembers();
         checkAcrossSections();
         errors.throwIfAny();
@@ -41,22 +39,17 @@ final class Reading {
         return Map.copyOf(sections);
     }
 
-    /** Keys that have a default. */
-    Set<String> known() {
-        return known.keys();
-    }
-
     /** Keys that a section asked for. */
     Set<String> asked() {
         return source.asked();
     }
 
     /** The embedder may keep keys of its own in the same file, but hardly under a name this close to ours. */
-    private void rejectMistypedRoot(Config values, Reference reference) {
+    private void rejectMistypedRoot(Config values, Schema schema) {
         values.root().forEach((name, value) -> {
             if (name.startsWith(ROOT + ".")) {
                 errors.add(value.origin(), name, KnownKeys.DOTS_IN_QUOTES);
-            } else if (!reference.hasRoot(name) && known.isMistyped(name, value, ROOT)) {
+            } else if (!schema.hasRoot(name) && known.isMistyped(name, value, ROOT)) {
                 errors.add(value.origin(), name, "is not a known key; did you mean \"" + ROOT + "\"?");
             }
         });

@@ -10,27 +10,40 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What readers read from: the values in force, or one member of a list of them. Remembers which keys it was asked for. */
+/** The values that section readers read: the whole configuration, or one element of a list. Records the keys that were read. */
 final class Source {
     private final ConfigObject values;
     private final String base;
-    private final Context context;
+    private final ConfigObject defaults;
+    private final Set<String> known;
+    private final Errors errors;
+    private final Path directory;
     private final Set<String> asked = new LinkedHashSet<>();
     private final List<Source> members = new ArrayList<>();
 
-    /** What all sources of one configuration share; {@code known} are the keys that have a line in a reference.conf. */
-    record Context(ConfigObject defaults, Set<String> known, Errors errors, Path directory) {}
+    /** @param directory the base of relative paths */
+    Source(ConfigObject values, ConfigObject defaults, Errors errors, Path directory) {
+        this.values = values;
+        this.base = "";
+        this.defaults = defaults;
+        this.known = KnownKeys.of(defaults, "");
+        this.errors = errors;
+        this.directory = directory;
+    }
 
-    /** @param base path of these values with a final dot, or nothing for the root */
-    Source(ConfigObject values, String base, Context context) {
+    /** @param base path of these values with a final dot, or empty for the root */
+    private Source(ConfigObject values, String base, Source parent) {
         this.values = values;
         this.base = base;
-        this.context = context;
+        this.defaults = parent.defaults;
+        this.known = parent.known;
+        this.errors = parent.errors;
+        this.directory = parent.directory;
     }
 
     /** Values of a list's member, whose keys are those that its reader asks for. */
     Source member(ConfigObject member, String path) {
-        Source source = new Source(member, path + ".", context);
+        Source source = new Source(member, path + ".", this);
         members.add(source);
         return source;
     }
@@ -38,7 +51,7 @@ final class Source {
     /** The value of a key given by its full path; null when there is none. */
     @Nullable
     ConfigValue find(String path) {
-        if (base.isEmpty() && !context.known().contains(path)) {
+        if (base.isEmpty() && !known.contains(path)) {
             throw new IllegalStateException(path + " is read but has no line in any reference.conf");
         }
         asked.add(path);
@@ -47,23 +60,17 @@ final class Source {
         for (int i = 0; i < steps.length - 1; i++) {
             if (!(section.get(steps[i]) instanceof ConfigObject inner)) {
                 // Something else stands where the section should, and was rejected for that.
-                return base.isEmpty() && values != context.defaults()
-                        ? defaults().find(path)
-                        : null;
+                return base.isEmpty() && values != defaults ? new Source(defaults, "", this).find(path) : null;
             }
             section = inner;
         }
         return section.get(steps[steps.length - 1]);
     }
 
-    private Source defaults() {
-        return new Source(context.defaults(), "", context);
-    }
-
     /** Notes the keys of list members that no reader asked for. */
     void rejectUnknownInMembers() {
         for (Source member : members) {
-            new KnownKeys(member.asked).reject(member.values, member.base, context.errors());
+            new KnownKeys(member.asked).reject(member.values, member.base, errors);
             member.rejectUnknownInMembers();
         }
     }
@@ -73,11 +80,11 @@ final class Source {
     }
 
     Errors errors() {
-        return context.errors();
+        return errors;
     }
 
     Path directory() {
-        return context.directory();
+        return directory;
     }
 
     Set<String> asked() {

@@ -22,6 +22,15 @@ final class Syntax {
     /** The last character that was no blank. */
     private char before = '\n';
 
+    /**
+     * A mistake in the text.
+     *
+     * @param line        where to fix it
+     * @param noticedLine the first line that is invalid because of it
+     * @param message     what is wrong, and what to do
+     */
+    record Mistake(int line, int noticedLine, String message) {}
+
     /** @param indent of the line, in characters */
     private record Opened(char brace, int line, int indent) {}
 
@@ -31,31 +40,31 @@ final class Syntax {
 
     /** The first mistake, or null when there is none of those that this class knows. Call it once. */
     @Nullable
-    Slip firstSlip() {
+    Mistake firstMistake() {
         while (at < text.length()) {
-            Slip slip = look(text.charAt(at));
-            if (slip != null) {
-                return slip;
+            Mistake mistake = look(text.charAt(at));
+            if (mistake != null) {
+                return mistake;
             }
             at++;
         }
         return open.isEmpty() ? null : unclosed(doubtful == null ? open.element() : doubtful);
     }
 
-    private @Nullable Slip look(char c) {
+    private @Nullable Mistake look(char c) {
         if (c == '#' || text.startsWith("//", at)) {
             int end = text.indexOf('\n', at);
             at = (end < 0 ? text.length() : end) - 1;
             return null;
         }
-        Slip slip = switch (c) {
+        Mistake mistake = switch (c) {
             case '"' -> text.startsWith(LONG_QUOTE, at) ? longText() : text();
             case '{', '[' -> {
                 open.push(new Opened(c, line, indent()));
                 yield null;
             }
             case '}', ']' -> close(c);
-            case '\uFFFD' -> slip("has a character that was not saved as UTF-8; save the file as UTF-8");
+            case '\uFFFD' -> mistake("has a character that was not saved as UTF-8; save the file as UTF-8");
             default -> BEFORE_TEXT.indexOf(before) >= 0 && Typing.isOtherQuote(c) ? otherQuote(c) : null;
         };
         if (c == '\n') {
@@ -65,34 +74,34 @@ final class Syntax {
         if (c == '\n' || !Character.isWhitespace(c)) {
             before = c;
         }
-        return slip;
+        return mistake;
     }
 
-    private Slip slip(String message) {
-        return new Slip(line, line, message);
+    private Mistake mistake(String message) {
+        return new Mistake(line, line, message);
     }
 
-    private Slip otherQuote(char quote) {
-        return slip("a text begins with the quote " + quote + "; write straight double quotes (\") around it");
+    private Mistake otherQuote(char quote) {
+        return mistake("a text begins with the quote " + quote + "; write straight double quotes (\") around it");
     }
 
-    private @Nullable Slip text() {
+    private @Nullable Mistake text() {
         while (++at < text.length() && text.charAt(at) != '\n') {
             if (text.charAt(at) == '"') {
                 return null;
             }
             if (text.charAt(at) == '\\' && ++at < text.length() && ESCAPES.indexOf(text.charAt(at)) < 0) {
-                return slip("\\" + text.charAt(at)
+                return mistake("\\" + text.charAt(at)
                         + " means nothing in quotes; write / between directories, and \\\\ for a backslash");
             }
         }
-        return slip("a \" is missing: a text begins with one, and its line ends without another");
+        return mistake("a \" is missing: a text begins with one, and its line ends without another");
     }
 
-    private @Nullable Slip longText() {
+    private @Nullable Mistake longText() {
         int end = text.indexOf(LONG_QUOTE, at + LONG_QUOTE.length());
         if (end < 0) {
-            return slip(LONG_QUOTE + " is missing: a text begins with it here and does not end");
+            return mistake(LONG_QUOTE + " is missing: a text begins with it here and does not end");
         }
         line += (int) text.substring(at, end).chars().filter(c -> c == '\n').count();
         at = end + LONG_QUOTE.length() - 1;
@@ -102,9 +111,9 @@ final class Syntax {
         return null;
     }
 
-    private @Nullable Slip close(char brace) {
+    private @Nullable Mistake close(char brace) {
         if (open.isEmpty()) {
-            return slip("there is a " + brace + " too many; remove it, or write what it closes");
+            return mistake("there is a " + brace + " too many; remove it, or write what it closes");
         }
         Opened opened = open.pop();
         if (closing(opened) != brace) {
@@ -118,8 +127,8 @@ final class Syntax {
         return null;
     }
 
-    private Slip unclosed(Opened opened) {
-        return new Slip(
+    private Mistake unclosed(Opened opened) {
+        return new Mistake(
                 opened.line(),
                 line,
                 "a " + closing(opened) + " is missing: the " + opened.brace() + " of this line stays open");

@@ -70,18 +70,18 @@ public class EmbedderSectionsTest {
         Path services = Files.createDirectories(folder.resolve("META-INF/services"));
         Files.writeString(services.resolve(ConfigSection.class.getName()), type.getName());
         try (URLClassLoader jar = new URLClassLoader(new URL[] {folder.toUri().toURL()}, type.getClassLoader())) {
-            BalsaConfig defaults = new BalsaConfig(Written.text(Configs.MINIMAL, "n.conf"), Reference.of(jar), null);
+            BalsaConfig defaults = new BalsaConfig(ConfigFile.text(Configs.MINIMAL, "n.conf"), Schema.of(jar), null);
             assertThat(defaults.section(Book.class)).isEqualTo(new Book(10));
 
             BalsaConfig set = defaults.with(path + ".depth = 7\ncom.acme.unrelated = 1");
             assertThat(set.section(Book.class)).isEqualTo(new Book(7));
             assertThat(set.settings()).contains(new Setting(path + ".depth", "7", "override:1", false));
 
-            Reference reference = Reference.of(jar);
-            assertThat(reference.isOutsideBalsa(path + ".depth"))
+            Schema schema = Schema.of(jar);
+            assertThat(schema.isOutsideBalsa(path + ".depth"))
                     .as("may be a system property")
                     .isEqualTo(type != UnderBalsa.class);
-            assertThat(reference.isOutsideBalsa(path + ".other")).isFalse();
+            assertThat(schema.isOutsideBalsa(path + ".other")).isFalse();
 
             assertThatExceptionOfType(ConfigException.class)
                     .isThrownBy(() -> defaults.with(path + ".dept = 7"))

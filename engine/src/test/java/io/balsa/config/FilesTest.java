@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -108,8 +107,8 @@ class FilesTest {
         Files.createDirectory(directory.resolve("'data'"));
         Errors errors = new Errors("n.conf");
         Config written = ConfigFactory.parseString("s.dir = 'data'");
-        Source.Context context = new Source.Context(written.root(), Set.of("s.dir"), errors, directory);
-        new SectionReader(new Source(written.root(), "", context), "s").path("dir");
+
+        new SectionReader(new Source(written.root(), written.root(), errors, directory), "s").path("dir");
         assertThatExceptionOfType(ConfigException.class)
                 .isThrownBy(errors::throwIfAny)
                 .withMessageContaining("write \"data\" in straight double quotes")

@@ -13,9 +13,10 @@ public abstract class ReferenceKeys {
 
     @Test
     void everyKeyOfTheReferenceIsReadAndEveryKeyReadIsInTheReference() {
-        Written written = Written.text(required(), "n.conf");
-        Reference reference = Reference.CLASS_PATH;
-        Reading reading = new Reading(written, reference, written.over(reference.unresolved()));
-        assertThat(reading.asked()).containsExactlyInAnyOrderElementsOf(reading.known());
+        ConfigFile input = ConfigFile.text(required(), "n.conf");
+        Schema schema = Schema.CLASS_PATH;
+        Reading reading = new Reading(input, schema, input.over(schema.unresolved()));
+        assertThat(reading.asked())
+                .containsExactlyInAnyOrderElementsOf(schema.known().keys());
     }
 }

@@ -19,9 +19,8 @@ class SectionReaderTest {
 
     private SectionReader reader(String hocon) {
         Config config = ConfigFactory.parseString("s { " + hocon + " }");
-        Source.Context context =
-                new Source.Context(config.root(), KnownKeys.of(config.root(), ""), errors, Path.of("/etc/balsa"));
-        return new SectionReader(new Source(config.root(), "", context), "s");
+
+        return new SectionReader(new Source(config.root(), config.root(), errors, Path.of("/etc/balsa")), "s");
     }
 
     @Test

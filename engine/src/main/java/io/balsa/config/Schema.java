@@ -14,30 +14,25 @@ import java.util.List;
 import java.util.ServiceLoader;
 
 /**
- * The sections on a class path and their defaults, from every {@code reference.conf} that mentions one of them. The files are read here and not by the
- * library, which would ask for types and dates of the files, and looks at each letter of their comments. Both takes long in a JVM that has just started.
+ * The sections on a class path, with their keys and defaults from every {@code reference.conf} that mentions one of them.
  *
- * @param sections   Balsa's own, then those of the class path
- * @param paths      that hold all keys of the sections: {@code balsa}, and the path of each section outside it
- * @param unresolved so that a default may be made of a value that the file sets
+ * @param sections   the engine's, then those of the class path
+ * @param paths      the paths that hold all keys: {@code balsa}, and that of each section outside it
+ * @param unresolved the defaults before substitution, so that a default can refer to a value that the file sets
  * @param resolved   the defaults on their own
+ * @param known      the keys that have a default
  */
-record Reference(List<ConfigSection<?>> sections, List<String> paths, Config unresolved, Config resolved) {
+record Schema(
+        List<ConfigSection<?>> sections, List<String> paths, Config unresolved, Config resolved, KnownKeys known) {
     static final String ROOT = "balsa";
 
     private static final ConfigParseOptions OPTIONS =
             ConfigParseOptions.defaults().setAllowMissing(false).setOriginDescription(Origins.REFERENCE);
 
-    static final Reference CLASS_PATH = of(Reference.class.getClassLoader());
+    static final Schema CLASS_PATH = of(Schema.class.getClassLoader());
 
-    static Reference of(ClassLoader loader) {
-        List<ConfigSection<?>> sections = new ArrayList<>(List.of(
-                new ClusterSection(),
-                new RaftSection(),
-                new LimitsSection(),
-                new LoopSection(),
-                new SnapshotSection(),
-                new SessionSection()));
+    static Schema of(ClassLoader loader) {
+        List<ConfigSection<?>> sections = new ArrayList<>(EngineSection.ALL);
         for (ConfigSection<?> section : ServiceLoader.load(ConfigSection.class, loader)) {
             sections.add(section);
         }
@@ -48,7 +43,13 @@ record Reference(List<ConfigSection<?>> sections, List<String> paths, Config unr
             }
         }
         Config defaults = only(paths, read(loader, paths));
-        return new Reference(List.copyOf(sections), List.copyOf(paths), defaults, defaults.resolve());
+        Config resolved = defaults.resolve();
+        return new Schema(
+                List.copyOf(sections),
+                List.copyOf(paths),
+                defaults,
+                resolved,
+                new KnownKeys(KnownKeys.of(resolved.root(), "")));
     }
 
     /** The values that belong to a section. */
@@ -64,7 +65,7 @@ record Reference(List<ConfigSection<?>> sections, List<String> paths, Config unr
     /** Whether this key has a default in a section outside {@code balsa}. Other programs' system properties may begin alike. */
     boolean isOutsideBalsa(String key) {
         return paths.stream().anyMatch(path -> !path.equals(ROOT) && key.startsWith(path + "."))
-                && KnownKeys.of(resolved.root(), "").contains(key);
+                && known.keys().contains(key);
     }
 
     private static String rootOf(String path) {
@@ -80,14 +81,17 @@ record Reference(List<ConfigSection<?>> sections, List<String> paths, Config unr
         return kept;
     }
 
-    /** What comes first on the class path counts. */
+    /**
+     * The first on the class path wins. Not {@code ConfigFactory.parseResources}: that also asks for the type and date of each file,
+     * which costs a new JVM about 12 ms of CPU time.
+     */
     private static Config read(ClassLoader loader, List<String> paths) {
         Config defaults = ConfigFactory.empty();
         try {
             for (URL file : Collections.list(loader.getResources(Origins.REFERENCE))) {
                 String text = text(file);
                 if (paths.stream().anyMatch(path -> text.contains(rootOf(path)))) {
-                    defaults = defaults.withFallback(ConfigFactory.parseString(withoutComments(text), OPTIONS));
+                    defaults = defaults.withFallback(ConfigFactory.parseString(text, OPTIONS));
                 }
             }
         } catch (IOException e) {
@@ -100,29 +104,5 @@ record Reference(List<ConfigSection<?>> sections, List<String> paths, Config unr
         try (InputStream in = file.openStream()) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
-    }
-
-    /** Lines that are comments become empty, so that the others keep their numbers. */
-    static String withoutComments(String text) {
-        if (text.contains("\"\"\"")) {
-            // A line in such quotes is text, whatever it begins with.
-            return text;
-        }
-        StringBuilder rest = new StringBuilder(text.length());
-        for (int at = 0; at < text.length(); ) {
-            int feed = text.indexOf('\n', at);
-            int end = feed < 0 ? text.length() : feed + 1;
-            int first = at;
-            while (first < end && text.charAt(first) == ' ') {
-                first++;
-            }
-            if (first < end && text.charAt(first) == '#') {
-                rest.append('\n');
-            } else {
-                rest.append(text, at, end);
-            }
-            at = end;
-        }
-        return rest.toString();
     }
 }

@@ -4,17 +4,24 @@ import static java.lang.System.Logger.Level.INFO;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigIncludeContext;
+import com.typesafe.config.ConfigIncluder;
+import com.typesafe.config.ConfigIncluderFile;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigOrigin;
+import com.typesafe.config.ConfigOriginFactory;
 import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigParseable;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigSyntax;
 import com.typesafe.config.ConfigValue;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -23,24 +30,25 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What somebody wrote, before the defaults are put under it.
+ * A parsed configuration file with its includes and overrides, before the defaults are merged in.
  *
  * @param values    not resolved yet
  * @param origin    name of the file
- * @param directory that relative paths start from
+ * @param directory the base of relative paths
  */
-record Written(Config values, String origin, Path directory) {
-    private static final System.Logger LOG = System.getLogger(Written.class.getName());
+record ConfigFile(Config values, String origin, Path directory) {
+    /** Logging configurations know it by this name. */
+    private static final System.Logger LOG = System.getLogger("io.balsa.config.Written");
     /** Every key lies in a section; a name of two parts such as {@code balsa.root} is free for launchers. */
     private static final Pattern OVERRIDE = Pattern.compile("balsa\\.[^.]+\\..+");
 
-    /** What the library thinks was meant, at length; it is seldom right. */
+    /** The library's long guess at the cause of a parse error, which is seldom right. */
     private static final Pattern GUESS = Pattern.compile(" \\(if you (intended|want) .*", Pattern.DOTALL);
 
     private static final ConfigParseOptions OPTIONS =
             ConfigParseOptions.defaults().setAllowMissing(false);
 
-    static Written file(Path file) {
+    static ConfigFile file(Path file) {
         String name = file.toString();
         if (!Files.exists(file)) {
             throw failure(name, "no such file; name the configuration file of this node");
@@ -52,11 +60,11 @@ record Written(Config values, String origin, Path directory) {
             throw failure(name, "cannot be read; give this user permission to read it");
         }
         Path parent = file.toAbsolutePath().normalize().getParent();
-        return new Written(parse(file, OPTIONS), name, parent == null ? Path.of("") : parent);
+        return new ConfigFile(parse(file, OPTIONS), name, parent == null ? Path.of("") : parent);
     }
 
-    /** A file or one that it includes. */
-    static Config parse(Path file, ConfigParseOptions options) {
+    /** Parses the main file or an included one. */
+    private static Config parse(Path file, ConfigParseOptions options) {
         ConfigParseOptions own = options.setIncluder(new Includes(file, null));
         try {
             return parse(
@@ -66,28 +74,28 @@ record Written(Config values, String origin, Path directory) {
         }
     }
 
-    static Written text(String hocon, String origin) {
-        return new Written(parse(hocon, origin, OPTIONS), origin, Path.of("").toAbsolutePath());
+    static ConfigFile text(String hocon, String origin) {
+        return new ConfigFile(parse(hocon, origin, OPTIONS), origin, Path.of("").toAbsolutePath());
     }
 
-    Written with(String hocon) {
-        return new Written(parse(hocon, "override", OPTIONS).withFallback(values), origin, directory);
+    ConfigFile with(String hocon) {
+        return new ConfigFile(parse(hocon, "override", OPTIONS).withFallback(values), origin, directory);
     }
 
-    /** System properties go over the file, and each one that does is logged. */
-    Written withSystemProperties(Reference reference) {
+    /** Applies system properties as overrides, and logs each one. */
+    ConfigFile withSystemProperties(Schema schema) {
         Properties overrides = new Properties();
         for (String name : System.getProperties().stringPropertyNames()) {
-            if (OVERRIDE.matcher(name).matches() || reference.isOutsideBalsa(name)) {
+            if (OVERRIDE.matcher(name).matches() || schema.isOutsideBalsa(name)) {
                 overrides.setProperty(name, System.getProperty(name));
                 LOG.log(INFO, "{0} = {1} by system property, over {2}", name, System.getProperty(name), origin);
             }
         }
         Config config = ConfigFactory.parseProperties(overrides, OPTIONS.setOriginDescription(Origins.SYSTEM_PROPERTY));
-        return new Written(config.withFallback(values), origin, directory);
+        return new ConfigFile(config.withFallback(values), origin, directory);
     }
 
-    /** All values in force: what was written over the defaults, with every substitution made. */
+    /** The effective values: this file over the defaults, with all substitutions resolved. */
     Config over(Config defaults) {
         return checked(origin, () -> values.withFallback(defaults).resolve());
     }
@@ -98,15 +106,13 @@ record Written(Config values, String origin, Path directory) {
      *
      * @param skipped receives the path of each section under {@code balsa} that is left out
      */
-    Config withoutForeign(Reference reference, Consumer<String> skipped) {
-        KnownKeys known = new KnownKeys(KnownKeys.of(reference.resolved().root(), ""));
+    Config withoutForeign(Schema schema, Consumer<String> skipped) {
+
         return checked(origin, () -> {
-            Config all = values.withFallback(reference.unresolved())
+            Config all = values.withFallback(schema.unresolved())
                     .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
             try {
-                return withoutForeign(all.root(), reference, known, skipped)
-                        .toConfig()
-                        .resolve();
+                return withoutForeign(all.root(), schema, skipped).toConfig().resolve();
             } catch (com.typesafe.config.ConfigException.NotResolved e) {
                 // A whole section is made of something missing, so its keys cannot be listed. This names what is
                 // missing.
@@ -115,27 +121,27 @@ record Written(Config values, String origin, Path directory) {
         });
     }
 
-    private static ConfigObject withoutForeign(
-            ConfigObject all, Reference reference, KnownKeys known, Consumer<String> skipped) {
+    private static ConfigObject withoutForeign(ConfigObject all, Schema schema, Consumer<String> skipped) {
+        KnownKeys known = schema.known();
         ConfigObject kept = all;
         for (Map.Entry<String, ConfigValue> entry : all.entrySet()) {
             String name = entry.getKey();
-            boolean isOurs = reference.hasRoot(name)
-                    || name.startsWith(Reference.ROOT + ".")
-                    || known.isMistyped(name, entry.getValue(), Reference.ROOT);
+            boolean isOurs = schema.hasRoot(name)
+                    || name.startsWith(Schema.ROOT + ".")
+                    || known.isMistyped(name, entry.getValue(), Schema.ROOT);
             kept = isOurs ? kept : kept.withoutKey(name);
         }
-        if (all.get(Reference.ROOT) instanceof ConfigObject balsa) {
+        if (all.get(Schema.ROOT) instanceof ConfigObject balsa) {
             ConfigObject own = balsa;
             for (Map.Entry<String, ConfigValue> entry : new TreeMap<>(balsa).entrySet()) {
                 String name = entry.getKey();
-                String path = Reference.ROOT + "." + name;
+                String path = Schema.ROOT + "." + name;
                 if (name.indexOf('.') < 0 && known.isForeign(path, entry.getValue())) {
                     own = own.withoutKey(name);
                     skipped.accept(path);
                 }
             }
-            kept = kept.withValue(Reference.ROOT, own);
+            kept = kept.withValue(Schema.ROOT, own);
         }
         return kept;
     }
@@ -146,9 +152,9 @@ record Written(Config values, String origin, Path directory) {
             return ConfigFactory.parseString(text, options.setOriginDescription(origin));
         } catch (com.typesafe.config.ConfigException.Parse e) {
             int line = e.origin() == null ? 0 : e.origin().lineNumber();
-            Slip slip = new Syntax(text).firstSlip();
-            if (slip != null && slip.noticedLine() <= line) {
-                throw failure(origin + ":" + slip.line(), slip.message());
+            Syntax.Mistake mistake = new Syntax(text).firstMistake();
+            if (mistake != null && mistake.noticedLine() <= line) {
+                throw failure(origin + ":" + mistake.line(), mistake.message());
             }
             throw failure(place(e.origin(), origin), complaint(e));
         } catch (com.typesafe.config.ConfigException e) {
@@ -176,7 +182,7 @@ record Written(Config values, String origin, Path directory) {
         return at == null ? otherwise : Origins.describe(at);
     }
 
-    /** The library's words without the place, which they begin with. */
+    /** The library's message without its leading location, plus advice. */
     private static String complaint(com.typesafe.config.ConfigException e) {
         String message = String.valueOf(e.getMessage());
         String prefix = e.origin() == null ? "" : e.origin().description() + ": ";
@@ -197,5 +203,88 @@ record Written(Config values, String origin, Path directory) {
 
     private static ConfigException failure(String place, String message) {
         return new ConfigException(List.of(place + ": " + message));
+    }
+
+    /**
+     * Parses included files like the main one. The library still decides which names an {@code include} tries, and handles
+     * resources and URLs.
+     *
+     * @param file    the including file
+     * @param library the library's default includer, which it sets before it parses
+     */
+    private record Includes(Path file, @Nullable ConfigIncluder library) implements ConfigIncluder, ConfigIncluderFile {
+        @Override
+        public ConfigIncluder withFallback(ConfigIncluder fallback) {
+            return new Includes(file, fallback);
+        }
+
+        @Override
+        public ConfigObject include(ConfigIncludeContext context, String what) {
+            return theirs().include(new Beside(file, context), what);
+        }
+
+        @Override
+        public ConfigObject includeFile(ConfigIncludeContext context, File what) {
+            // As the library does it: from the working directory, with any extension if it has none.
+            return theirs().include(new Beside(Path.of(""), context), what.getPath());
+        }
+
+        private ConfigIncluder theirs() {
+            return Objects.requireNonNull(library, "the library hands over its includer before it parses");
+        }
+
+        /** Resolves names relative to the including file. */
+        private record Beside(Path file, ConfigIncludeContext context) implements ConfigIncludeContext {
+            @Override
+            public @Nullable ConfigParseable relativeTo(String name) {
+                Path sibling =
+                        file.resolveSibling(HomePaths.isUnderHome(name) ? HomePaths.expand(name) : Path.of(name));
+                if (Files.exists(sibling)) {
+                    return new Included(sibling, parseOptions());
+                }
+                ConfigParseable resource = context.relativeTo(name);
+                return resource == null ? null : new Resource(resource);
+            }
+
+            /** Without this includer: includes of a resource or URL are relative to that. */
+            @Override
+            public ConfigParseOptions parseOptions() {
+                return context.parseOptions().setIncluder(null);
+            }
+
+            @Override
+            public ConfigIncludeContext setParseOptions(ConfigParseOptions options) {
+                return new Beside(file, context.setParseOptions(options));
+            }
+        }
+
+        private record Included(Path file, ConfigParseOptions options) implements ConfigParseable {
+            @Override
+            public ConfigObject parse(ConfigParseOptions with) {
+                return ConfigFile.parse(file, with).root();
+            }
+
+            @Override
+            public ConfigOrigin origin() {
+                return ConfigOriginFactory.newFile(file.toString());
+            }
+        }
+
+        private record Resource(ConfigParseable resource) implements ConfigParseable {
+            @Override
+            public ConfigObject parse(ConfigParseOptions with) {
+                return resource.parse(with);
+            }
+
+            @Override
+            public ConfigOrigin origin() {
+                return resource.origin();
+            }
+
+            @Override
+            public ConfigParseOptions options() {
+                return resource.options().setIncluder(null);
+            }
+        }
     }
 }
