@@ -30,12 +30,12 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Talks to a cluster from another process: finds the leader, keeps one link to it, sends what all threads submit in one frame
- * a turn, and goes to another node when this one fails.
+ * A client of a cluster, in another process. It finds the leader, keeps one connection to it, batches the calls of all threads, and fails
+ * over to another node.
  *
- * <p>Until its deadline a command is sent again after any failure, and takes effect once: the cluster remembers the commands of each
- * client. One whose deadline passes while nobody answers is {@link Outcome.Unknown}, and {@link #whatBecameOf} finds out later. Queries change
- * nothing, and are asked again.
+ * <p>Retries are automatic and idempotent: until its deadline a command is resent after any failure, and the cluster deduplicates it by the
+ * client's session. If the deadline passes without a reply, the outcome is {@link Outcome.Unknown}, and {@link #whatBecameOf} can resolve
+ * it later. Queries change nothing, and are retried too.
  */
 public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
     private final Client client;
@@ -49,10 +49,10 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
     }
 
     /**
-     * Begins to describe a client.
+     * Creates a builder for a client.
      *
-     * @param addresses {@code host:port} of at least one member; the others are learned
-     * @throws IllegalStateException when flags of the JVM are missing; it names each
+     * @param addresses {@code host:port} of at least one member; the client discovers the others
+     * @throws IllegalStateException if required JVM flags are missing; the message names each
      */
     public static Builder builder(List<String> addresses) {
         JvmFlags.checkForClient();
@@ -182,43 +182,41 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
     }
 
     /**
-     * Turns the loop of a client that was built with {@link Builder#polled}: hears the cluster, calls outcome handlers, sends
-     * what was submitted. Call it again and again, always on the same thread; a client that is not polled for
-     * {@link Builder#linkTimeouts} seems dead to its node.
+     * Runs one iteration of the event loop of a {@linkplain Builder#polled polled} client: receives replies, calls outcome handlers, and
+     * sends submitted calls. Call it repeatedly, always on the same thread. The node takes a client for dead if it is not polled within the
+     * {@link Builder#linkTimeouts}.
      *
-     * @return how much there was to do; 0 when nothing, and after {@link #close}
-     * @throws IllegalStateException when the client has a thread of its own, on another thread than before, or in a handler
-     * @throws RuntimeException      what made the client fail; it is closed then, and each call was told what is known of it
+     * @return the amount of work done; 0 if there was none, and after {@link #close}
+     * @throws IllegalStateException if the client has its own thread, or this is called on another thread than before or inside a handler
+     * @throws RuntimeException the failure of the client; it is then closed, and every call has ended with the outcome known so far
      */
     public int poll() {
         return client.poll();
     }
 
     /**
-     * As {@link #poll()}, but where there is nothing to do this sleeps until something arrives, another thread places a call,
-     * or the time is over, and looks once more. A caller that shares its processor with others leaves it to them so; one that
-     * polls many times in vain before it sleeps hears an answer sooner. With a media driver that has threads of its own
-     * ({@code balsa.transport.driver.mode}) nothing can tell of what arrives, and this does not sleep, nor does it in a thread
-     * that is interrupted. Deadlines, and all that keeps the link alive, go on meanwhile.
+     * As {@link #poll()}, but if there is no work it sleeps until data arrives, another thread makes a call, or the time is up, and then
+     * polls once more. Sleeping frees a shared processor; spinning on {@link #poll()} first gives lower latency. It does not sleep on an
+     * interrupted thread, or with a media driver that has its own threads ({@code balsa.transport.driver.mode}), which cannot signal
+     * arrivals. Deadlines and keep-alives are still handled while it sleeps.
      *
-     * @param longest how long to wait, up to a millisecond more; zero not to
+     * @param longest the longest sleep, which may be exceeded by a millisecond; zero for none
      */
     public int poll(Duration longest) {
         return client.poll(longest.toNanos());
     }
 
     /**
-     * Ends the client: takes no more calls, gives those under way up to the close timeout to end, and tells the rest what is
-     * known of them, with {@link Reason#CLOSED}. Returns when that is done, or after a few of these timeouts when something
-     * hangs. Idempotent. Called by an outcome handler, it does not wait. One that is polled is closed by the thread that
-     * polls.
+     * Closes the client. It rejects new calls, gives calls in flight up to the close timeout to finish, and ends the rest with the outcome
+     * known so far and {@link Reason#CLOSED}. Returns when that is done, or after a few such timeouts if something hangs. Idempotent.
+     * Inside an outcome handler it does not wait. A polled client is closed by the polling thread.
      */
     @Override
     public void close() {
         client.close();
     }
 
-    /** Describes a client; each setting but cluster and transport has a default. */
+    /** Builds a client. Every setting except cluster and transport has a default. */
     public static final class Builder {
         private static final int MIB = 1 << 20;
         private static final int PENDING_CALLS = 65536;
@@ -256,7 +254,7 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
             return this;
         }
 
-        /** Makes the transport, which the client then owns. Required; called once, by {@link #start}. */
+        /** Creates the transport, which the client then owns. Required. Called once, by {@link #start}. */
         public Builder transport(Supplier<? extends ClientTransport> factory) {
             transport = factory;
             return this;
@@ -268,37 +266,40 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
             return this;
         }
 
-        /** Bytes of calls that wait to be taken by the loop: a power of two, 16 MiB unless set. Twice as many wait for answers. */
+        /**
+         * Size in bytes of the queue of calls that the event loop has not taken yet: a power of two, 16 MiB unless set. Twice as many bytes
+         * may wait for replies. Beyond that, callers get back-pressure.
+         */
         public Builder queueBytes(int bytes) {
             queueBytes = bytes;
             return this;
         }
 
-        /** Most calls that wait for their outcome; 65536 unless set. */
+        /** The maximum number of calls in flight; 65536 unless set. */
         public Builder maxPendingCalls(int calls) {
             maxPendingCalls = calls;
             return this;
         }
 
-        /** Patience of a call that does not name its own; 5 s unless set. */
+        /** The default timeout of a call; 5 s unless set. */
         public Builder submitTimeout(Duration timeout) {
             submitTimeout = timeout;
             return this;
         }
 
-        /** Most that close waits for each of its steps; 5 s unless set. */
+        /** How long {@code close} waits for each of its steps; 5 s unless set. */
         public Builder closeTimeout(Duration timeout) {
             closeTimeout = timeout;
             return this;
         }
 
         /**
-         * When a node is given up for another one. What was sent to it and not answered is then sent to that one.
+         * When the client fails over to another node. It resends unanswered calls to that node.
          *
-         * @param connect   a link that is not up after so long; 500 ms unless set
-         * @param keepAlive how often an open link is tested; 100 ms unless set
-         * @param answer    a node that said nothing for so long, more than keepAlive; 0, as unless set, for four fifths of the
-         *     election timeout that the node tells, and at least twice keepAlive
+         * @param connect the connection timeout; 500 ms unless set
+         * @param keepAlive the keep-alive interval; 100 ms unless set
+         * @param answer how long a node may be silent; longer than keepAlive. 0, the default, means four fifths of the node's election
+         *     timeout, and at least twice keepAlive
          */
         public Builder linkTimeouts(Duration connect, Duration keepAlive, Duration answer) {
             times = new ClientSettings.Times(connect.toNanos(), keepAlive.toNanos(), answer.toNanos());
@@ -311,15 +312,15 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
             return this;
         }
 
-        /** Hears what the state machine sends to the session of this client, on a thread of its own. Nobody does unless set. */
+        /** Receives the messages that the state machine sends to this client's session, on a dedicated thread. None by default. */
         public Builder messages(MessageListener heard) {
             messages = heard;
             return this;
         }
 
         /**
-         * Bytes of messages that wait for the listener: a power of two, 1 MiB unless set. Further ones are missed, and each that is longer than an
-         * eighth of this.
+         * Size in bytes of the queue of messages for the listener: a power of two, 1 MiB unless set. A message is dropped if the queue is
+         * full, or if it is longer than an eighth of the queue.
          */
         public Builder messageQueueBytes(int bytes) {
             messageQueueBytes = bytes;
@@ -327,10 +328,10 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
         }
 
         /**
-         * Gives the loop no thread: it turns when {@link RaftClient#poll} is called. The fastest way for a program that has a
-         * loop of its own, for no call is handed over to another thread. The blocking forms, and waiting for a future, are
-         * then for other threads than the one that polls, once it has begun to: elsewhere they throw
-         * {@link IllegalStateException} at once, since nobody would turn the loop. The profile does not matter.
+         * Starts no thread: the event loop runs inside {@link RaftClient#poll}. This is fastest for a program with its own event loop,
+         * because no call is handed to another thread. The blocking forms, and waiting for a future, then work only on other threads than
+         * the polling one, and only once polling has started; otherwise they throw {@link IllegalStateException} at once, since they would
+         * never finish. The profile is ignored.
          */
         public Builder polled() {
             isPolled = true;
@@ -338,9 +339,9 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
         }
 
         /**
-         * Starts the client. Returns at once; calls wait for the first node, until their deadline.
+         * Starts the client, and returns at once. Calls wait for the first connection, until their deadline.
          *
-         * @throws IllegalArgumentException when a setting is missing or does not fit; the message says which
+         * @throws IllegalArgumentException if a setting is missing or invalid; the message says which
          */
         public RaftClient start() {
             Supplier<? extends ClientTransport> opener = transport;

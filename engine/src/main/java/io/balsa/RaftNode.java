@@ -52,12 +52,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * One member of a cluster, embedded in this process.
  *
- * <p>{@code submit} and {@code query} work on any member: one that does not lead passes on to the one that does, and while
- * there is none the call waits, within its timeout.
+ * <p>{@code submit} and {@code query} work on any member. A follower forwards them to the leader. While there is no leader, a call waits
+ * until its timeout.
  *
- * <p>All methods may be called by any thread. A state machine and an {@link OutcomeHandler} run on the node's loop, which must
- * not wait for itself: to them the blocking calls, {@link #status}, {@link #metrics}, {@link #awaitStop}, and {@code get} and {@code join} of a
- * future that is not complete, throw {@link IllegalStateException}, and {@link #close} returns at once.
+ * <p>All methods are thread safe. The state machine and each {@link OutcomeHandler} run on the node's event loop, which must not wait for
+ * itself. There the blocking calls, {@link #status}, {@link #metrics}, {@link #awaitStop}, and {@code get} and {@code join} of an
+ * incomplete future throw {@link IllegalStateException}, and {@link #close} returns at once.
  */
 public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
@@ -71,10 +71,9 @@ public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
     }
 
     /**
-     * Begins to make a node.
+     * Creates a builder for a node.
      *
-     * @throws IllegalStateException when flags of the JVM are missing; it names each, before anything else can fail for want
-     *     of it
+     * @throws IllegalStateException if required JVM flags are missing; the message names each
      */
     public static Builder builder(BalsaConfig config) {
         JvmFlags.checkForNode();
@@ -217,14 +216,13 @@ public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
         return cluster.resetTime(keepDeadlines, timeout);
     }
 
-    /** A consistent picture of this node, taken during the call; once it has stopped, the last one. */
+    /** The node's status, captured consistently during the call. After the node has stopped, its last status. */
     public NodeStatus status() {
         return threads.status();
     }
 
     /**
-     * Has a snapshot of the state taken soon, whatever the configuration says is due. Returns at once. Nothing happens when the state
-     * machine has no snapshots.
+     * Requests a snapshot, whether or not one is due, and returns at once. Does nothing if the state machine does not support snapshots.
      */
     public void takeSnapshot() {
         threads.takeSnapshot();
@@ -235,30 +233,35 @@ public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
         return threads.snapshotIndex();
     }
 
-    /** Every number of this node, named, taken during the call. {@code new BalsaMetrics(node).bindTo(registry)} exports them by Micrometer. */
+    /** All metrics of this node, captured during the call. {@code new BalsaMetrics(node).bindTo(registry)} exports them to Micrometer. */
     public NodeMetrics metrics() {
         return threads.metrics();
     }
 
-    /** Numbers about this node, readable at any time. */
+    /** The live counters of this node, which can be read at any time. */
     public Counters counters() {
         return threads.counters();
     }
 
-    /** Blocks until the node has stopped. @return what made it stop, or null when it was closed */
+    /**
+     * Blocks until the node has stopped.
+     *
+     * @return the failure that stopped it, or null if it was closed
+     */
     public @Nullable Throwable awaitStop() throws InterruptedException {
         return threads.awaitStop();
     }
 
-    /** Whether the node has stopped, closed or not. */
+    /** Whether the node has stopped, by {@link #close} or by a failure. */
     public boolean isStopped() {
         return threads.isStopped();
     }
 
     /**
-     * Stops the node. It hands leadership over to another member, and takes no more calls then. Those under way have up to
-     * {@code balsa.limits.close-timeout} to end; the others are told what is known of them. Clients hear goodbye, and journal and transport are
-     * closed. Returns when that is done, or after a few of these timeouts when something hangs. Idempotent; safe in a shutdown hook.
+     * Stops the node. A leader first transfers leadership. The node then rejects new calls. Calls in flight have up to
+     * {@code balsa.limits.close-timeout} to finish; the rest end with the outcome known so far. Clients are notified, and journal and
+     * transport are closed. Returns when that is done, or after a few such timeouts if something hangs. Idempotent, and safe in a shutdown
+     * hook.
      */
     @Override
     public void close() {
@@ -293,31 +296,32 @@ public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
         }
 
         /**
-         * The replicated service. Required. The node alone calls it from now on. A node that starts later needs a new one: the log is applied
-         * to it from the newest snapshot on, or from its beginning.
+         * The state machine. Required. From now on only the node may call it. Each {@link #start} needs a new instance, because the node
+         * restores its newest snapshot, if there is one, and replays the log.
          */
         public Builder stateMachine(StateMachine service) {
             stateMachine = service;
             return this;
         }
 
-        /** Hears what happens to the node, on a virtual thread of its own. Changes of role are logged anyway. */
+        /** Receives the node's events, on a dedicated virtual thread. Role changes are logged with or without it. */
         public Builder listener(RaftListener events) {
             listener = events;
             return this;
         }
 
-        /** Hears what the state machine sends to the session of this node. Nobody does unless set. */
+        /** Receives the messages that the state machine sends to this node's session. None by default. */
         public Builder messages(MessageListener heard) {
             messages = heard;
             return this;
         }
 
         /**
-         * Opens journal and transport and starts the node. Returns at once: the node joins its cluster by itself, and calls wait.
+         * Opens the journal and the transport, and starts the node. Does not wait for the cluster: the node joins it in the background, and
+         * calls wait until it has.
          *
-         * @throws IllegalStateException when a required part is missing, or the JVM has not enough memory
-         * @throws RuntimeException      when journal or transport cannot be opened; nothing is left open
+         * @throws IllegalStateException if a required part is missing, or the JVM has too little memory
+         * @throws RuntimeException when journal or transport cannot be opened; nothing is left open
          */
         public RaftNode start() {
             Service service = Service.of(required(stateMachine, "stateMachine"), config.sessions());

@@ -1,4 +1,7 @@
-/** Where an embedder starts: {@code RaftNode} runs a member of the cluster, {@code RaftClient} talks to one. */
+/**
+ * The entry points: {@link io.balsa.RaftNode} runs a member of the cluster, and {@link io.balsa.RaftClient} connects to a cluster from
+ * another process.
+ */
 @NullMarked
 package io.balsa;
 

@@ -1,26 +1,23 @@
 package io.balsa.api;
 
-/**
- * What is known of a question or a request about the cluster itself: it was done, certainly nothing was changed, or nobody can say.
- * Immutable.
- */
+/** The outcome of an administrative request, such as a membership change: done, refused, or unknown. Immutable. */
 public sealed interface ClusterOutcome {
     /**
-     * Done, and what is in force now.
+     * The request succeeded. Holds the current membership.
      *
-     * @param index      of the entry of the log that put the configuration in force; the next {@link MembershipChange} names it
-     * @param membership the configuration. While a change is under way it is joint, or has the new members as learners
-     * @param leaderId   who leads
+     * @param index log index of the entry that holds this membership; pass it to {@link MembershipChange#from}
+     * @param membership the current membership. During a change it is joint, or has the new members as learners
+     * @param leaderId id of the leader
      */
     record Done(long index, Membership membership, int leaderId) implements ClusterOutcome {}
 
     /** Nothing was changed. */
     record Refused(ClusterRefusal why) implements ClusterOutcome {}
 
-    /** Perhaps done, perhaps not, perhaps later. The members tell. */
+    /** The request may have taken effect, or may still do so. {@link ReplicatedStateMachine#members} shows the current membership. */
     record Unknown(Reason reason) implements ClusterOutcome {}
 
-    /** Whether it was done. */
+    /** Whether the request succeeded. */
     default boolean isDone() {
         return this instanceof Done;
     }

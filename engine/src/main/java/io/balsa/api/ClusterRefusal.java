@@ -1,47 +1,50 @@
 package io.balsa.api;
 
-/** Why a cluster did not change its members, or its leader. The code is part of the wire protocol. */
+/** Why the cluster refused an administrative request. The code is part of the wire protocol. */
 public enum ClusterRefusal {
-    /** Another change is under way. Ask for the members again once it has ended. */
+    /** Another change is in progress. Fetch the membership again when it has finished. */
     CHANGE_UNDER_WAY(1),
-    /** The change starts from a configuration that is not in force any more. Ask for the members, and look at what changed. */
+    /** The change is based on an outdated membership. Fetch the membership and check what changed. */
     OUTDATED(2),
-    /** Nobody would be left to vote. */
+    /** No voter would be left. */
     NO_VOTER(3),
     /** No member has that id. */
     UNKNOWN_MEMBER(4),
     /** Two members would have the same address. */
     ADDRESS_TAKEN(5),
-    /** A member of that id was removed. Give the new one an id of its own. */
+    /** The id belonged to a removed member. Give the new member an unused id. */
     ID_TAKEN(6),
-    /** A new member, or one that is to be readmitted, did not answer for {@code balsa.raft.learner-silence-limit}. Start it, and see that the others reach its address. */
+    /**
+     * A new member, or one being readmitted, did not respond for {@code balsa.raft.learner-silence-limit}. Start it, and check that the
+     * other members can reach its address.
+     */
     SILENT_MEMBER(7),
     /** A new member had not caught up after {@code balsa.raft.learner-timeout}. */
     NOT_CAUGHT_UP(8),
-    /** Leadership is being handed over already. */
+    /** A leadership transfer is already in progress. */
     TRANSFER_UNDER_WAY(9),
     /**
-     * The member that was named, or every other one, is a learner, does not answer, or is only about to find out what it lacks. Or it, or a majority, runs the
-     * first release, which knows no transfer.
+     * The target of a leadership transfer (without a target: every other member) is a learner, does not respond, or has a log position that
+     * is not known yet. Also returned if the target, or a majority, runs a release without leadership transfer.
      */
     NO_SUCCESSOR(10),
-    /** The member did not take over within an election timeout, or another one did. */
+    /** The target did not become leader within an election timeout, or another member did. */
     NOT_TAKEN_OVER(11),
-    /** No leader took the request before the caller's timeout: nothing was changed. */
+    /** No leader accepted the request before the timeout. Nothing was changed. */
     NOT_ASKED(12),
     /**
-     * Too few members answer to commit the change: it needs a majority of the present voters and of the future ones. A member that gets another
-     * address, or is readmitted, does not count. Start the missing members or remove them first, and move one member at a time.
+     * Too few members respond to commit the change, which needs a majority of both the current and the new voters. A member that changes
+     * its address or is being readmitted does not count. Start or remove the missing members first, and move one member at a time.
      */
     NO_MAJORITY(13),
     /**
-     * A member runs a release that does not know what was asked for, or the leader has not heard which one it runs. Upgrade it, start it, or
-     * remove it.
+     * A member runs a release that does not support the request, or the leader does not know its release yet. Upgrade, start or remove that
+     * member.
      */
     EARLIER_RELEASE(14),
     /** The member was readmitted 127 times. Replace it by one with another id. */
     READMITTED_TOO_OFTEN(15),
-    /** The member votes already: it cannot be promoted, and does not become a learner again. */
+    /** The member is already a voter: it cannot be promoted, and cannot become a learner again. */
     VOTES_ALREADY(16),
     /** The cluster time is not ahead of the members' clocks by more than {@code balsa.raft.max-clock-skew}. If the clocks are wrong, set them first. */
     TIME_NOT_AHEAD(17),
@@ -58,15 +61,15 @@ public enum ClusterRefusal {
         this.code = code;
     }
 
-    /** The number that stands for this refusal on the wire. */
+    /** The wire code of this refusal. */
     public int code() {
         return code;
     }
 
     /**
-     * The refusal of a code.
+     * The refusal with this wire code.
      *
-     * @throws IllegalArgumentException when none has it
+     * @throws IllegalArgumentException if the code is unknown
      */
     public static ClusterRefusal of(int code) {
         if (code < 1 || code > BY_CODE.length) {

@@ -11,24 +11,23 @@ public interface Command {
     long term();
 
     /**
-     * The cluster's time: milliseconds since the epoch by the clock of the leader that appended the command, or by the
-     * majority's if that one is far off. It never falls from one entry to the next, except at {@link StateMachine#onTimeReset}. The only
-     * clock a state machine may use.
+     * The cluster time: milliseconds since the epoch, from the clock of the leader that appended the command, or from the majority's clocks
+     * if the leader's is skewed. It never decreases from one entry to the next, except at {@link StateMachine#onTimeReset}. A state machine
+     * must use no other clock.
      */
     long clusterTimeMs();
 
     /** Identity of the client session that submitted the command. */
     long session();
 
-    /** Number of the command within its session. */
+    /** Sequence number of the command within its session. */
     long sequence();
 
     /**
-     * Buffer that holds the payload and nothing else. Read only. A read beyond it throws {@link IndexOutOfBoundsException},
-     * on every replica alike.
+     * A read-only buffer that holds only the payload. Reading past its end throws {@link IndexOutOfBoundsException} on every replica.
      *
-     * <p>In a JVM with {@code -Dagrona.disable.bounds.checks=true} that holds for the methods of this buffer. One of your own
-     * that you wrap around it checks nothing there, and reads zeros for some 64 KiB beyond: check {@link #length()} first.
+     * <p>This buffer checks bounds even with {@code -Dagrona.disable.bounds.checks=true}. With that flag, a buffer of your own that wraps
+     * it does not, and reads zeros for about 64 KiB past the end: check {@link #length()} first.
      */
     DirectBuffer buffer();
 

@@ -6,10 +6,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Room for one command in the batch that is sent next, from {@link ReplicatedStateMachine#tryClaim}. Write the command into {@link #buffer()},
- * then {@link #commit()} or {@link #abort()} at once: later calls of the same node or client wait behind an open claim, until its timeout at most.
+ * Space for one command in the next outgoing batch, reserved by {@link ReplicatedStateMachine#tryClaim}. Write the command into
+ * {@link #buffer()}, then call {@link #commit()} or {@link #abort()} promptly: an open claim holds up later calls of the same node or
+ * client, at most until its timeout.
  *
- * <p>Use one instance again and again, on one thread at a time. {@link #close()} aborts a claim that is still open.
+ * <p>Reuse one instance, on one thread at a time. {@link #close()} aborts a claim that is still open.
  */
 public final class CommandClaim implements AutoCloseable {
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
@@ -60,7 +61,7 @@ public final class CommandClaim implements AutoCloseable {
         end(true);
     }
 
-    /** Gives the room back. The handler is not called, unless the timeout has passed or the node or client was closed. */
+    /** Releases the space. The handler is not called, unless the timeout has passed or the node or client was closed. */
     public void abort() {
         end(false);
     }

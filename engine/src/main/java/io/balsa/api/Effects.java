@@ -3,42 +3,41 @@ package io.balsa.api;
 import org.agrona.DirectBuffer;
 
 /**
- * What a state machine may do beyond answering. Every replica does it at the same place of the log, so it may be used while a command is
- * applied or a timer fires, and at no other time.
+ * The side effects available to a state machine: timers and messages to clients. Every replica must perform them at the same log position,
+ * so they may be used only while a command is applied or a timer fires.
  *
  * @see StateMachine#attach
  */
 public interface Effects {
     /**
-     * Has {@link StateMachine#onTimer} called once, when the cluster's time has reached {@code atMs}. Timers fire in the order of their
-     * times, and survive restarts, snapshots and changes of leader. A time that has passed counts as the next millisecond.
+     * Schedules one call of {@link StateMachine#onTimer} for when the cluster time reaches {@code atMs}. Timers fire in deadline order, and
+     * survive restarts, snapshots and leader changes. A deadline in the past counts as the next millisecond.
      *
-     * @param timer chosen by the state machine; one of that id that waits is replaced
-     * @param atMs  milliseconds since the epoch, by {@link Command#clusterTimeMs()}
-     * @throws IllegalStateException when neither a command is applied nor a timer fires
+     * @param timer an id chosen by the state machine; replaces a pending timer with the same id
+     * @param atMs milliseconds since the epoch, by {@link Command#clusterTimeMs()}
+     * @throws IllegalStateException if no command is being applied and no timer is firing
      */
     void schedule(long timer, long atMs);
 
     /**
-     * Takes a timer back.
+     * Cancels a timer.
      *
-     * @return whether it waited
+     * @return whether it was pending
      * @throws IllegalStateException as {@link #schedule}
      */
     boolean cancel(long timer);
 
     /**
-     * Sends a message to a client session: to the {@link MessageListener} of the node or client whose commands have that
-     * {@link Command#session()}. It hears the messages in their order, each at most once, and is told when it missed some: a message is kept for
-     * nobody.
+     * Sends a message to the {@link MessageListener} of the node or client that owns a {@linkplain Command#session() session}. Delivery is
+     * in order and at most once. Messages are not stored for an absent listener, which is notified that it missed some.
      *
-     * @param session of a command that was applied, as a rule one by which the client asked for messages
+     * @param session the session of an applied command, usually one with which the client subscribed
      * @param message copied during the call
-     * @param offset  of the first byte
-     * @param length  in bytes, at most {@code balsa.sessions.max-message-length}
-     * @return false when there is no such session: it ended, or the command belonged to none
+     * @param offset of the first byte
+     * @param length in bytes, at most {@code balsa.sessions.max-message-length}
+     * @return false if there is no such session: it has ended, or the command had none
      * @throws IllegalArgumentException when the message is too long
-     * @throws IllegalStateException    as {@link #schedule}
+     * @throws IllegalStateException as {@link #schedule}
      */
     default boolean send(long session, DirectBuffer message, int offset, int length) {
         throw new UnsupportedOperationException(getClass().getName() + " sends no messages");

@@ -3,15 +3,15 @@ package io.balsa.api;
 import java.time.Duration;
 
 /**
- * How new the state must be that answers a query. Less than {@link #LATEST} lets a node answer at once, without asking others, and while there is
- * no leader. Where the node's state is not new enough, the query is linearizable. Index and age must both hold. A query for an index that
- * the cluster has not committed ends with {@link Reason#FAILED}.
+ * How up to date the state must be to answer a query. With anything weaker than {@link #LATEST} (a stale read), a node can answer locally,
+ * even without a leader. If its state is too old, the query falls back to a linearizable read. Both index and age must be satisfied. A
+ * query for an index that the cluster has not committed ends with {@link Reason#FAILED}.
  *
- * @param index the state reflects the log up to there at least; 0 for anywhere
- * @param ageNs the state reflects every command that was acknowledged before so long ago; 0 for no such promise
+ * @param index the state reflects the log at least up to this index; 0 for no bound
+ * @param ageNs the state reflects every command acknowledged more than this long ago; 0 for no bound
  */
 public record Freshness(long index, long ageNs) {
-    /** Linearizable: every command whose outcome was known before the query began. */
+    /** Linearizable: reflects every command whose outcome was known before the query began. */
     public static final Freshness LATEST = new Freshness(0, 0);
 
     /** @throws IllegalArgumentException when a number is negative */
@@ -22,14 +22,14 @@ public record Freshness(long index, long ageNs) {
         }
     }
 
-    /** At least as new as an {@linkplain Outcome.Applied#index() entry}, such as the caller's last command. */
+    /** At least as new as a {@linkplain Outcome.Applied#index() log index}. Pass that of your last command to read your own writes. */
     public static Freshness since(long index) {
         return new Freshness(index, 0);
     }
 
     /**
-     * At most so old: whatever was acknowledged earlier is there. Measured by the node's monotonic clock alone, from when it last asked for the
-     * newest state.
+     * Bounded staleness: reflects every command acknowledged more than {@code age} ago. Measured only by the node's monotonic clock, from
+     * when it last requested the latest state.
      */
     public static Freshness within(Duration age) {
         return new Freshness(0, age.toNanos());

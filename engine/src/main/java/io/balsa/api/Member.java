@@ -3,10 +3,10 @@ package io.balsa.api;
 /**
  * One member of the cluster.
  *
- * @param id       unique in the cluster and never reused, from 1
- * @param address  {@code host:port} at which peers and clients reach it
- * @param priority of becoming leader: the higher, the sooner it campaigns; 0 only when nobody else has won for eight
- *                 election timeouts, because it may be the last that has what was committed
+ * @param id unique in the cluster and never reused, from 1
+ * @param address {@code host:port} at which peers and clients reach it
+ * @param priority election priority: a higher one campaigns sooner. A member with 0 campaigns only after eight election timeouts without a
+ *     leader, because it may be the last one that has all committed entries
  */
 public record Member(int id, String address, int priority) {
     public static final int DEFAULT_PRIORITY = 1;

@@ -1,21 +1,21 @@
 package io.balsa.api;
 
 /**
- * How one member stands, as far as the node that was asked can know.
+ * The health of one member, as seen by the node that was asked.
  *
- * @param nodeId      id of the member
- * @param answers     whether it was heard lately; always so of the node that was asked
- * @param silentMs    milliseconds since it was heard last; -1 when never since the node that was asked started
- * @param lag         entries that it lacks: of a leader's log, as the leader knows; of what is committed, as a node knows of itself; -1
- *                    when not known, as on a follower of the other followers
- * @param roundTripNs nanoseconds that it takes to acknowledge entries, its disk included, smoothed; -1 when not known, as on any node
- *                    but the leader
+ * @param nodeId id of the member
+ * @param answers whether it was heard from recently; always true for the node that was asked
+ * @param silentMs milliseconds since it was last heard from; -1 if never since the node that was asked started
+ * @param lag entries it is behind: the leader reports this against its own log, and any node for itself against the commit index; -1 if
+ *     unknown, as on a follower for the other followers
+ * @param roundTripNs smoothed time in nanoseconds that it takes to acknowledge entries, including its disk write; -1 if unknown, as on any
+ *     node but the leader
  */
 public record MemberStatus(int nodeId, boolean answers, long silentMs, long lag, long roundTripNs) {
-    /** Value of {@link #silentMs}, {@link #lag} and {@link #roundTripNs} that are not known. */
+    /** The value of {@link #silentMs}, {@link #lag} and {@link #roundTripNs} when they are unknown. */
     public static final long UNKNOWN = -1;
 
-    /** How a member stands of which no round trip is known. */
+    /** A status with an unknown round-trip time. */
     public MemberStatus(int nodeId, boolean answers, long silentMs, long lag) {
         this(nodeId, answers, silentMs, lag, UNKNOWN);
     }

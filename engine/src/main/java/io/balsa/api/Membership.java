@@ -6,11 +6,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A configuration of the cluster (Raft §6), each list ordered by id. Immutable.
+ * The members of the cluster (a configuration in the Raft paper, §6). Each list is ordered by id. Immutable.
  *
- * @param voters   who elects and commits
- * @param outgoing voters of the old half while the configuration is joint, else empty
- * @param learners who receive the log and are in no quorum
+ * @param voters the members that count in elections and commits
+ * @param outgoing the voters of the old configuration during joint consensus, otherwise empty
+ * @param learners the members that receive the log but are in no quorum
  */
 public record Membership(List<Member> voters, List<Member> outgoing, List<Member> learners) {
     public Membership {
@@ -19,17 +19,17 @@ public record Membership(List<Member> voters, List<Member> outgoing, List<Member
         learners = sorted(learners);
     }
 
-    /** A configuration of voters alone. */
+    /** A membership that has only voters. */
     public static Membership of(List<Member> voters) {
         return new Membership(voters, List.of(), List.of());
     }
 
-    /** Whether elections and commits need a majority of both halves. */
+    /** Whether elections and commits need a majority of both the old and the new voters. */
     public boolean isJoint() {
         return !outgoing.isEmpty();
     }
 
-    /** The member of that id in whatever part, or null. */
+    /** The voter or learner with this id, or null. */
     public @Nullable Member find(int id) {
         for (Member member : all()) {
             if (member.id() == id) {
@@ -55,7 +55,7 @@ public record Membership(List<Member> voters, List<Member> outgoing, List<Member
         return sorted(all);
     }
 
-    /** The same members in the same parts, with address and priority from {@code other} for each that it names too. */
+    /** The same members in the same roles, with address and priority taken from {@code other} for each member that it also has. */
     public Membership withDetailsOf(Membership other) {
         return new Membership(detailed(voters, other), detailed(outgoing, other), detailed(learners, other));
     }

@@ -5,20 +5,20 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What is to change about who is a member. All of it takes effect, or nothing does. Immutable: each method returns a new change.
+ * An atomic change of membership. Immutable: each method returns a new change.
  *
- * <p>A change names the configuration that it starts from. Once another change has taken effect, it is refused, so that two operators do
- * not undo each other.
+ * <p>A change names the membership that it is based on. It is refused if another change has taken effect since, so that two operators
+ * cannot undo each other's work.
  *
- * @param fromIndex log index of that configuration, as {@link ClusterOutcome.Done#index} tells it
- * @param members   who joins; or stays with another address or priority, when the id is a member's already
- * @param removed   ids of those who leave. An id that was removed is never used again
- * @param learners  who joins as a learner, and stays one until it is promoted
- * @param promoted  ids of learners that are to vote
+ * @param fromIndex log index of that membership, from {@link ClusterOutcome.Done#index}
+ * @param members members to add; for an existing id, its new address or priority
+ * @param removed ids of the members to remove. A removed id can never be used again
+ * @param learners members to add as learners, which they stay until they are promoted
+ * @param promoted ids of the learners to make voters
  */
 public record MembershipChange(
         long fromIndex, List<Member> members, List<Integer> removed, List<Member> learners, List<Integer> promoted) {
-    /** @throws IllegalArgumentException when an id stands twice */
+    /** @throws IllegalArgumentException if an id occurs twice */
     public MembershipChange {
         members = List.copyOf(members);
         removed = List.copyOf(removed);
@@ -38,33 +38,36 @@ public record MembershipChange(
         this(fromIndex, members, removed, List.of(), List.of());
     }
 
-    /** Begins a change of the configuration with that log index. */
+    /** An empty change, based on the membership with this log index. */
     public static MembershipChange from(long index) {
         return new MembershipChange(index, List.of(), List.of());
     }
 
-    /** A member joins, or stays with another address or priority. It receives the log first, and votes once it has caught up. A learner stays one. */
+    /**
+     * Adds a member, or changes the address or priority of an existing one. A new member receives the log first, and votes once it has
+     * caught up. An existing learner stays a learner.
+     */
     public MembershipChange put(Member member) {
         List<Member> all = new ArrayList<>(members);
         all.add(member);
         return new MembershipChange(fromIndex, all, removed, learners, promoted);
     }
 
-    /** A member joins that receives the log, and is in no majority until it is promoted. It has to catch up first, as with {@link #put}. */
+    /** Adds a learner, which receives the log but is in no quorum until it is promoted. It must catch up first, as with {@link #put}. */
     public MembershipChange putLearner(Member learner) {
         List<Member> all = new ArrayList<>(learners);
         all.add(learner);
         return new MembershipChange(fromIndex, members, removed, all, promoted);
     }
 
-    /** Learners vote, once they have caught up. */
+    /** Makes learners voters, once they have caught up. */
     public MembershipChange promote(int... ids) {
         List<Integer> all = new ArrayList<>(promoted);
         Arrays.stream(ids).forEach(all::add);
         return new MembershipChange(fromIndex, members, removed, learners, all);
     }
 
-    /** Members leave. */
+    /** Removes members. */
     public MembershipChange remove(int... ids) {
         List<Integer> all = new ArrayList<>(removed);
         Arrays.stream(ids).forEach(all::add);

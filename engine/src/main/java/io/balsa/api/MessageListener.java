@@ -3,25 +3,25 @@ package io.balsa.api;
 import org.agrona.DirectBuffer;
 
 /**
- * Hears what the state machine sends to the session of this node or client, by {@link Effects#send}. Called on a virtual thread of its own, one
- * message after the other, never on the loop: it may take its time. While it does, {@code balsa.sessions.message-queue-bytes} of messages
- * wait; further ones are missed.
+ * Receives the messages that the state machine sends to the session of this node or client with {@link Effects#send}. Called for one
+ * message at a time on a dedicated virtual thread, never on the event loop, so it may block. Meanwhile up to
+ * {@code balsa.sessions.message-queue-bytes} of messages are queued; further ones are dropped.
  */
 public interface MessageListener {
     /**
-     * The next message. No message comes twice, and none after one that was sent later.
+     * Receives the next message. Messages are never duplicated or reordered.
      *
-     * @param index   of the entry in the log that had it sent
+     * @param index log index of the entry that sent it
      * @param message buffer that holds the message and nothing else; valid only during the call
-     * @param offset  of its first byte
-     * @param length  in bytes
+     * @param offset of its first byte
+     * @param length in bytes
      */
     void onMessage(long index, DirectBuffer message, int offset, int length);
 
     /**
-     * Messages were missed after the last one that was heard: the connection or its node was lost, this node got its state from a snapshot, this
-     * listener was too slow, or the session ended. Read what you need anew. Where the state machine remembers sessions that want messages, submit
-     * a command that says so again: after its end a session is another one.
+     * Messages were lost after the last one received: the connection or its node failed, this node installed a snapshot, this listener was
+     * too slow, or the session ended. Read the state that you need again. If the state machine keeps a list of subscribed sessions,
+     * subscribe again, because an ended session is replaced by a new one.
      */
     void onMissed();
 }

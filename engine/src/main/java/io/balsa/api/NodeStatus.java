@@ -3,22 +3,22 @@ package io.balsa.api;
 import java.util.List;
 
 /**
- * A consistent picture of one node between two turns of its loop.
+ * A consistent view of one node, taken between two iterations of its event loop.
  *
- * @param nodeId       id of the node
- * @param role         its part
- * @param term         current term
- * @param votedFor     whom it voted for in this term; 0 for nobody
- * @param leaderId     leader of this term as far as known; 0 for nobody
- * @param firstIndex   first index still in its log
- * @param lastIndex    last index in its log
+ * @param nodeId id of the node
+ * @param role its Raft role
+ * @param term current term
+ * @param votedFor the node it voted for in this term; 0 for none
+ * @param leaderId the leader of this term; 0 if unknown
+ * @param firstIndex first index still in its log
+ * @param lastIndex last index in its log
  * @param durableIndex last index that is durable here
- * @param commitIndex  last index known to be committed
+ * @param commitIndex last index known to be committed
  * @param appliedIndex last index applied by its state machine
- * @param durability   level in force: {@code fsync}, {@code page-cache}, or what another journal calls it
- * @param membership   configuration in force
- * @param peers        what a leader knows of the others, by id; empty on any other node
- * @param members      how every member stands, this node included, as far as known here
+ * @param durability its durability level: {@code fsync}, {@code page-cache}, or the name that another journal uses
+ * @param membership the current membership
+ * @param peers on the leader, the replication progress of the other members, ordered by id; otherwise empty
+ * @param members the health of every member, including this node, as far as it is known here
  */
 public record NodeStatus(
         int nodeId,
@@ -40,7 +40,7 @@ public record NodeStatus(
         members = List.copyOf(members);
     }
 
-    /** A status that says nothing of how members stand. */
+    /** A status with an empty {@link #members} list. */
     public NodeStatus(
             int nodeId,
             RoleName role,

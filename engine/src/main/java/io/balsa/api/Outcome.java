@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * What is known of a submitted command or query: it was applied, it certainly was not appended to any log that counts, or
- * nobody can say. Never a guess. Immutable and safe to keep.
+ * The outcome of a command or query: it was applied, it certainly was not and never will be, or that is unknown. The first two are never
+ * guesses. Immutable and safe to keep.
  */
 public sealed interface Outcome {
     /**
@@ -16,7 +16,7 @@ public sealed interface Outcome {
      * @param result what the state machine wrote
      */
     record Applied(long index, long term, byte[] result) implements Outcome {
-        /** The length in place of the result, which may be long and means nothing to a log. */
+        /** Shows the length of the result, not its bytes. */
         @Override
         public String toString() {
             return "Applied[index=" + index + ", term=" + term + ", result=" + result.length + " bytes]";
@@ -26,7 +26,7 @@ public sealed interface Outcome {
     /** Certainly not applied, now or later. Submitting again cannot apply it twice. */
     record NotAppended(Reason reason) implements Outcome {}
 
-    /** Perhaps applied, perhaps not, perhaps later. Submitting again may apply it twice. */
+    /** May have been applied, or may still be. Submitting again may apply it twice; see {@link ReplicatedStateMachine#whatBecameOf}. */
     record Unknown(Reason reason) implements Outcome {}
 
     /**

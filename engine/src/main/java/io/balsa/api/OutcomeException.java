@@ -1,6 +1,6 @@
 package io.balsa.api;
 
-/** A result was asked of an outcome that has none. {@link #outcome()} tells which of the other two it is. */
+/** Thrown when the result of an outcome that is not {@link Outcome.Applied} is read. {@link #outcome()} returns that outcome. */
 public final class OutcomeException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

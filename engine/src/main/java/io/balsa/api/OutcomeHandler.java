@@ -3,8 +3,8 @@ package io.balsa.api;
 import org.agrona.DirectBuffer;
 
 /**
- * The allocation-free way to learn an {@link Outcome}. Exactly one of the methods is called, once per accepted command, by
- * the node's loop: return quickly, never block, never throw.
+ * Receives an {@link Outcome} without allocation. Exactly one method is called for each accepted command, on the event loop: return
+ * quickly, never block, never throw.
  */
 public interface OutcomeHandler {
     /**

@@ -2,10 +2,10 @@ package io.balsa.api;
 
 /** How a leader replicates to one peer. */
 public enum PeerState {
-    /** Finds out where the logs agree, one append at a time. */
+    /** Searches for the last index at which both logs match, one append at a time. */
     PROBE,
-    /** Sends ahead of what is acknowledged, as far as the window is open. */
+    /** Pipelines appends, up to the limit of the flow-control window. */
     REPLICATE,
-    /** The peer needs entries that were purged; nothing but a snapshot can bring it up. */
+    /** The peer needs entries that log compaction has removed, so it must install a snapshot. */
     SNAPSHOT
 }

@@ -1,11 +1,11 @@
 package io.balsa.api;
 
 /**
- * What a leader knows of one peer.
+ * A leader's replication progress for one peer.
  *
- * @param nodeId     id of the peer
- * @param state      how it is replicated to
+ * @param nodeId id of the peer
+ * @param state how the leader replicates to it
  * @param matchIndex last index that is durable there and equal to the leader's log; 0 while not known
- * @param nextIndex  what is sent to it next
+ * @param nextIndex the next index to send to it
  */
 public record PeerStatus(int nodeId, PeerState state, long matchIndex, long nextIndex) {}

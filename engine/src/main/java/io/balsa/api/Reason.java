@@ -2,13 +2,13 @@ package io.balsa.api;
 
 /** Why a command was not applied, or why that is not known. The code is part of the wire protocol. */
 public enum Reason {
-    /** The node's bounded queue is full. Slow down, then submit again. */
+    /** Back-pressure: a bounded queue is full. Slow down, then submit again. */
     BUSY(1),
     /** Longer than {@code balsa.limits.max-command-length}. */
     TOO_LARGE(2),
     /** No leader is known at present. Submit again after a while. */
     NO_LEADER(3),
-    /** The node asked is not the leader and could not pass the command on. Submit again. */
+    /** The node is not the leader and could not forward the command. Submit again. */
     NOT_LEADER(4),
     /** The caller's deadline passed. */
     DEADLINE(5),
@@ -16,16 +16,16 @@ public enum Reason {
     SUPERSEDED(6),
     /** The node or client is closed or closing. */
     CLOSED(7),
-    /** The leader changed, or the way to it was lost, while the command was under way. */
+    /** The leader changed, or the connection to it was lost, while the command was in flight. */
     LEADER_LOST(8),
     /**
      * The state machine threw while it answered the query; the node's log says more. Or the query's {@link Freshness} names an index that the
      * cluster has not committed.
      */
     FAILED(9),
-    /** The node that a client reaches belongs to another cluster; the client's log names both. */
+    /** The client connected to a node of another cluster; the client's log names both clusters. */
     OTHER_CLUSTER(10),
-    /** Nobody remembers what became of the command: its session ended before somebody asked. */
+    /** The outcome is no longer recorded: the command's session ended before it was looked up. */
     FORGOTTEN(11);
 
     private static final Reason[] BY_CODE = new Reason[values().length + 1];
@@ -42,15 +42,15 @@ public enum Reason {
         this.code = code;
     }
 
-    /** The number that stands for this reason on the wire. */
+    /** The wire code of this reason. */
     public int code() {
         return code;
     }
 
     /**
-     * The reason of a code.
+     * The reason with this wire code.
      *
-     * @throws IllegalArgumentException when no reason has it
+     * @throws IllegalArgumentException if the code is unknown
      */
     public static Reason of(int code) {
         if (code < 1 || code >= BY_CODE.length) {

@@ -1,15 +1,15 @@
 package io.balsa.api;
 
-/** Why a node is not listened to by another, although that one hears it. */
+/** Why a node rejects the messages of another node. */
 public enum Refusal {
-    /** It runs from an older copy of its data, and has forgotten votes and entries that it answered for. */
+    /** The node runs from an older copy of its data directory, and has lost votes and entries that it acknowledged. */
     OLDER_DATA,
-    /** Its data directory is not the one that it had: the same, with everything forgotten. */
+    /** The node runs from a different data directory than before, and has lost all its votes and entries. */
     OTHER_DATA,
     /** Another process runs, or ran, as the same node from a copy of its data directory. */
     TWICE,
-    /** It belongs to another cluster or group. */
+    /** The node belongs to another cluster or group. */
     OTHER_CLUSTER,
-    /** The members do not count it among them. */
+    /** The node is not a member. */
     NO_MEMBER
 }

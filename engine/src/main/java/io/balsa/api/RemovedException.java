@@ -1,6 +1,6 @@
 package io.balsa.api;
 
-/** Ends a node that was removed from its cluster. Its data directory is of no use any more, and nobody else may run from it. */
+/** Stops a node that was removed from its cluster. Its data directory is obsolete, and must not be used for another node. */
 public final class RemovedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -6,24 +6,22 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The state machine of a cluster, as its callers see it: commands change it, queries read it. {@code RaftNode} is one in the
- * process of a member, {@code RaftClient} one in any other process.
+ * The caller's view of a cluster's state machine: commands change it, and queries read it. {@link io.balsa.RaftNode} implements it in a
+ * member's process, and {@link io.balsa.RaftClient} in any other process.
  *
- * <p>Every call ends with exactly one {@link Outcome}. There are three forms, one path: a future, completed on a virtual thread,
- * where whatever is chained to it may block; a blocking call, best made on a virtual thread; and a callback on the loop of the
- * node or client, which allocates nothing. All methods may be called by any thread. The bytes of a call are copied before the
- * method returns, so that an array or a buffer may be used again at once.
+ * <p>Every call ends with exactly one {@link Outcome}. Calls come in three forms with the same semantics: a future, which is completed on a
+ * virtual thread, so that dependent stages may block; a blocking call, best made on a virtual thread; and a callback on the event loop of
+ * the node or client, which allocates nothing. All methods are thread safe. They copy the bytes of a call before they return, so an array
+ * or buffer can be reused at once.
  *
- * <p>The loop must not wait for itself: to an {@link OutcomeHandler} the blocking forms, and {@code get} and {@code join} of a
- * future that is not complete, throw {@link IllegalStateException}.
+ * <p>The event loop must not wait for itself: inside an {@link OutcomeHandler} the blocking forms, and {@code get} and {@code join} of an
+ * incomplete future, throw {@link IllegalStateException}.
  *
- * <p>The timeout of a call counts from the call on. When it is over, the reason of the outcome is {@link Reason#DEADLINE} or, if
- * nobody could be asked, {@link Reason#NO_LEADER}.
- * Commands whose timeouts end within a millisecond of each other may share the latest.
+ * <p>A timeout starts with the call. When it expires, the outcome has the reason {@link Reason#DEADLINE}, or {@link Reason#NO_LEADER} if
+ * there was no leader to send to. Commands whose deadlines are within a millisecond of each other may share the latest one.
  *
- * <p>A node takes commands and queries of {@code balsa.limits.max-command-length} bytes, and waits
- * {@code balsa.limits.submit-timeout} for a call that names no timeout. A client has {@code RaftClient.Builder.maxCommandLength}
- * and {@code submitTimeout}.
+ * <p>A node accepts commands and queries of up to {@code balsa.limits.max-command-length} bytes, and its default timeout is
+ * {@code balsa.limits.submit-timeout}. For a client, use {@code RaftClient.Builder.maxCommandLength} and {@code submitTimeout}.
  */
 public interface ReplicatedStateMachine {
     /**
@@ -47,8 +45,8 @@ public interface ReplicatedStateMachine {
     CompletableFuture<Outcome> submit(DirectBuffer command, int offset, int length, Duration timeout);
 
     /**
-     * As {@link #submit(byte[])}, and blocks until the outcome is known. While queues are full this waits for room, as long as
-     * the timeout allows. An interrupt ends the waiting as the timeout does, and leaves the thread interrupted.
+     * As {@link #submit(byte[])}, but blocks until the outcome is known. Under back-pressure it waits for space in the queue, until the
+     * timeout. An interrupt ends the wait as a timeout does, and leaves the thread's interrupt flag set.
      */
     default Outcome submitAndWait(byte[] command, Duration timeout) {
         return submitAndWait(new UnsafeBuffer(command), 0, command.length, timeout);
@@ -60,10 +58,10 @@ public interface ReplicatedStateMachine {
     /**
      * As {@link #submit(byte[])}, without allocation.
      *
-     * @param correlationId handed to the handler, of no other meaning
-     * @param handler       called once, on the loop, and must return quickly; once the node or client is closed, perhaps called by
-     *                      the present thread, before this returns
-     * @return false when refused because a queue is full: then the handler is not called
+     * @param correlationId passed to the handler unchanged
+     * @param handler called once, on the event loop, and must return quickly; after the node or client is closed it may be called on the
+     *     calling thread, before this method returns
+     * @return false if a queue is full (back-pressure); the handler is then not called
      * @throws IllegalArgumentException when the command is longer than the limit
      */
     boolean submit(DirectBuffer command, int offset, int length, long correlationId, OutcomeHandler handler);
@@ -73,13 +71,14 @@ public interface ReplicatedStateMachine {
             DirectBuffer command, int offset, int length, Duration timeout, long correlationId, OutcomeHandler handler);
 
     /**
-     * As {@link #submit(DirectBuffer, int, int, long, OutcomeHandler)} for many commands, which cost less together. Each has an outcome of its
-     * own: they are no transaction. They are sent in their order, but one that is lost and sent again takes effect after later ones.
+     * As {@link #submit(DirectBuffer, int, int, long, OutcomeHandler)} for a batch of commands, at a lower cost per command. The batch is
+     * not a transaction: each command has its own outcome. Commands are sent in order, but one that is lost and retried takes effect after
+     * later ones.
      *
-     * @param commands           back to back, each with its length before it as a little-endian {@code int}
-     * @param firstCorrelationId of the first command; the others get the numbers that follow it
-     * @return false when there is no room for all of them: then none is submitted, and the handler is not called
-     * @throws IllegalArgumentException when the lengths do not add up, a command is too long, or there can never be room for so many
+     * @param commands the commands back to back, each prefixed with its length as a little-endian {@code int}
+     * @param firstCorrelationId the correlation id of the first command; the others get consecutive ids
+     * @return false if there is no space for all of them; then none is submitted, and the handler is not called
+     * @throws IllegalArgumentException if the lengths do not add up, a command is too long, or the batch can never fit in the queue
      */
     default boolean submitAll(
             DirectBuffer commands, int offset, int length, long firstCorrelationId, OutcomeHandler handler) {
@@ -98,13 +97,13 @@ public interface ReplicatedStateMachine {
     }
 
     /**
-     * As {@link #submit(DirectBuffer, int, int, long, OutcomeHandler)} without the copy: the caller encodes the command where it is sent from,
-     * and then commits the claim. The timeout counts from this call on.
+     * As {@link #submit(DirectBuffer, int, int, long, OutcomeHandler)}, but zero-copy: the caller encodes the command directly into the
+     * outgoing batch, and then commits the claim. The timeout starts with this call.
      *
-     * @param length of the command, exactly
-     * @return false when refused because a queue is full: then the claim is not open, and the handler is not called
+     * @param length the exact length of the command
+     * @return false if a queue is full (back-pressure); the claim is then not open, and the handler is not called
      * @throws IllegalArgumentException when the length is negative or above the limit
-     * @throws IllegalStateException    when the claim is still open
+     * @throws IllegalStateException when the claim is still open
      */
     default boolean tryClaim(int length, long correlationId, OutcomeHandler handler, CommandClaim claim) {
         throw new UnsupportedOperationException(getClass().getName() + " does not take claims");
@@ -117,11 +116,11 @@ public interface ReplicatedStateMachine {
     }
 
     /**
-     * What became of a command whose outcome was unknown: {@link Outcome.Applied} with its result; {@link Outcome.NotAppended} when it was not
-     * applied and never will be; {@link Outcome.Unknown} with {@link Reason#FORGOTTEN} when nobody remembers.
+     * Resolves an unknown outcome: {@link Outcome.Applied} with the command's result; {@link Outcome.NotAppended} if it was not applied and
+     * never will be; or {@link Outcome.Unknown} with {@link Reason#FORGOTTEN} if the cluster no longer has a record of it.
      *
-     * @param outcome that a call to this object ended with: the very one, because another command may have an equal outcome
-     * @param timeout after which {@code outcome} itself comes back: ask again
+     * @param outcome the same instance that a call on this object returned; an equal one may belong to another command
+     * @param timeout after it the future completes with {@code outcome} itself; ask again then
      * @return completed with the outcome, never exceptionally
      */
     default CompletableFuture<Outcome> whatBecameOf(Outcome.Unknown outcome, Duration timeout) {
@@ -129,18 +128,18 @@ public interface ReplicatedStateMachine {
     }
 
     /**
-     * The same state machine for commands that the cluster remembers nothing of. They cost a little less, and are sent once: when the leader
-     * is lost meanwhile, their outcome is unknown for good.
+     * A view whose commands have no session, and so no deduplication. They cost a little less and are never retried: if the leader is lost
+     * while they are in flight, their outcome stays unknown.
      */
     default ReplicatedStateMachine withoutSession() {
         return this;
     }
 
     /**
-     * Reads, linearizably: the answer reflects every command whose outcome was known before this call began, anywhere. Changes
-     * nothing, and never goes through the log.
+     * A linearizable read: the answer reflects every command whose outcome any caller knew before this call began. It changes nothing, and
+     * is not written to the log.
      *
-     * @param query as {@link StateMachine#query} understands it
+     * @param query passed to {@link StateMachine#query}
      * @return as {@link #submit(byte[])}
      */
     default CompletableFuture<Outcome> query(byte[] query) {
@@ -159,9 +158,9 @@ public interface ReplicatedStateMachine {
     CompletableFuture<Outcome> query(DirectBuffer query, int offset, int length, Duration timeout);
 
     /**
-     * Reads a state that may be older than the newest, where that is enough.
+     * A read that may be stale, within the given bounds.
      *
-     * @param freshness how new it must be; a client asks the leader, so its answers are always the newest
+     * @param freshness how up to date the state must be; a client always asks the leader, so its answers are never stale
      * @return as {@link #query(byte[])}
      */
     default CompletableFuture<Outcome> query(byte[] query, Freshness freshness, Duration timeout) {
@@ -182,79 +181,81 @@ public interface ReplicatedStateMachine {
     /** As {@link #queryAndWait(byte[], Duration)}. */
     Outcome queryAndWait(DirectBuffer query, int offset, int length, Duration timeout);
 
-    /** As {@link #query(byte[])}, with a handler as {@link #submit(DirectBuffer, int, int, long, OutcomeHandler)} has it. */
+    /** As {@link #query(byte[])}, with a handler as in {@link #submit(DirectBuffer, int, int, long, OutcomeHandler)}. */
     boolean query(DirectBuffer query, int offset, int length, long correlationId, OutcomeHandler handler);
 
     /** As {@link #query(DirectBuffer, int, int, long, OutcomeHandler)}, with a timeout. */
     boolean query(
             DirectBuffer query, int offset, int length, Duration timeout, long correlationId, OutcomeHandler handler);
 
-    /** Asks the leader who is a member. As {@link #members(Duration)}, with 5 seconds. */
+    /** As {@link #members(Duration)}, with a timeout of 5 seconds. */
     default CompletableFuture<ClusterOutcome> members() {
         return members(Duration.ofSeconds(5));
     }
 
     /**
-     * Asks the leader who is a member. A {@link MembershipChange} starts from the index of that answer.
+     * Fetches the membership from the leader. A {@link MembershipChange} is based on the index in the answer.
      *
-     * @return completed with the outcome, never exceptionally; so do the changes below
+     * @return completed with the outcome, never exceptionally, like the futures of the other administrative requests
      */
     default CompletableFuture<ClusterOutcome> members(Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " does not tell who is a member");
     }
 
-    /** As {@link #changeMembers(MembershipChange, Duration)}, with an hour: a new member may need long to catch up. */
+    /** As {@link #changeMembers(MembershipChange, Duration)}, with a timeout of an hour, because a new member may take long to catch up. */
     default CompletableFuture<ClusterOutcome> changeMembers(MembershipChange change) {
         return changeMembers(change, Duration.ofHours(1));
     }
 
     /**
-     * Changes who is a member, or where members are. New members must run already. They receive the log before they vote.
+     * Adds or removes members, or changes their addresses. New members must already be running. They receive the log before they vote.
      *
-     * @param timeout after which the outcome is unknown, though the change goes on
+     * @param timeout after it the outcome is unknown, but the change continues
      * @throws IllegalArgumentException when an address is not {@code host:port}
      */
     default CompletableFuture<ClusterOutcome> changeMembers(MembershipChange change, Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " does not change members");
     }
 
-    /** As {@link #transferLeadership(int, Duration)}, with 30 seconds. */
+    /** As {@link #transferLeadership(int, Duration)}, with a timeout of 30 seconds. */
     default CompletableFuture<ClusterOutcome> transferLeadership(int nodeId) {
         return transferLeadership(nodeId, Duration.ofSeconds(30));
     }
 
     /**
-     * Has the leader hand over to another member. Commands wait meanwhile. When that member does not take over within an election timeout,
-     * the leader goes on.
+     * Transfers leadership to another member. Commands wait during the transfer. If the target does not become leader within an election
+     * timeout, the current leader continues.
      *
-     * @param nodeId who is to lead; 0 for whoever has the highest priority and the longest log
+     * @param nodeId the target; 0 for the member with the highest priority and the longest log
      */
     default CompletableFuture<ClusterOutcome> transferLeadership(int nodeId, Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " does not hand over leadership");
     }
 
-    /** As {@link #readmit(int, Duration)}, with an hour: the member may need long to catch up. */
+    /** As {@link #readmit(int, Duration)}, with a timeout of an hour, because the member may take long to catch up. */
     default CompletableFuture<ClusterOutcome> readmit(int nodeId) {
         return readmit(nodeId, Duration.ofHours(1));
     }
 
     /**
-     * Takes a member in again whose data directory is empty or an older copy. Its node must run, and the other members must be a majority.
-     * They never listen to its earlier directories again. Done once it has the log, and may vote. Nothing changes for the leader itself.
+     * Readmits a member whose data directory is empty or an older copy. Its node must be running, and the other members must form a
+     * majority. From then on they reject its earlier data directories. Completes when the member has caught up and may vote. Has no effect
+     * for the leader itself.
      *
-     * @param timeout after which the outcome is unknown. After an unknown outcome, ask again
+     * @param timeout after it the outcome is unknown; repeat the request then
      */
     default CompletableFuture<ClusterOutcome> readmit(int nodeId, Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " does not readmit members");
     }
 
     /**
-     * Sets a cluster time that stands in the future back to the clock of the majority. Sessions keep the time that they had left. State machines
-     * are told by {@link StateMachine#onTimeReset}. Every member must run a release that knows resets; earlier releases cannot open the data
-     * afterwards.
+     * Sets a cluster time that is in the future back to the majority's clock. Sessions keep their remaining time. State machines are
+     * notified by {@link StateMachine#onTimeReset}. Every member must run a release that supports resets, and older releases cannot open
+     * the data afterwards.
      *
-     * @param keepDeadlines false: each timer keeps the time that it had left; true: it keeps its date, so that none fires earlier than asked
-     * @param timeout       after which the outcome is unknown. Asking again is harmless: it is refused once the time is right
+     * @param keepDeadlines false: each timer keeps its remaining time; true: it keeps its absolute deadline, so that none fires earlier
+     *     than requested
+     * @param timeout after it the outcome is unknown. Repeating the request is safe: it is refused once the time is correct
      */
     default CompletableFuture<ClusterOutcome> resetClusterTime(boolean keepDeadlines, Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " does not reset the cluster time");

@@ -3,9 +3,8 @@ package io.balsa.api;
 import org.agrona.DirectBuffer;
 
 /**
- * Takes the answer to one command or query. Reused: valid only during the call that received it. Every {@code put}
- * appends; an answer longer than the limit {@code balsa.limits.max-result-length} fails with
- * {@link IllegalArgumentException}.
+ * Collects the result of one command or query. The instance is reused, and valid only during the call that received it. Every {@code put}
+ * appends. A result longer than {@code balsa.limits.max-result-length} fails with {@link IllegalArgumentException}.
  */
 public interface ResultWriter {
     /** Appends eight bytes, little endian; {@link Outcome#asLong()} reads them back. */

@@ -1,6 +1,6 @@
 package io.balsa.api;
 
-/** The part a node plays (Raft §5.1). */
+/** The role of a node (Raft §5.1). */
 public enum RoleName {
     FOLLOWER,
     CANDIDATE,

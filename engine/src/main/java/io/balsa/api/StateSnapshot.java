@@ -7,22 +7,22 @@ import java.io.OutputStream;
 @FunctionalInterface
 public interface StateSnapshot extends AutoCloseable {
     /**
-     * Writes the state, in the form that {@link StateMachine#restore} reads. Called once, on a thread that may wait, while the state
-     * machine applies commands. What it throws ends this snapshot and not the node; the next one is taken in time.
+     * Writes the state in the format that {@link StateMachine#restore} reads. Called once, on a thread that may block, while the state
+     * machine continues to apply commands. An exception fails this snapshot but not the node, which takes another one later.
      *
-     * @param out buffered; not to be closed
+     * @param out buffered; do not close it
      */
     void writeTo(OutputStream out) throws IOException;
 
     /**
-     * Whether {@link #writeTo} reads what later commands change. Then the loop of the node writes the snapshot itself, and answers
-     * nobody meanwhile: only for a state that is written within a few milliseconds.
+     * Whether {@link #writeTo} reads mutable state. If so, the event loop writes the snapshot itself and handles nothing else meanwhile.
+     * Use this only for a state that is written within a few milliseconds.
      */
     default boolean isWrittenByLoop() {
         return false;
     }
 
-    /** Called once, after the writing, whatever became of it: gives back what the snapshot held. */
+    /** Releases the resources of this snapshot. Called once after writing, whether or not that succeeded. */
     @Override
     default void close() {}
 }

@@ -3,16 +3,16 @@ package io.balsa.api;
 /**
  * An operator set the cluster time back, because a wrong clock had put it into the future.
  *
- * @param index         of the entry at which the reset takes effect
- * @param fromMs        the cluster time before the reset
- * @param toMs          the cluster time after it, which is earlier
- * @param keepDeadlines true: timers keep their dates; false: they keep the time that they had left
+ * @param index of the entry at which the reset takes effect
+ * @param fromMs the cluster time before the reset
+ * @param toMs the cluster time after it, which is earlier
+ * @param keepDeadlines true: timers keep their absolute deadlines; false: they keep their remaining time
  * @see ReplicatedStateMachine#resetClusterTime
  */
 public record TimeReset(long index, long fromMs, long toMs, boolean keepDeadlines) {
     /**
-     * What a deadline becomes. The engine has done this to every timer. {@link Long#MAX_VALUE} stands for never, and stays. A deadline that had
-     * passed before the reset has also passed after it.
+     * Converts a deadline from before the reset. The engine has already done this for every timer. {@link Long#MAX_VALUE} means never, and
+     * is unchanged. A deadline that had passed before the reset has also passed after it.
      */
     public long deadlineMs(long beforeMs) {
         if (beforeMs <= fromMs) {

@@ -1,6 +1,7 @@
 /**
- * What an embedder implements, calls or receives. Owns no thread and no state; imports nothing else of Balsa, so that a
- * state machine depends on this package and on Agrona's buffers alone. Everyone may import it.
+ * The interfaces and values that an application implements, calls or receives. Start with {@link io.balsa.api.StateMachine} and
+ * {@link io.balsa.api.ReplicatedStateMachine}. Imports nothing else from Balsa, so a state machine depends only on this package and
+ * Agrona's buffers.
  */
 @NullMarked
 package io.balsa.api;

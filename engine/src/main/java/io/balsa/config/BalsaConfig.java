@@ -11,12 +11,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's configuration: a HOCON file over the {@code reference.conf} of every module on the class path, read and checked as a
- * whole. Immutable.
+ * A node's configuration: a HOCON file merged over the {@code reference.conf} of every module on the class path, and validated as a whole.
+ * Immutable.
  *
- * <p>Values come, in this order, from {@link #with}, from system properties such as {@code -Dbalsa.node.id=2} (only
- * {@link #load} looks at them, and it logs each one), from the file and what it includes, and from the defaults. Environment
- * variables count only where the file names them: {@code id = ${?NODE_ID}}.
+ * <p>In order of precedence, values come from {@link #with}, from system properties such as {@code -Dbalsa.node.id=2} (only {@link #load}
+ * reads them, and it logs each one), from the file and its includes, and from the defaults. Environment variables are used only where the
+ * file refers to them: {@code id = ${?NODE_ID}}.
  */
 public final class BalsaConfig {
     private final ConfigFile input;
@@ -35,7 +35,7 @@ public final class BalsaConfig {
     }
 
     /**
-     * Reads a file, in UTF-8 or UTF-16. A name that ends with {@code .json} or {@code .properties} says that it is one.
+     * Loads a UTF-8 or UTF-16 file. The format is HOCON, unless the name ends with {@code .json} or {@code .properties}.
      *
      * @throws ConfigException with every error of the file and of the system properties
      */
@@ -56,9 +56,9 @@ public final class BalsaConfig {
     }
 
     /**
-     * Reads a text; relative paths start from the working directory.
+     * Parses a string. Relative paths are resolved against the working directory.
      *
-     * @param originName what errors call the text
+     * @param originName the name of the text in error messages
      * @throws ConfigException with every error of the text
      */
     public static BalsaConfig parse(String hocon, String originName) {
@@ -66,9 +66,9 @@ public final class BalsaConfig {
     }
 
     /**
-     * A copy in which these values go over all others.
+     * A copy in which these values override all others.
      *
-     * @throws ConfigException with every error; those of the new values are said to be in {@code override}
+     * @throws ConfigException with every error; the location of an error in the new values is {@code override}
      */
     public BalsaConfig with(String hocon) {
         return new BalsaConfig(input.with(hocon), schema, skipsForeign ? path -> {} : null);
@@ -120,7 +120,7 @@ public final class BalsaConfig {
     }
 
     /**
-     * The section that becomes this record.
+     * The section that is read into this record type.
      *
      * @throws IllegalArgumentException when no {@link ConfigSection} on the class path has this type
      */

@@ -6,18 +6,17 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * {@code balsa.cluster} and {@code balsa.node}: who this node is and whom it starts with.
+ * {@code balsa.cluster} and {@code balsa.node}: the identity of this node, and the initial members.
  *
- * @param name           of the cluster
- * @param groupId        Raft group within the cluster
- * @param nodeId         of this node; one of the members, or the one learner that is to join them
- * @param initialMembers who is a member while the journal holds no configuration, and where members are until they are changed
- *                       through the cluster
+ * @param name of the cluster
+ * @param groupId Raft group within the cluster
+ * @param nodeId of this node: one of the members, or the one learner that joins them
+ * @param initialMembers the membership until the journal holds one, and the members' addresses until a membership change replaces them
  */
 public record ClusterConfig(String name, int groupId, int nodeId, Membership initialMembers) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
-    /** @throws IllegalArgumentException when the values do not fit together; the message has a line for each reason */
+    /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
     public ClusterConfig {
         List<Member> members = initialMembers.all();
         new Rules("balsa")

@@ -3,8 +3,8 @@ package io.balsa.config;
 import java.util.List;
 
 /**
- * A configuration that cannot be used. The message is made for the person who wrote the file: one line per error,
- * {@code file:line: key: what is wrong; what to do}.
+ * An invalid configuration. The message is written for the author of the file, with one line per error: {@code file:line: key: what is
+ * wrong; what to do}.
  */
 public final class ConfigException extends RuntimeException {
     private static final long serialVersionUID = 1;

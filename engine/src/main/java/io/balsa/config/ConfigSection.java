@@ -1,24 +1,24 @@
 package io.balsa.config;
 
 /**
- * One part of the configuration and how it becomes a record. A module adds its own by listing its keys and defaults in a
- * {@code reference.conf} at the root of its jar, and by naming its implementation in
- * {@code META-INF/services/io.balsa.config.ConfigSection}. Stateless, with a public constructor without arguments.
+ * Reads one section of the configuration into a record. To add a section, list its keys and defaults in a {@code reference.conf} at the
+ * root of your jar, and name your implementation in {@code META-INF/services/io.balsa.config.ConfigSection}. It must be stateless, and have
+ * a public no-argument constructor.
  *
- * @param <T> what the section becomes
+ * @param <T> the record type
  */
 public interface ConfigSection<T extends Record> {
-    /** Where the section's keys lie, such as {@code balsa.journal}, or {@code book} outside Balsa's keys. */
+    /** The path of the section, such as {@code balsa.journal}, or {@code book} for one outside Balsa's keys. */
     String path();
 
-    /** The record that {@link BalsaConfig#section} finds it by. */
+    /** The record type, by which {@link BalsaConfig#section} finds the section. */
     Class<T> type();
 
     /**
-     * Reads every key of the section. Errors are noted by the reader, which then returns some harmless value, so that the
-     * rest is still read and all errors are told at once; the record is dropped if there was one.
+     * Reads every key of the section. For an invalid value the reader records an error and returns a placeholder, so that all errors are
+     * reported together. The record is discarded if there was any.
      *
-     * @throws IllegalArgumentException when the record refuses its values (see {@link Rules}); told like any other error
+     * @throws IllegalArgumentException if the record rejects its values; reported like any other error
      */
     T read(SectionReader in);
 }

@@ -1,20 +1,20 @@
 package io.balsa.config;
 
 /**
- * {@code balsa.limits}: what one node accepts and holds.
+ * {@code balsa.limits}: the size and queue limits of one node.
  *
  * @param maxCommandLength bytes of one command or query
- * @param maxResultLength  bytes of one result
- * @param submitRingBytes  bytes of commands that callers in this process may have queued for the loop; a power of two
- * @param maxPendingCalls  calls of this process that wait for their outcome
- * @param maxPendingReads  linearizable reads that wait for confirmation or apply
- * @param maxClients       remote clients linked at a time
- * @param framesPerTurn    most frames received in one turn of the loop
- * @param commandsPerTurn  most calls taken from the queue in one turn
- * @param appliesPerTurn   most entries applied, and most reads answered, in one turn
- * @param submitTimeoutNs  patience of a call that does not name its own
- * @param closeTimeoutNs   most that close waits for each of its steps
- * @param backlogs         what waits behind the queue
+ * @param maxResultLength bytes of one result
+ * @param submitRingBytes bytes of commands that callers in this process may have queued for the loop; a power of two
+ * @param maxPendingCalls calls of this process that wait for their outcome
+ * @param maxPendingReads linearizable reads that wait for confirmation or apply
+ * @param maxClients connected remote clients
+ * @param framesPerTurn frames received in one iteration of the event loop
+ * @param commandsPerTurn calls taken from the queue in one iteration
+ * @param appliesPerTurn entries applied, and reads answered, in one iteration
+ * @param submitTimeoutNs the default timeout of a call
+ * @param closeTimeoutNs how long {@code close} waits for each of its steps
+ * @param backlogs the limits of the internal queues
  */
 public record LimitsConfig(
         int maxCommandLength,
@@ -30,15 +30,14 @@ public record LimitsConfig(
         long closeTimeoutNs,
         Backlogs backlogs) {
     /**
-     * What waits inside the node, for others or for the embedder.
+     * The limits of the node's internal queues.
      *
-     * @param maxHeldBytes         bytes of commands that wait for a leader, or for its answer, before callers are kept out
-     * @param maxPendingReadBytes  bytes of the reads that wait for confirmation or apply
-     * @param maxReplyBacklogBytes bytes of replies that one member or client has no room for
-     * @param maxReadRounds        rounds of confirmation that reads, here or of one member after the other, wait for; a power of
-     *                             two
-     * @param maxListenerEvents    events that wait for the listener
-     * @param maxCompleterThreads  threads that tell callers while what is chained to futures holds others up
+     * @param maxHeldBytes bytes of commands that wait for a leader or its reply; beyond this, callers get back-pressure
+     * @param maxPendingReadBytes bytes of the reads that wait for confirmation or apply
+     * @param maxReplyBacklogBytes bytes of replies queued for one slow member or client
+     * @param maxReadRounds leadership confirmation rounds that pending reads wait for, of this node or of each other member; a power of two
+     * @param maxListenerEvents events that wait for the listener
+     * @param maxCompleterThreads threads that complete futures while dependent stages block other such threads
      */
     public record Backlogs(
             int maxHeldBytes,
@@ -47,7 +46,7 @@ public record LimitsConfig(
             int maxReadRounds,
             int maxListenerEvents,
             int maxCompleterThreads) {
-        /** In proportion to the queue, for who has no file to say it in. */
+        /** Limits in proportion to the size of the submit queue, for use without a configuration file. */
         public static Backlogs behind(int ringBytes) {
             return new Backlogs(ringBytes, ringBytes, ringBytes, 1024, 1024, 256);
         }
@@ -62,7 +61,7 @@ public record LimitsConfig(
     /** What the queue, and whatever else it waits in, adds to a command or result. */
     private static final int OVERHEAD = 128;
 
-    /** @throws IllegalArgumentException when the values do not fit together; the message has a line for each reason */
+    /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
     public LimitsConfig {
         long ring = RING_MESSAGES * ((long) maxCommandLength + OVERHEAD);
         new Rules("balsa.limits")
@@ -100,12 +99,12 @@ public record LimitsConfig(
                 .enforce();
     }
 
-    /** Begins with the defaults of {@code reference.conf}. */
+    /** A builder with the defaults of {@code reference.conf}. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** The same, to say what differs. */
+    /** A builder with these values. */
     public Builder toBuilder() {
         return new Builder()
                 .maxCommandLength(maxCommandLength)
@@ -122,7 +121,7 @@ public record LimitsConfig(
                 .backlogs(backlogs);
     }
 
-    /** What differs from the defaults, or from a LimitsConfig that is there. Each method sets the value of its name. */
+    /** Builds a {@link LimitsConfig}. Each method sets the component of the same name. */
     public static final class Builder {
         private int maxCommandLength = MIB;
         private int maxResultLength = MIB;
@@ -199,7 +198,7 @@ public record LimitsConfig(
             return this;
         }
 
-        /** Sets all that {@link Backlogs} has. */
+        /** Sets every component of {@link Backlogs}. */
         public Builder backlogs(Backlogs value) {
             return maxHeldBytes(value.maxHeldBytes())
                     .maxPendingReadBytes(value.maxPendingReadBytes())
@@ -239,7 +238,7 @@ public record LimitsConfig(
             return this;
         }
 
-        /** @throws IllegalArgumentException when the values do not fit together; the message has a line for each reason */
+        /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
         public LimitsConfig build() {
             return new LimitsConfig(
                     maxCommandLength,

@@ -1,21 +1,21 @@
 package io.balsa.config;
 
 /**
- * {@code balsa.loop}: what turns the loop.
+ * {@code balsa.loop}: the thread and idle strategy of the event loop.
  *
- * @param profile   where the loop runs and how it idles
- * @param idleSpins turns without work before a balanced or virtual loop sleeps
- * @param idleYields turns without work before a low-latency loop sleeps
+ * @param profile where the loop runs and how it idles
+ * @param idleSpins idle iterations before a balanced or virtual loop sleeps
+ * @param idleYields idle iterations before a low-latency loop sleeps
  * @param parkMinNs first and shortest sleep
- * @param parkMaxNs longest sleep that it backs off to while nothing happens
- * @param parkIdleNs sleep of a loop that has moved no command or read for a second, and is woken by what arrives
- * @param cpu       processor that a low-latency loop is pinned to; -1 for any
+ * @param parkMaxNs longest sleep of the idle back-off
+ * @param parkIdleNs sleep after a second without commands or reads; incoming traffic ends it early
+ * @param cpu processor that a low-latency loop is pinned to; -1 for any
  */
 public record LoopConfig(
         Profile profile, int idleSpins, int idleYields, long parkMinNs, long parkMaxNs, long parkIdleNs, int cpu) {
     private static final long US = 1_000;
 
-    /** @throws IllegalArgumentException when the values do not fit together; the message has a line for each reason */
+    /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
     public LoopConfig {
         new Rules("balsa.loop")
                 .require(idleSpins >= 0, "must not be negative", "idle-spins")
@@ -39,17 +39,17 @@ public record LoopConfig(
                 .enforce();
     }
 
-    /** The same, but that an idle loop sleeps no longer than that, nor shorter than {@code park-max}. */
+    /** A copy whose {@code parkIdleNs} is at most {@code ns}, but not less than {@code parkMaxNs}. */
     public LoopConfig idleAtMost(long ns) {
         return toBuilder().parkIdleNs(Math.clamp(ns, parkMaxNs, parkIdleNs)).build();
     }
 
-    /** Begins with the defaults of {@code reference.conf}. */
+    /** A builder with the defaults of {@code reference.conf}. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** The same, to say what differs. */
+    /** A builder with these values. */
     public Builder toBuilder() {
         return new Builder()
                 .profile(profile)
@@ -71,7 +71,7 @@ public record LoopConfig(
         VIRTUAL
     }
 
-    /** What differs from the defaults, or from a LoopConfig that is there. Each method sets the value of its name. */
+    /** Builds a {@link LoopConfig}. Each method sets the component of the same name. */
     public static final class Builder {
         private Profile profile = Profile.BALANCED;
         private int idleSpins = 20;
@@ -118,7 +118,7 @@ public record LoopConfig(
             return this;
         }
 
-        /** @throws IllegalArgumentException when the values do not fit together; the message has a line for each reason */
+        /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
         public LoopConfig build() {
             return new LoopConfig(profile, idleSpins, idleYields, parkMinNs, parkMaxNs, parkIdleNs, cpu);
         }

@@ -1,21 +1,21 @@
 package io.balsa.config;
 
 /**
- * {@code balsa.raft}: the protocol's times and windows.
+ * {@code balsa.raft}: the timeouts and flow-control windows of the protocol.
  *
- * @param electionTimeoutNs   without word from a leader a node campaigns after this, and up to a sixteenth of it more
- * @param heartbeatIntervalNs how often an idle leader speaks
- * @param commitNoticeDelayNs so long a commit index waits for an append that takes it along
- * @param journalStallNs      a leader whose journal makes no progress for so long gives up leadership
- * @param maxAppendBytes      most bytes of entries in one AppendEntries; a single longer entry still travels alone
- * @param windowMessages      most unacknowledged AppendEntries per peer
- * @param windowBytes         most unacknowledged bytes of entries per peer; a single longer entry travels when none is
- * @param maxUncommittedBytes a leader refuses commands while so many bytes wait for commit
- * @param tailBytes           newest part of the log that is kept in memory; a power of two
- * @param tailEntries         most entries in it, and most writes whose durability is awaited apart; a power of two
- * @param changes             times of changes of members and leaders
- * @param leaseClockDriftNs   by how much the clocks of two members drift apart in a second at most; 0: no leases
- * @param maxClockSkewNs      a wall clock that is further from the majority's is not written to the log; 0: any is
+ * @param electionTimeoutNs a node that has not heard from a leader starts an election after this time, plus up to a sixteenth of it
+ * @param heartbeatIntervalNs the time between the heartbeats of an idle leader
+ * @param commitNoticeDelayNs how long a new commit index waits to be piggybacked on an append
+ * @param journalStallNs a leader steps down if its journal makes no progress for this long
+ * @param maxAppendBytes maximum bytes of entries in one AppendEntries; a longer entry is sent alone
+ * @param windowMessages maximum unacknowledged AppendEntries per peer
+ * @param windowBytes maximum unacknowledged bytes of entries per peer; a longer entry is sent when nothing else is in flight
+ * @param maxUncommittedBytes a leader rejects commands while this many bytes are uncommitted
+ * @param tailBytes size of the newest part of the log, which is kept in memory; a power of two
+ * @param tailEntries maximum entries in it, and maximum writes whose durability is tracked separately; a power of two
+ * @param changes the timeouts of membership changes and leadership transfers
+ * @param leaseClockDriftNs maximum drift per second between the clocks of two members; 0 disables leader leases
+ * @param maxClockSkewNs a wall clock further than this from the majority's is not written to the log; 0 for no limit
  */
 public record RaftConfig(
         long electionTimeoutNs,
@@ -36,7 +36,7 @@ public record RaftConfig(
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
 
-    /** @throws IllegalArgumentException when the values do not fit together; the message has a line for each reason */
+    /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
     public RaftConfig {
         new Rules("balsa.raft")
                 .require(electionTimeoutNs > 0, "must be longer than nothing", "election-timeout")
@@ -77,7 +77,7 @@ public record RaftConfig(
                 .enforce();
     }
 
-    /** With the usual limit of clock skew. */
+    /** With the default limit of clock skew. */
     public RaftConfig(
             long electionTimeoutNs,
             long heartbeatIntervalNs,
@@ -135,7 +135,7 @@ public record RaftConfig(
                 0);
     }
 
-    /** With the usual times of changes, and without leases. */
+    /** With the default {@link Changes}, and without leases. */
     public RaftConfig(
             long electionTimeoutNs,
             long heartbeatIntervalNs,
@@ -162,14 +162,14 @@ public record RaftConfig(
     }
 
     /**
-     * How patient a leader is while members or leaders change.
+     * The timeouts of membership changes, leadership transfers and bootstrap.
      *
-     * @param learnerTimeoutNs a change is refused when a new member has not caught up after so long
-     * @param learnerSilenceNs and when one has not answered for so long
-     * @param priorityDelayNs  so long a member of higher priority has kept up before a leader hands over to it; 0 for never
-     * @param learnerStartNs   a change is refused when a new member has not answered at all after so long
-     * @param slowDiskNs       a leader whose disk takes so long for a write that the others have committed hands over; 0 for never
-     * @param bootstrapWaitNs  so long an empty node waits for all members of its file before it founds a cluster with a majority of them
+     * @param learnerTimeoutNs a change is refused if a new member has not caught up after this long
+     * @param learnerSilenceNs a change is refused if a new member stops responding for this long
+     * @param priorityDelayNs how long a member of higher priority must keep up before leadership is transferred to it; 0 for never
+     * @param learnerStartNs a change is refused if a new member has never responded after this long
+     * @param slowDiskNs a leader transfers leadership if its disk takes this long for a write that the others have committed; 0 for never
+     * @param bootstrapWaitNs how long an empty node waits for all initial members before it bootstraps a cluster with a majority of them
      */
     public record Changes(
             long learnerTimeoutNs,
@@ -184,7 +184,7 @@ public record RaftConfig(
         public static final Changes USUAL =
                 new Changes(1_800_000 * MS, 10_000 * MS, 10_000 * MS, 30_000 * MS, 500 * MS);
 
-        /** With the usual wait before a cluster is founded. */
+        /** With the default bootstrap wait. */
         public Changes(
                 long learnerTimeoutNs,
                 long learnerSilenceNs,
@@ -194,12 +194,12 @@ public record RaftConfig(
             this(learnerTimeoutNs, learnerSilenceNs, priorityDelayNs, learnerStartNs, slowDiskNs, BOOTSTRAP_WAIT_NS);
         }
 
-        /** The same with another wait before a cluster is founded. */
+        /** A copy with another bootstrap wait. */
         public Changes bootstrapWaitNs(long value) {
             return new Changes(learnerTimeoutNs, learnerSilenceNs, priorityDelayNs, learnerStartNs, slowDiskNs, value);
         }
 
-        /** New members answer as soon as later, and no leader hands over because of its disk. */
+        /** With {@code learnerStartNs} equal to {@code learnerSilenceNs}, and no leadership transfer because of a slow disk. */
         public Changes(long learnerTimeoutNs, long learnerSilenceNs, long priorityDelayNs) {
             this(learnerTimeoutNs, learnerSilenceNs, priorityDelayNs, learnerSilenceNs, 0);
         }
@@ -210,12 +210,12 @@ public record RaftConfig(
         return ns == 0 || ns >= 1_000 * MS;
     }
 
-    /** Begins with the defaults of {@code reference.conf}. */
+    /** A builder with the defaults of {@code reference.conf}. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** The same, to say what differs. */
+    /** A builder with these values. */
     public Builder toBuilder() {
         return new Builder()
                 .electionTimeoutNs(electionTimeoutNs)
@@ -233,7 +233,7 @@ public record RaftConfig(
                 .maxClockSkewNs(maxClockSkewNs);
     }
 
-    /** What differs from the defaults, or from a RaftConfig that is there. Each method sets the value of its name. */
+    /** Builds a {@link RaftConfig}. Each method sets the component of the same name. */
     public static final class Builder {
         private long electionTimeoutNs = 500 * MS;
         private long heartbeatIntervalNs = 50 * MS;
@@ -316,7 +316,7 @@ public record RaftConfig(
             return this;
         }
 
-        /** @throws IllegalArgumentException when the values do not fit together; the message has a line for each reason */
+        /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
         public RaftConfig build() {
             return new RaftConfig(
                     electionTimeoutNs,

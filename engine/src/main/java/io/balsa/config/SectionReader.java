@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the values of one section, or of one member of a list in it. A value that is missing, malformed or out of range is
- * noted as an error with its place in the file, and something harmless is returned, so that reading goes on. Keys are relative
- * to the section and may contain dots. Not thread safe, and not to be kept.
+ * Reads the values of one section, or of one element of a list in it. For a missing, malformed or out-of-range value it records an error
+ * with its location in the file, and returns a placeholder so that reading can continue. Keys are relative to the section and may contain
+ * dots. Not thread safe, and valid only during {@link ConfigSection#read}.
  */
 public final class SectionReader {
     /** With a protocol, a port, or both; an IPv6 number has more colons than one, or brackets. */
@@ -82,7 +82,7 @@ public final class SectionReader {
         return constants[0];
     }
 
-    /** A text, without blanks around it. */
+    /** A string, without surrounding white space. */
     public String text(String key) {
         ConfigValue value = find(key);
         try {
@@ -93,7 +93,7 @@ public final class SectionReader {
         }
     }
 
-    /** A host by name or number, without a port; empty where the default may be. */
+    /** A host name or IP address, without a port. May be empty. */
     public String host(String key) {
         String text = text(key);
         Matcher parts = HOST_AND_PORT.matcher(text);
@@ -162,7 +162,7 @@ public final class SectionReader {
         }
     }
 
-    /** The members of a list of sections, each with a reader of its own. */
+    /** A reader for each element of a list of objects. */
     public List<SectionReader> list(String key) {
         ConfigValue value = find(key);
         if (value == null) {
@@ -185,19 +185,23 @@ public final class SectionReader {
         return members;
     }
 
-    /** Whether the key has a value, for keys of list members, which have no default. */
+    /** Whether the key has a value. For the keys of list elements, which have no defaults. */
     public boolean has(String key) {
         ConfigValue value = source.find(absolute(key));
         return value != null && !Quantities.isAbsent(value);
     }
 
-    /** Notes an error. @param message what is wrong, and what to do */
+    /**
+     * Records an error.
+     *
+     * @param message what is wrong, and what to do
+     */
     public void reject(String key, String message) {
         ConfigValue value = source.find(absolute(key));
         source.errors().add(value == null ? source.origin() : value.origin(), absolute(key), message);
     }
 
-    /** Whether an error was noted for this key; then the value that was returned for it means nothing. */
+    /** Whether an error was recorded for this key; if so, the value returned for it was a placeholder. */
     public boolean isRejected(String key) {
         return source.errors().isRejected(absolute(key));
     }

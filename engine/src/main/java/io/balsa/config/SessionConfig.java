@@ -1,23 +1,23 @@
 package io.balsa.config;
 
 /**
- * {@code balsa.sessions}: what is remembered of clients, so that a command that is sent again takes effect once.
+ * {@code balsa.sessions}: client sessions, which deduplicate commands and so make retries idempotent.
  *
- * @param timeoutNs      a session ends when the cluster's time moved so far without a command of it
- * @param maxOpen        sessions at a time; further clients are served without one
- * @param maxCommands    commands of one session that are under way, or whose results it did not confirm
- * @param maxResultBytes bytes of those results
- * @param messages       what the state machine sends to sessions
+ * @param timeoutNs a session expires after this much cluster time without a command
+ * @param maxOpen maximum open sessions; further clients are served without one
+ * @param maxCommands maximum commands of one session that are in flight, or whose results it has not acknowledged
+ * @param maxResultBytes maximum bytes of those results
+ * @param messages the limits of messages from the state machine to sessions
  */
 public record SessionConfig(long timeoutNs, int maxOpen, int maxCommands, long maxResultBytes, Messages messages) {
     /** The defaults of {@code reference.conf}. */
     public static final SessionConfig DEFAULT = new SessionConfig(3_600_000_000_000L, 65_536, 1 << 20, 64 << 20);
 
     /**
-     * Messages of the state machine to sessions.
+     * The limits of messages from the state machine to sessions.
      *
-     * @param maxLength  bytes of one message
-     * @param queueBytes of messages that wait for the listener of this node, and for a client whose link has no room; a power of two
+     * @param maxLength bytes of one message
+     * @param queueBytes bytes of messages queued for this node's listener, or for a slow client; a power of two
      */
     public record Messages(int maxLength, int queueBytes) {
         /** The defaults of {@code reference.conf}. */
@@ -28,7 +28,7 @@ public record SessionConfig(long timeoutNs, int maxOpen, int maxCommands, long m
         /** What a queue adds to a message. */
         private static final int OVERHEAD = 128;
 
-        /** @throws IllegalArgumentException when the values do not fit together; the message has a line for each reason */
+        /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
         public Messages {
             long least = QUEUE_MESSAGES * ((long) maxLength + OVERHEAD);
             new Rules("balsa.sessions")
@@ -49,7 +49,7 @@ public record SessionConfig(long timeoutNs, int maxOpen, int maxCommands, long m
         this(timeoutNs, maxOpen, maxCommands, maxResultBytes, Messages.DEFAULT);
     }
 
-    /** @throws IllegalArgumentException when a value cannot be; the message has a line for each reason */
+    /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
     public SessionConfig {
         new Rules("balsa.sessions")
                 .require(timeoutNs > 0, "must be longer than nothing", "timeout")

@@ -1,13 +1,13 @@
 package io.balsa.config;
 
 /**
- * {@code balsa.snapshots}: when a node writes its state, and how it sends it to others.
+ * {@code balsa.snapshots}: when a node takes a snapshot, which allows log compaction, and how fast it sends one.
  *
- * @param minLogBytes      of log behind the newest snapshot before the next one is taken
- * @param logToStatePercent and so much of it in relation to the size of that snapshot
- * @param intervalNs       a snapshot is taken after so long, however short the log; 0 for never
- * @param transferRate     most bytes that a node sends of its snapshots in a second
- * @param minFreeBytes     snapshots are taken earlier when the disk has less room, beside that for another snapshot; 0 for never
+ * @param minLogBytes bytes of log since the newest snapshot that are needed before the next one is taken
+ * @param logToStatePercent that log must also be at least this percentage of the snapshot's size
+ * @param intervalNs a snapshot is taken after this long, however short the log is; 0 for never
+ * @param transferRate maximum bytes of snapshots that a node sends per second
+ * @param minFreeBytes snapshots are taken earlier when less than this would be free after another snapshot; 0 for never
  */
 public record SnapshotConfig(
         long minLogBytes, int logToStatePercent, long intervalNs, long transferRate, long minFreeBytes) {
@@ -16,7 +16,7 @@ public record SnapshotConfig(
     /** And in relation to its own size, so that a disk that stays full is not kept busy with snapshots. */
     private static final int WORTHWHILE_PERCENT = 12;
 
-    /** @throws IllegalArgumentException when the values do not fit together; the message has a line for each reason */
+    /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
     public SnapshotConfig {
         new Rules("balsa.snapshots")
                 .require(minLogBytes > 0, "must be positive", "min-log-bytes")
@@ -27,23 +27,23 @@ public record SnapshotConfig(
                 .enforce();
     }
 
-    /** Whatever room the disk has. */
+    /** Without a minimum of free disk space. */
     public SnapshotConfig(long minLogBytes, int logToStatePercent, long intervalNs, long transferRate) {
         this(minLogBytes, logToStatePercent, intervalNs, transferRate, 0);
     }
 
-    /** Whether so much log lies behind a snapshot of that length that the next one is due. */
+    /** Whether the next snapshot is due, given the log since the newest one and that one's size and age. */
     public boolean isDue(long logBytes, long snapshotBytes, long ageNs) {
         boolean isLongEnough = logBytes >= minLogBytes && logBytes >= snapshotBytes / 100 * logToStatePercent;
         return logBytes > 0 && (isLongEnough || intervalNs > 0 && ageNs >= intervalNs);
     }
 
-    /** Whether room is short on a disk with so many free bytes. */
+    /** Whether disk space is low, given the free bytes and the size of a snapshot. */
     public boolean isShort(long freeBytes, long snapshotBytes) {
         return freeBytes - snapshotBytes < minFreeBytes;
     }
 
-    /** Whether the next snapshot is due although {@link #isDue} says no, because room is short. */
+    /** Whether a snapshot is due early while disk space is low, although {@link #isDue} is false. */
     public boolean isDueWhileShort(long logBytes, long snapshotBytes) {
         return minFreeBytes > 0
                 && logBytes >= Math.min(minLogBytes / 4, WORTHWHILE_BYTES)

@@ -1,8 +1,7 @@
 /**
- * The configuration file as immutable records, each validating itself; nothing here reads a file twice or creates anything.
- * Every module lists its keys, defaults and units in its own {@code reference.conf} and reads them with a
- * {@link io.balsa.config.ConfigSection} of its own. Owns no thread; everything is read on the caller's, before a node starts.
- * Imports {@code io.balsa.api}; everyone may import it.
+ * The configuration file as immutable, self-validating records; start with {@link io.balsa.config.BalsaConfig}. Each module, and any
+ * application, lists its keys, defaults and units in its own {@code reference.conf} and reads them with its own
+ * {@link io.balsa.config.ConfigSection}. Files are read once, on the caller's thread, before a node starts.
  */
 @NullMarked
 package io.balsa.config;

@@ -3,21 +3,21 @@ package io.balsa.metrics;
 import java.util.Map;
 
 /**
- * One number of a node. Names are those of Micrometer: words between dots, without the unit.
+ * One counter or gauge of a node. Names follow Micrometer's convention: words separated by dots, without the unit.
  *
- * @param kind  how it moves
- * @param name  for example {@code balsa.member.lag}
- * @param unit  base unit: {@code seconds}, {@code bytes}, or empty for a count
- * @param help  what it says, in one sentence
- * @param tags  what tells it from others of the same name, for example {@code member=3}
- * @param value the number
+ * @param kind counter or gauge
+ * @param name for example {@code balsa.member.lag}
+ * @param unit base unit: {@code seconds}, {@code bytes}, or empty for a count
+ * @param help a one-sentence description
+ * @param tags what distinguishes it from other metrics of the same name, for example {@code member=3}
+ * @param value the current value
  */
 public record Metric(Kind kind, String name, String unit, String help, Map<String, String> tags, double value) {
-    /** How a number moves. */
+    /** The type of a metric. */
     public enum Kind {
-        /** Only rises, from 0 at the start of the node. */
+        /** Only increases, from 0 at the start of the node. */
         COUNTER,
-        /** Rises and falls. */
+        /** Can increase and decrease. */
         GAUGE
     }
 

@@ -3,9 +3,9 @@ package io.balsa.metrics;
 import java.util.List;
 
 /**
- * The numbers of one node at one moment. {@code docs/metrics.md} explains each.
+ * The metrics of one node at one moment. {@code docs/metrics.md} explains each.
  *
- * @param values    counters and gauges
+ * @param values counters and gauges
  * @param durations distributions of times
  */
 public record NodeMetrics(List<Metric> values, List<Durations> durations) {
@@ -14,7 +14,7 @@ public record NodeMetrics(List<Metric> values, List<Durations> durations) {
         durations = List.copyOf(durations);
     }
 
-    /** The sum over all tags of the numbers of that name; 0 when there is none. */
+    /** The sum of the metrics with this name, over all tags; 0 if there is none. */
     public double value(String name) {
         return values.stream()
                 .filter(metric -> metric.name().equals(name))

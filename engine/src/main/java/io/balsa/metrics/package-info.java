@@ -1,7 +1,4 @@
-/**
- * The numbers of a node as its embedder reads them, and its events in a recording of the JVM (JDK Flight Recorder). Whoever writes a
- * number owns it; any thread reads.
- */
+/** The metrics of a node, as {@link io.balsa.RaftNode#metrics} returns them. Any thread may read them. */
 @NullMarked
 package io.balsa.metrics;
 

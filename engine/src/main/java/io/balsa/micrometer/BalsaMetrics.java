@@ -24,10 +24,10 @@ import org.HdrHistogram.HistogramIterationValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every number of a node as meters of Micrometer: {@code new BalsaMetrics(node).bindTo(registry)}.
+ * Exports every metric of a node as a Micrometer meter: {@code new BalsaMetrics(node).bindTo(registry)}.
  *
- * <p>A virtual thread reads the node every second until the node stops or this is closed. Counters show everything since the start of
- * the node, timers what happened since they were bound.
+ * <p>A virtual thread polls the node every second, until the node stops or this is closed. Counters cover the time since the node started,
+ * and timers the time since they were bound.
  */
 public final class BalsaMetrics implements MeterBinder, AutoCloseable {
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
@@ -64,14 +64,14 @@ public final class BalsaMetrics implements MeterBinder, AutoCloseable {
         });
     }
 
-    /** As {@link #bindTo}, for who says himself when the meters are to be brought up to date. */
+    /** As {@link #bindTo}, but without polling: the caller refreshes the meters with {@link Bound#update}. */
     public Bound bind(MeterRegistry registry) {
         Bound bound = new Bound(registry);
         bound.update();
         return bound;
     }
 
-    /** The meters keep their last values. */
+    /** Stops polling. The meters keep their last values. */
     @Override
     public void close() {
         isClosed = true;
@@ -89,7 +89,7 @@ public final class BalsaMetrics implements MeterBinder, AutoCloseable {
             this.registry = registry;
         }
 
-        /** Reads the node. */
+        /** Refreshes the meters from the node. */
         public void update() {
             NodeMetrics present = node.metrics();
             lock.lock();

@@ -1,6 +1,6 @@
 /**
- * Exports the numbers of a node by Micrometer. The engine does not bring that library: a program that uses this package has
- * {@code io.micrometer:micrometer-core} among its own dependencies.
+ * Exports the metrics of a node to Micrometer. The dependency is optional: add {@code io.micrometer:micrometer-core} to your program to use
+ * this package.
  */
 @NullMarked
 package io.balsa.micrometer;

@@ -1,8 +1,8 @@
 package io.balsa.node;
 
-/** What a node counts. Each only rises in the node's life, but for those that say otherwise. */
+/** The counters of a node. Each starts at 0 with the node and only increases, unless it is described as a gauge. */
 public enum Counter {
-    /** Turns of the loop. */
+    /** Iterations (turns) of the event loop. */
     TURNS,
     /** Turns that found nothing to do. */
     IDLE_TURNS,
@@ -14,9 +14,9 @@ public enum Counter {
     COMMAND_BYTES,
     /** Turns in which commands were appended; {@code COMMANDS / BATCHES} is the mean batch. */
     BATCHES,
-    /** Commands passed on to the leader. */
+    /** Commands forwarded to the leader. */
     FORWARDED,
-    /** Entries applied, those of the protocol itself included. */
+    /** Entries applied, including Raft's own. */
     APPLIED,
     /** Entries that were read from the journal to be applied, because they were no longer in memory. */
     APPLIED_COLD,
@@ -28,28 +28,28 @@ public enum Counter {
     ELECTIONS,
     /** Times this node became leader. */
     LEADERSHIPS,
-    /** Frames received, those dropped included. */
+    /** Frames received, including dropped ones. */
     FRAMES,
-    /** Replies that were given up because their receiver takes no more. */
+    /** Replies dropped because their receiver did not accept more. */
     REPLIES_DROPPED,
-    /** Exceptions that callers' handlers let escape. */
+    /** Exceptions thrown by outcome handlers. */
     HANDLER_FAILURES,
-    /** Calls of this process that wait for their outcome; rises and falls. */
+    /** Gauge: calls of this process in flight. */
     PENDING_CALLS,
-    /** Remote clients linked; rises and falls. */
+    /** Gauge: connected remote clients. */
     CLIENTS,
-    /** Bytes of commands of this process that are kept until their outcome is known; rises and falls. */
+    /** Gauge: bytes of this process's commands that are kept until their outcome is known. */
     HELD_BYTES,
-    /** Queries that wait for their answer; rises and falls. */
+    /** Gauge: queries that wait for their answer. */
     PENDING_READS,
     /** Snapshots written. */
     SNAPSHOTS,
     /** Snapshots that could not be written. */
     SNAPSHOT_FAILURES,
-    /** Snapshots of other members that took the place of the state here. */
+    /** Snapshots received from other members and installed. */
     SNAPSHOTS_INSTALLED,
-    /** Milliseconds by which this node's clock is ahead of the other members', negative for behind; 0 within the limit. Rises and falls. */
+    /** Gauge: milliseconds that this node's clock is ahead of the other members', negative if behind; 0 within the limit. */
     CLOCK_SKEW_MS,
-    /** Milliseconds by which the cluster time is ahead of the clocks; 0 within the limit. Rises and falls. */
+    /** Gauge: milliseconds that the cluster time is ahead of the clocks; 0 within the limit. */
     CLUSTER_TIME_AHEAD_MS
 }

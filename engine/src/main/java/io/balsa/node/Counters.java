@@ -8,8 +8,8 @@ import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Numbers about one node. The loop is the only writer of its counters, so that counting costs an addition and a plain store;
- * any thread may read them at any time. Only refusals are also counted by callers' threads.
+ * The live counters of one node. Any thread may read them at any time. Only the event loop writes them, so that counting costs an addition
+ * and a plain store; the exception is refusals, which callers' threads also count.
  */
 public class Counters {
     private static final VarHandle CELL = MethodHandles.arrayElementVarHandle(long[].class);
@@ -26,7 +26,7 @@ public class Counters {
         }
     }
 
-    /** The present value. Any thread. */
+    /** The current value. Any thread. */
     public long get(Counter counter) {
         return (long) CELL.getOpaque(values, counter.ordinal());
     }
@@ -40,7 +40,7 @@ public class Counters {
         return (long) CELL.getOpaque(drops, reason.ordinal());
     }
 
-    /** Calls and requests that ended without being applied, or without anybody knowing, for a reason. Any thread. */
+    /** The number of calls and requests that ended as not applied or unknown for this reason. Any thread. */
     public long get(Reason reason) {
         return refusals[reason.ordinal()].sum();
     }

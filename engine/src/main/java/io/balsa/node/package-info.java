@@ -1,4 +1,4 @@
-/** The counters of a node, and the exception with which its state machine stops it. */
+/** The counters of a node, and the exception that stops a node whose state machine threw. */
 @NullMarked
 package io.balsa.node;
 

@@ -7,16 +7,16 @@ package io.balsa.spi;
  */
 public interface Arrivals {
     /**
-     * Waits until something may have arrived, until {@link #wake} was called since the last wait, or for about {@code ns},
-     * up to a millisecond longer. Loop thread.
+     * Blocks the event loop until data may have arrived, until {@link #wake} has been called since the last wait, or for about {@code ns}
+     * (up to a millisecond longer).
      *
-     * @return false, at once, when this cannot tell whether something arrives, or has something to do itself that does not
-     *     wait: then the caller looks again after a time of its own choice
+     * @return false, at once, if the transport cannot detect arrivals or has urgent work of its own; the caller then polls again after a
+     *     delay of its choice
      */
     default boolean await(long ns) {
         return false;
     }
 
-    /** Ends the present wait of the loop, or its next. Any thread. */
+    /** Ends the current wait of the event loop, or its next one. Any thread. */
     default void wake() {}
 }

@@ -3,20 +3,24 @@ package io.balsa.spi;
 import org.agrona.DirectBuffer;
 
 /**
- * The client's side of a {@link Transport}: one link to one node at a time. All methods but {@link #wake} are called by
- * one thread, the client's loop, which also drives whatever the transport needs driven. None blocks but {@link #await}.
+ * The client's side of a {@link Transport}: one link to one node at a time. The client's event loop calls all methods except {@link #wake},
+ * and these calls drive the transport's background work. Only {@link #await} blocks.
  */
 public interface ClientTransport extends Arrivals, AutoCloseable {
-    /** Drops the present link, if any, and begins to make one to {@code host:port}. */
+    /** Closes the current link, if any, and starts connecting to {@code host:port}. */
     void connect(String address);
 
     /** Whether the link is up, so that frames may pass both ways. */
     boolean isConnected();
 
-    /** Receives. @return frames delivered and other work done */
+    /**
+     * Delivers received frames.
+     *
+     * @return the number of frames delivered plus other work done
+     */
     int poll(FrameHandler handler, int limit);
 
-    /** Whether {@link #send} may find room now: where it cannot, nobody has to make a frame. */
+    /** Whether {@link #send} may succeed now. If not, the client does not build a frame. */
     default boolean hasRoom() {
         return true;
     }
@@ -24,7 +28,7 @@ public interface ClientTransport extends Arrivals, AutoCloseable {
     /** Sends one frame. @return false when there is no room or no link; nothing was sent */
     boolean send(DirectBuffer frame, int offset, int length);
 
-    /** Pushes out what this turn sent. */
+    /** Flushes the frames sent in this turn. */
     int flush();
 
     /** Longest frame that {@code send} takes, in bytes. */
@@ -39,7 +43,7 @@ public interface ClientTransport extends Arrivals, AutoCloseable {
     interface FrameHandler {
         void onFrame(DirectBuffer frame, int offset, int length);
 
-        /** More of a frame has arrived, and the rest has not: the node is not silent, however long the frame takes. */
+        /** Part of a frame has arrived. Shows that the node is alive, however long the whole frame takes. */
         default void onProgress() {}
     }
 }

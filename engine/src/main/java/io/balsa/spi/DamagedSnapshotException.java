@@ -2,7 +2,7 @@ package io.balsa.spi;
 
 import java.io.IOException;
 
-/** A snapshot does not hold what was written into it. Any other failure to read one says nothing of the snapshot itself. */
+/** A snapshot is corrupt. Any other exception while reading one does not mean that it is. */
 public class DamagedSnapshotException extends IOException {
     private static final long serialVersionUID = 1;
 

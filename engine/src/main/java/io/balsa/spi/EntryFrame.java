@@ -10,9 +10,8 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * One log entry as bytes (template {@code Entry}): framed once by the leader, and from then on the same on the wire, in the
- * journal and when applied. A flyweight over somebody else's buffer, to be
- * wrapped again when the bytes have changed; not thread safe.
+ * One encoded log entry (the SBE message {@code Entry}). The leader encodes it once, and the same bytes are sent, stored in the journal and
+ * applied. A flyweight over a buffer that it does not own: wrap it again when the bytes change. Not thread safe.
  */
 public final class EntryFrame implements Command {
     /** Bytes before the payload. */
@@ -49,9 +48,7 @@ public final class EntryFrame implements Command {
         return BitUtil.align(HEADER_LENGTH + payloadLength, ALIGNMENT);
     }
 
-    /**
-     * Looks at the frame that begins at {@code offset}. Its header is read now, and not checked: {@link #isValid} and {@link #isFramed} do that.
-     */
+    /** Wraps the frame that starts at {@code offset}. Reads its header without validating it; {@link #isFramed} checks the lengths. */
     public EntryFrame wrap(DirectBuffer buffer, int offset) {
         this.buffer = buffer;
         this.frameOffset = offset;
@@ -115,7 +112,7 @@ public final class EntryFrame implements Command {
         return Long.numberOfLeadingZeros(last) >= padding * Byte.SIZE;
     }
 
-    /** Whether length, padding and payload length are consistent within {@code available} bytes; the checksum is not looked at. */
+    /** Whether length, padding and payload length are consistent within {@code available} bytes. Does not verify the checksum. */
     public boolean isFramed(int available) {
         if (available < HEADER_LENGTH) {
             return false;
@@ -158,7 +155,7 @@ public final class EntryFrame implements Command {
         return EntryType.get(type);
     }
 
-    /** As it is in the frame: {@link #type} throws for a type that this version does not know. */
+    /** The raw type code. Unlike {@link #type}, this does not throw for a type that this version does not know. */
     public int typeRaw() {
         return type;
     }
@@ -168,12 +165,12 @@ public final class EntryFrame implements Command {
         return type == EntryType.COMMAND.value() || type == EntryType.COMMAND_BATCH.value();
     }
 
-    /** Whether it holds one or more commands that their numbers in a session keep from being applied twice. */
+    /** Whether it holds one or more commands of a session, which are deduplicated by sequence number. */
     public boolean isOnce() {
         return type == EntryType.ONCE.value() || type == EntryType.ONCE_BATCH.value();
     }
 
-    /** Whether the payload is a {@link CommandBatch}. Only a journal that {@link Journal#storesBatches} is given such entries. */
+    /** Whether the payload is a batch of commands. A journal gets such entries only if it {@link Journal#storesBatches}. */
     public boolean isBatch() {
         return isBatch(type);
     }

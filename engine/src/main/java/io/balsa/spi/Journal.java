@@ -5,83 +5,82 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable record of one node: entries, truncations, and (term, vote), in one stream, so that they can never be
- * reordered.
+ * The write-ahead log of one node. Entries, truncations, and term and vote go into one stream, so that they can never be reordered.
  *
- * <p>Every write returns at once with a <em>position</em>: the length in bytes of the stream up to and including it, rising
- * for the life of the journal. A write is durable once {@link #poll} has reported a position at or beyond its own. What
- * "durable" survives is the journal's {@link #durability()}.
+ * <p>Every write returns at once with a <em>position</em>: the length in bytes of the stream up to and including that write, which only
+ * increases while the journal is open. A write is durable once {@link #poll} has reported a position at or beyond its own.
+ * {@link #durability()} names the failures that a durable write survives.
  *
- * <p>Fail-stop: once a write or a sync failed, every later call that writes or polls throws {@link JournalException}, and
- * no later position is ever reported.
+ * <p>Fail-stop: after a write or sync has failed, every later call that writes or polls throws {@link JournalException}, and no later
+ * position is ever reported.
  *
- * <p>All methods are called by the loop thread. Implementations may use threads of their own for syncs and cold reads and
- * hand the results over in {@link #poll}.
+ * <p>The event loop calls all methods. An implementation may sync and read on its own threads, and deliver the results in {@link #poll}.
  */
 public interface Journal extends AutoCloseable {
     /** What the journal held when it was opened. Constant. */
     Recovered recovered();
 
-    /** The level of durability in force, as shown to users: {@code fsync}, {@code page-cache}, {@code memory}. */
+    /** The durability level, as shown to users: {@code fsync}, {@code page-cache} or {@code memory}. */
     String durability();
 
     /**
-     * Whether this journal takes entries that cover many indexes ({@link EntryFrame#isBatch}). It must step from entry to entry by {@link
-     * EntryFrame#lastIndex}, and never cut one. While the journal of any member says no, the cluster writes one entry for each command. Constant.
+     * Whether this journal accepts batch entries, which cover many indexes ({@link EntryFrame#isBatch}). It must then step from entry to
+     * entry with {@link EntryFrame#lastIndex}, and never split one. While any member's journal returns false, the cluster writes one entry
+     * per command. Constant.
      */
     default boolean storesBatches() {
         return false;
     }
 
     /**
-     * Appends entries: a run of templates {@code Entry}, back to back, consecutive in index, beginning right after the last
-     * index of the journal. Each has a right checksum, on which the journal may rely to detect damage.
+     * Appends {@linkplain EntryFrame entries} that lie back to back and have consecutive indexes, starting right after the journal's last
+     * index. Each has a valid checksum, on which the journal may rely to detect corruption.
      *
-     * @param frames     buffer that holds them; not kept beyond the call
-     * @param offset     of the first
-     * @param length     of all, in bytes; a multiple of 8
+     * @param frames buffer that holds them; not kept beyond the call
+     * @param offset of the first
+     * @param length of all, in bytes; a multiple of 8
      * @param firstIndex of the run
-     * @param lastIndex  of the run
+     * @param lastIndex of the run
      * @return the position after the write
      */
     long append(DirectBuffer frames, int offset, int length, long firstIndex, long lastIndex);
 
     /**
-     * Whether entries of that length can be appended now without waiting for the disk. Term and vote, and truncations, always can. After a
-     * no {@link #onProgress} tells when to ask again. Also true where appending would fail, so that the failure is met.
+     * Whether entries of this length can be appended now without waiting for the disk. Term and vote, and truncations, always can. After
+     * false, {@link #onProgress} signals when to ask again. Also true if appending would fail, so that the failure surfaces.
      *
-     * @param length of all frames, in bytes; of more than one entry at most {@link #maxReadyLength}
+     * @param length total bytes of the frames; at most {@link #maxReadyLength} unless it is a single entry
      */
     default boolean isReady(int length) {
         return true;
     }
 
     /**
-     * Most bytes of frames that {@link #isReady} answers for. A longer run may need files that it does not ask for, unless that is a single
-     * entry. Constant.
+     * The largest length of several entries for which {@link #isReady} is reliable. A longer run may need files that it does not check for,
+     * unless the run is a single entry. Constant.
      */
     default int maxReadyLength() {
         return Integer.MAX_VALUE;
     }
 
     /**
-     * Removes every entry from {@code fromIndex} on, which is never inside a batch; nothing removed may ever come back.
+     * Removes every entry from {@code fromIndex} on, which is never inside a batch. A removed entry must never reappear.
      *
      * @return the position after the write
      */
     long truncateFrom(long fromIndex);
 
     /**
-     * Records term and vote, together.
+     * Records term and vote atomically.
      *
-     * @param votedFor node id; 0 for nobody
+     * @param votedFor node id; 0 for none
      * @return the position after the write
      */
     long storeVote(long term, int votedFor);
 
     /**
-     * Marks the end of the writes of one turn: what was written so far should become durable soon. One sync covers all that
-     * accumulated while the last one ran.
+     * Marks the end of one turn's writes, which should become durable soon. One sync covers all writes made while the previous sync ran
+     * (group commit).
      */
     void flush();
 
@@ -93,39 +92,38 @@ public interface Journal extends AutoCloseable {
     int poll(JournalEvents events);
 
     /**
-     * Has {@code listener} run whenever {@link #poll} has more to report or {@link #isReady} more to admit than before, by the thread that made it so; it returns at
-     * once. Called before the first write, at most once.
+     * Registers a listener to run whenever {@link #poll} has more to report or {@link #isReady} accepts more than before. It runs on the
+     * thread that made the progress, and does not block. Called at most once, before the first write.
      */
     default void onProgress(Runnable listener) {}
 
     /**
-     * Has {@code listener} told after each sync how many nanoseconds it took, by the thread that synced; it returns at once. Called before
-     * the first write, at most once.
+     * Registers a listener for the duration of each sync, in nanoseconds. It runs on the thread that synced, and does not block. Called at
+     * most once, before the first write.
      */
     default void onSync(LongConsumer listener) {}
 
     /**
-     * Asks for entries that are no longer in memory. They are reported by {@link #poll}, at most {@code maxBytes} of them
-     * but at least one, from the entry that covers {@code fromIndex} on. The caller checks that they were not truncated meanwhile; of a read
-     * whose entries were, nothing may be left, and it is reported with length 0. Every read is reported exactly once. One
-     * read per token may be under way.
+     * Starts an asynchronous read of entries that are no longer in memory. {@link #poll} reports at most {@code maxBytes} of them, but at
+     * least one entry, starting with the entry that covers {@code fromIndex}. The caller checks that they were not truncated meanwhile; if
+     * none is left, the read is reported with length 0. Every read is reported exactly once. Only one read per token may be in flight.
      *
-     * @param token     of the caller's choice, reported with the entries
+     * @param token of the caller's choice, reported with the entries
      * @param fromIndex first index wanted; in the journal
-     * @param toIndex   last index wanted, inclusive; in the journal
+     * @param toIndex last index wanted, inclusive; in the journal
      */
     void read(long token, long fromIndex, long toIndex, int maxBytes);
 
     /**
-     * A small text that the engine keeps beside the log, for what changes seldom and must outlive the process.
+     * Reads a note: a small named value that the engine stores beside the log, for data that rarely changes and must survive a restart.
      *
-     * @return its content; empty when there is none yet; null when this journal keeps no notes
+     * @return its content; empty if there is none yet; null if this journal does not store notes
      */
     default byte @Nullable [] note(String name) {
         return null;
     }
 
-    /** Replaces a note as a whole, and returns at once. When that fails the journal does, as with any write. */
+    /** Replaces a note atomically, and returns at once. If the write fails, the journal fails, as with any other write. */
     default void keepNote(String name, byte[] content) {}
 
     /** Whether every note is durable. */
@@ -133,7 +131,7 @@ public interface Journal extends AutoCloseable {
         return true;
     }
 
-    /** Returns once every note is durable: before the loop turns, which must not wait. */
+    /** Blocks until every note is durable. Called before the event loop starts, because the loop must not block. */
     default void awaitNotes() {}
 
     /** The snapshots beside the log; null when this journal keeps none. */
@@ -142,15 +140,15 @@ public interface Journal extends AutoCloseable {
     }
 
     /**
-     * Begins the log anew behind a snapshot that reaches beyond its end, or whose last entry is another than the log's: every entry goes,
-     * and the next that is appended is the one after {@code head.index()}. Term and vote stay. The snapshot is durable already.
+     * Restarts the log after a snapshot that reaches beyond its end, or whose last entry conflicts with it. Every entry is removed, and the
+     * next one appended follows {@code head.index()}. Term and vote are kept. The snapshot is already durable.
      *
-     * <p>Durable with the position that is returned. A crash before that leaves the log as it was, or the new one; never a part of each.
-     * A read that is under way is reported as after a truncation. May wait for the disk as long as a new file takes.
+     * <p>The change is atomic, and durable with the returned position: a crash before that leaves either the old log or the new one. A read
+     * in flight is reported as after a truncation. May block for as long as it takes to create a file.
      *
      * @return the position after the write
      * @throws IllegalArgumentException when that would lose entries that follow the snapshot, or the snapshot ends before what was purged
-     * @throws UnsupportedOperationException when this journal cannot begin anew
+     * @throws UnsupportedOperationException if this journal cannot restart its log
      */
     default long beginAfter(SnapshotHead head) {
         throw new UnsupportedOperationException("this journal cannot begin anew behind a snapshot");
@@ -162,8 +160,9 @@ public interface Journal extends AutoCloseable {
     }
 
     /**
-     * Drops entries below {@code index} where whole files can go; what remains may begin lower. The term of the entry before what
-     * remains and the configuration in force there stay known, so a snapshot can be restored at any index from {@code index - 1} on.
+     * Compacts the log: drops entries below {@code index} where whole files can be deleted, so the remaining log may start lower. The term
+     * of the entry before the remaining log, and the configuration at that entry, are kept, so that a snapshot can be restored at any index
+     * from {@code index - 1} on.
      */
     void purgeBefore(long index);
 

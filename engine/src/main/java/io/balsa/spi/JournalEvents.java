@@ -8,7 +8,7 @@ public interface JournalEvents {
     void onDurable(long position);
 
     /**
-     * Entries asked for by {@link Journal#read}: consecutive templates {@code Entry}, checksums verified.
+     * Delivers the entries requested by {@link Journal#read}: consecutive {@linkplain EntryFrame entry frames}, checksums verified.
      *
      * @param frames valid only during the call
      * @param length of all, in bytes; 0 when nothing is left of what was asked for

@@ -2,7 +2,7 @@ package io.balsa.spi;
 
 import org.jspecify.annotations.Nullable;
 
-/** The journal cannot go on. The message says what happened, to which file, and what to do. */
+/** The journal has failed and cannot continue. The message says what happened, to which file, and what to do. */
 public class JournalException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -1,11 +1,11 @@
 package io.balsa.spi;
 
 /**
- * Who a node is. Its data directory carries the same, and one refuses the other when they differ.
+ * The identity of a node. Its data directory stores it too, and cannot be opened with a different one.
  *
  * @param clusterName of the cluster
- * @param groupId     Raft group within the cluster; 0 while there is one
- * @param nodeId      member id, from 1
+ * @param groupId Raft group within the cluster; 0 while there is one
+ * @param nodeId member id, from 1
  */
 public record NodeIdentity(String clusterName, int groupId, int nodeId) {
     /** Longest name of a cluster, in characters, all of them ASCII. */

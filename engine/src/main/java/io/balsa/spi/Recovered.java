@@ -3,19 +3,19 @@ package io.balsa.spi;
 import java.util.List;
 
 /**
- * What a journal held when it was opened; a function of the durable bytes alone.
+ * What a journal held when it was opened. Depends only on the durable bytes.
  *
- * @param incarnation    life of the data directory, from 1, one higher at every open and durable before open returns
- * @param term           latest recorded term; 0 for none
- * @param votedFor       vote in that term; 0 for nobody
- * @param firstIndex     first index held, or the next one when empty: 1, or the one behind the snapshot at which the log began anew
- * @param lastIndex      last index held; {@code firstIndex - 1} when empty
- * @param position       of the stream; what later writes count from
- * @param clusterTimeMs  highest cluster time of any entry it held, or higher; 0 for none. Time never falls along the log
- * @param runs           terms of the entries, and of the one before {@code firstIndex} unless that is 1: one run for each
- *                       stretch of equal term, in order
- * @param configurations entries of type CONFIGURATION that were not truncated, in order; the first may lie before
- *                       {@code firstIndex}, and is in force there
+ * @param incarnation how often the data directory was opened, from 1; durable before the open returns
+ * @param term latest recorded term; 0 for none
+ * @param votedFor vote in that term; 0 for none
+ * @param firstIndex first index held; if the log is empty, the next index: 1, or the one after the snapshot at which the log restarted
+ * @param lastIndex last index held; {@code firstIndex - 1} when empty
+ * @param position the position in the stream from which later writes count
+ * @param clusterTimeMs at least the highest cluster time of any entry it held; 0 for none. Time never decreases along the log
+ * @param runs terms of the entries, and of the one before {@code firstIndex} unless that is 1: one run for each stretch of equal term, in
+ *     order
+ * @param configurations entries of type CONFIGURATION that were not truncated, in order; the first may precede {@code firstIndex}, and is
+ *     then the configuration at that index
  */
 public record Recovered(
         long incarnation,

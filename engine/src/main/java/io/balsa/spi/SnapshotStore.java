@@ -7,14 +7,14 @@ import java.io.OutputStream;
 import java.util.List;
 
 /**
- * The snapshots of one node. A snapshot appears as a whole or not at all, and survives a crash of the machine from then on. The two newest
- * are kept, so that a damaged one falls back to the other.
+ * Stores the snapshots of one node. A snapshot appears atomically, and from then on survives a machine crash. The two newest are kept, so
+ * that the older one can replace a corrupt one.
  *
- * <p>All methods but {@link #list} wait for the disk, so the loop of a node never calls them. Any thread; one snapshot is written and
- * one received at a time.
+ * <p>All methods except {@link #list} block on the disk, so the event loop never calls them. Any thread may. At most one snapshot is
+ * written, and one received, at a time.
  */
 public interface SnapshotStore extends Closeable {
-    /** The whole snapshots, highest index first. Returns at once. */
+    /** The complete snapshots, highest index first. Does not block. */
     List<SnapshotHead> list();
 
     /** Bytes that the disk has free for this process; {@link Long#MAX_VALUE} where that is not known. */
@@ -22,17 +22,17 @@ public interface SnapshotStore extends Closeable {
         return Long.MAX_VALUE;
     }
 
-    /** Begins to write a snapshot. What was begun before and not finished is given up. */
+    /** Starts writing a snapshot. An earlier unfinished one is discarded. */
     Writing write(SnapshotHead head) throws IOException;
 
     /**
-     * Reads the state of a snapshot. Each part is checked before it is handed out.
+     * Reads the state in a snapshot. Each part is verified before it is returned.
      *
      * @throws IOException when the snapshot is gone or damaged, here or while it is read; the message names its file
      */
     InputStream read(SnapshotHead head) throws IOException;
 
-    /** As {@link #read}, with what the engine keeps beside the state. */
+    /** As {@link #read}, with the sessions and timers that the engine stores after the state. */
     default Content open(SnapshotHead head) throws IOException {
         InputStream state = read(head);
         return new Content() {
@@ -48,54 +48,54 @@ public interface SnapshotStore extends Closeable {
         };
     }
 
-    /** Moves a snapshot that turned out to be damaged out of the way, and keeps it for whoever wants to look into it. */
+    /** Sets a corrupt snapshot aside, and keeps it for inspection. */
     void reject(SnapshotHead head) throws IOException;
 
-    /** Opens the bytes of a snapshot, to be sent to another node. It stays on the disk until that is closed. */
+    /** Opens the raw bytes of a snapshot, to send them to another node. The snapshot stays on disk until the result is closed. */
     Sending send(SnapshotHead head) throws IOException;
 
     /**
-     * Begins, or goes on, to receive a snapshot from another node. What was received of the same snapshot before, in an earlier life too,
-     * need not come again; what was received of another one is given up.
+     * Starts or resumes receiving a snapshot from another node. Bytes of the same snapshot that were received earlier, even before a
+     * restart, need not be sent again. Bytes of another snapshot are discarded.
      *
-     * @param length of all bytes
+     * @param length total length in bytes
      */
     Receiving receive(SnapshotHead head, long length) throws IOException;
 
-    /** Ends what is under way and begins nothing more. The journal beside which the snapshots lie calls it when it closes. */
+    /** Aborts operations in progress and rejects new ones. The journal that owns this store calls it when it closes. */
     @Override
     default void close() throws IOException {}
 
-    /** A snapshot that is written. Closing it before {@link #finish} gives it up. */
+    /** A snapshot being written. Closing it before {@link #finish} discards it. */
     interface Writing extends Closeable {
-        /** Takes the state. */
+        /** The stream to write the state to. */
         OutputStream state();
 
-        /** Takes the sessions of clients, if there are any, after all of the state. */
+        /** Stores the client sessions, if there are any, after the whole state. */
         default void keepSessions(byte[] sessions) throws IOException {
             throw new IOException("this store keeps no sessions");
         }
 
-        /** Takes the timers of the state machine, if there are any, after the sessions. */
+        /** Stores the state machine's timers, if there are any, after the sessions. */
         default void keepTimers(byte[] timers) throws IOException {
             throw new IOException("this store keeps no timers");
         }
 
-        /** Makes the snapshot durable, and one of {@link #list}, unless two with a higher index are there. */
+        /** Makes the snapshot durable and adds it to {@link #list}, unless that has two with a higher index. */
         void finish() throws IOException;
     }
 
-    /** What a snapshot holds. Each part is checked before it is handed out. */
+    /** The content of a snapshot. Each part is verified before it is returned. */
     interface Content extends Closeable {
         /** The state, to be read first. */
         InputStream state();
 
-        /** The sessions of clients, as they were kept; none when there were none. Reads on to the end of the snapshot. */
+        /** The stored client sessions; empty if there were none. Reads to the end of the snapshot. */
         default byte[] sessions() throws IOException {
             return new byte[0];
         }
 
-        /** The timers of the state machine, as they were kept; none when there were none. Reads on to the end of the snapshot. */
+        /** The stored timers; empty if there were none. Reads to the end of the snapshot. */
         default byte[] timers() throws IOException {
             return new byte[0];
         }
@@ -103,28 +103,32 @@ public interface SnapshotStore extends Closeable {
 
     /** The bytes of a snapshot, as they are on the disk. */
     interface Sending extends Closeable {
-        /** Of all bytes. */
+        /** The total length in bytes. */
         long length();
 
-        /** Reads bytes from a position on. @return how many; fewer than the buffer takes only at the end */
+        /**
+         * Reads bytes, starting at a position.
+         *
+         * @return the number of bytes read; fewer than {@code count} only at the end
+         */
         int read(long position, byte[] buffer, int offset, int count) throws IOException;
     }
 
-    /** A snapshot on its way from another node. Closing it keeps what was received. */
+    /** A snapshot being received from another node. Closing it keeps the bytes received so far. */
     interface Receiving extends Closeable {
         /**
-         * Where the next bytes belong. What was written survives the end of the process, but for an incomplete part at its end; a power cut
-         * may take more. So the next life may begin a little lower.
+         * The offset of the next bytes. Written bytes survive a process crash, except for an incomplete last part, and a power cut may lose
+         * more. So the position may be a little lower after a restart.
          */
         long position();
 
-        /** Takes the bytes at {@link #position}. */
+        /** Writes bytes at {@link #position}. */
         void write(byte[] bytes, int offset, int count) throws IOException;
 
         /**
-         * Checks the whole snapshot, makes it durable, and one of {@link #list}, unless two with a higher index are there.
+         * Verifies the whole snapshot, makes it durable and adds it to {@link #list}, unless that has two with a higher index.
          *
-         * @throws IOException when it is damaged or cannot be made durable: then it is given up, and may be received from the beginning
+         * @throws IOException if it is corrupt or cannot be made durable; it is then discarded, and may be received again from the start
          */
         void finish() throws IOException;
     }

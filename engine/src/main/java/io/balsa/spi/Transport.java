@@ -4,21 +4,20 @@ import io.balsa.api.Membership;
 import org.agrona.DirectBuffer;
 
 /**
- * Carries frames between members and from clients. It neither reads nor checks them: every frame begins with the template
- * {@code messageHeader}, and the engine drops what does not fit. Frames may be lost, duplicated or reordered; what arrives
- * is whole.
+ * Carries frames between members and from clients. It neither parses nor validates them: every frame starts with the SBE
+ * {@code messageHeader}, and the engine drops invalid ones. Frames may be lost, duplicated or reordered, but never delivered in part.
  *
- * <p>All methods but {@link #wake} are called by the loop thread, which also drives whatever the transport needs driven. None blocks but
- * {@link #await}.
+ * <p>The event loop calls all methods except {@link #wake}, and these calls drive the transport's background work. Only {@link #await}
+ * blocks.
  */
 public interface Transport extends Arrivals, AutoCloseable {
-    /** The links that should exist: one to every member but this node. Called at start and when a configuration takes effect. */
+    /** Sets the links that should exist: one to every other member. Called at start and when a membership takes effect. */
     void connect(Membership membership);
 
     /**
-     * Receives.
+     * Delivers received frames.
      *
-     * @param limit most frames to deliver
+     * @param limit maximum number of frames to deliver
      * @return frames delivered and other work done; 0 when there was nothing to do
      */
     int poll(TransportHandler handler, int limit);
@@ -43,16 +42,17 @@ public interface Transport extends Arrivals, AutoCloseable {
     /** Sends one frame to a client over the link its frames came from. The result is as for {@code send}. */
     boolean reply(long clientLink, DirectBuffer frame, int offset, int length);
 
-    /** Forgets a client's link. */
+    /** Closes a client's link. */
     void disconnect(long clientLink);
 
-    /** Pushes out what this turn sent. Called once, at the end of every turn. */
+    /** Flushes the frames sent in this turn. Called once, at the end of every turn. */
     int flush();
 
     /**
-     * May push out what this turn sent so far. A leader calls it before it writes new entries, so that the followers write at the same time.
+     * May flush the frames sent so far in this turn. A leader calls it before it writes new entries, so that the followers write in
+     * parallel.
      *
-     * @return how much there was to do
+     * @return the amount of work done
      */
     default int flushEarly() {
         return 0;
