@@ -348,6 +348,40 @@
           <version>3.4.0</version>
         </plugin>
         <plugin>
+          <!-- mvn -B -DskipTests -pl simulator,transport-aeron -am compile javadoc:javadoc-no-fork -->
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.12.0</version>
+          <configuration>
+            <!-- The API: the public types of these files, less those marked @hidden. ReleasedNamesTest reads this list. -->
+            <sourceFileIncludes>
+              <sourceFileInclude>io/balsa/*.java</sourceFileInclude>
+              <sourceFileInclude>io/balsa/api/*.java</sourceFileInclude>
+              <sourceFileInclude>io/balsa/config/*.java</sourceFileInclude>
+              <sourceFileInclude>io/balsa/metrics/*.java</sourceFileInclude>
+              <sourceFileInclude>io/balsa/micrometer/*.java</sourceFileInclude>
+              <sourceFileInclude>io/balsa/node/*.java</sourceFileInclude>
+              <sourceFileInclude>io/balsa/spi/*.java</sourceFileInclude>
+              <sourceFileInclude>io/balsa/journal/*.java</sourceFileInclude>
+              <sourceFileInclude>io/balsa/journal/chronicle/SegmentRollCycle.java</sourceFileInclude>
+              <sourceFileInclude>io/balsa/transport/aeron/*.java</sourceFileInclude>
+              <sourceFileInclude>io/balsa/simulator/*.java</sourceFileInclude>
+              <sourceFileInclude>io/balsa/simulator/check/*.java</sourceFileInclude>
+              <sourceFileInclude>io/balsa/simulator/machine/FailedSync.java</sourceFileInclude>
+              <sourceFileInclude>io/balsa/simulator/machine/Link.java</sourceFileInclude>
+              <sourceFileInclude>io/balsa/simulator/machine/Message.java</sourceFileInclude>
+              <sourceFileInclude>io/balsa/simulator/machine/PageCache.java</sourceFileInclude>
+            </sourceFileIncludes>
+            <show>public</show>
+            <doclint>all,-missing</doclint>
+            <failOnWarnings>true</failOnWarnings>
+            <detectOfflineLinks>false</detectOfflineLinks>
+            <notimestamp>true</notimestamp>
+            <bottom>Apache License 2.0</bottom>
+            <quiet>true</quiet>
+          </configuration>
+        </plugin>
+        <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.4</version>

@@ -1,103 +1,82 @@
 package io.balsa.benchmarks.released;
 
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
+import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
- * What a program can name of the packages that embedders and test authors use, and of the classes that these lead to, a line for
- * each class, method and field.
+ * The released types and their public members, as lines of {@code docs/released-names.txt}. A top-level type is released only if
+ * that list names it. The API is the part of them that Javadoc shows; the rest is internal, and gains no released members.
  */
 final class PublicClasses {
-    private static final List<String> PACKAGES = List.of(
-            "io.balsa",
-            "io.balsa.api",
-            "io.balsa.config",
-            "io.balsa.micrometer",
-            "io.balsa.spi",
-            "io.balsa.journal",
-            "io.balsa.transport.aeron",
-            "io.balsa.simulator",
-            "io.balsa.simulator.check");
-
-    /** Classes of other packages that a released member returns, takes or throws, or that the manual shows. */
-    private static final Set<String> CLASSES = Set.of(
-            "io.balsa.codec.EntryType",
-            "io.balsa.core.BrokenInvariantException",
-            "io.balsa.core.Raft",
-            "io.balsa.journal.chronicle.SegmentRollCycle",
-            "io.balsa.metrics.Durations",
-            "io.balsa.metrics.Metric",
-            "io.balsa.metrics.Metric$Kind",
-            "io.balsa.metrics.NodeMetrics",
-            "io.balsa.node.Counter",
-            "io.balsa.node.Counters",
-            "io.balsa.node.DropReason",
-            "io.balsa.node.StateMachineException",
-            "io.balsa.simulator.machine.DiskFaults$Operation",
-            "io.balsa.simulator.machine.FailedSync",
-            "io.balsa.simulator.machine.Link",
-            "io.balsa.simulator.machine.Message",
-            "io.balsa.simulator.machine.PageCache");
-
-    /** Classes that released ones name, but only in members that are of use inside the engine: the members are left out, too. */
-    private static final Set<String> LEFT_OUT = Set.of(
-            "io.balsa.core.Candidacy",
-            "io.balsa.core.Members",
-            "io.balsa.core.Replication",
-            "io.balsa.core.Setup",
-            "io.balsa.internal.wire.Envelope",
-            "io.balsa.internal.client.SessionMessage");
+    /** API without a Javadoc page: the first is generated, and the second is nested in an internal class. */
+    private static final Set<String> WITHOUT_PAGE =
+            Set.of("io.balsa.codec.EntryType", "io.balsa.simulator.machine.DiskFaults$Operation");
 
     private static final Pattern OUR_CLASS = Pattern.compile("io\\.balsa\\.[\\w.$]+");
     private static final String OURS = "io.balsa.";
     private static final Set<String> OF_EVERY_OBJECT = Set.of("equals", "hashCode", "toString");
 
+    private final ApiSources sources;
+    private final List<Class<?>> listed;
     private final Set<String> names = new TreeSet<>();
+    private final Set<String> api = new TreeSet<>();
     private final Set<String> demands = new TreeSet<>();
-    private final Set<String> unexplained = new TreeSet<>();
+    private final Set<String> leaks = new TreeSet<>();
 
-    PublicClasses() {
-        List<ImportOption> noTests =
-                List.of(new ImportOption.DoNotIncludeTests(), location -> !location.contains("-tests.jar"));
-        new ClassFileImporter(noTests)
-                .importPackages("io.balsa").stream()
-                        .filter(type -> isReleased(type.getName()))
-                        .map(JavaClass::reflect)
-                        .filter(PublicClasses::isPublic)
-                        .forEach(this::add);
+    /** @param listedTypes binary names of the types in the list */
+    PublicClasses(ApiSources sources, Collection<String> listedTypes) {
+        this.sources = sources;
+        this.listed = loadPublic(listedTypes);
+        listed.forEach(this::add);
     }
 
-    /** Every name, with its types: {@code io.balsa.api.Command.length() int}. */
+    /** Every name that exists, internal or not, with its types: {@code io.balsa.api.Command.length() int}. */
     Collection<String> names() {
         return names;
     }
 
-    /** Those of them that whoever implements an interface must write. */
+    /** The names that Javadoc shows. */
+    Collection<String> api() {
+        return api;
+    }
+
+    /** The methods that an implementation of an interface must have. */
     Collection<String> demands() {
         return demands;
     }
 
-    /** Members that name a class which is neither released nor left out, and that class. */
-    Collection<String> unexplained() {
-        return unexplained;
+    /** Members of the API whose signature has a type that is not API, each with that type. */
+    Collection<String> leaks() {
+        return leaks;
     }
 
-    /** The class that a line speaks of. */
+    /** The top-level types that get a Javadoc page, listed or not. */
+    List<Class<?>> documented() {
+        return loadPublic(sources.included()).stream().filter(this::isApi).toList();
+    }
+
+    /** Listed types that are neither API nor marked as internal. */
+    List<Class<?>> unmarked() {
+        return listed.stream()
+                .filter(type -> !isApi(type) && !sources.isInternal(type))
+                .toList();
+    }
+
+    /** The class that a line is about. */
     static String typeOf(String name) {
         String beforeTypes = name.split("[( ]", 2)[0];
         return name.contains("(") || name.contains(" ")
@@ -106,7 +85,12 @@ final class PublicClasses {
     }
 
     private void add(Class<?> type) {
-        names.add(type.getName());
+        if (!names.add(type.getName())) {
+            return;
+        }
+        if (isApi(type)) {
+            api.add(type.getName());
+        }
         for (Constructor<?> constructor : type.getConstructors()) {
             addCallable(type, "new", constructor, void.class);
         }
@@ -118,53 +102,57 @@ final class PublicClasses {
             }
         }
         for (Field field : type.getFields()) {
-            explain(type, field.getName(), field.getGenericType());
-            if (isReleased(field.getType())) {
-                names.add(type.getName() + "." + field.getName() + " "
-                        + field.getType().getTypeName());
-            }
+            String line = type.getName() + "." + field.getName() + " "
+                    + field.getType().getTypeName();
+            addMember(type, field, line, field.toGenericString());
         }
-    }
-
-    private void explain(Class<?> type, String member, Type... types) {
-        for (Type one : types) {
-            OUR_CLASS
-                    .matcher(one.getTypeName())
-                    .results()
-                    .map(MatchResult::group)
-                    .filter(name -> !isReleased(name) && !LEFT_OUT.contains(name))
-                    .forEach(name -> unexplained.add(type.getName() + "." + member + " names " + name));
-        }
+        Arrays.stream(type.getDeclaredClasses()).filter(PublicClasses::isPublic).forEach(this::add);
     }
 
     private void addCallable(Class<?> type, String name, Executable callable, Class<?> result) {
-        explain(type, name, callable.getGenericParameterTypes());
-        explain(type, name, callable.getGenericExceptionTypes());
-        explain(type, name, callable.getAnnotatedReturnType().getType());
-        if (!Stream.concat(Stream.of(result), Arrays.stream(callable.getParameterTypes()))
-                .allMatch(PublicClasses::isReleased)) {
-            return;
-        }
-        String parameters = String.join(
-                ", ",
-                Arrays.stream(callable.getParameterTypes())
-                        .map(Class::getTypeName)
-                        .toList());
+        String parameters = Arrays.stream(callable.getParameterTypes())
+                .map(Type::getTypeName)
+                .collect(Collectors.joining(", "));
         String line = type.getName() + "." + name + "(" + parameters + ") " + result.getTypeName();
-        names.add(line);
+        addMember(type, callable, line, callable.toGenericString());
         if (type.isInterface() && Modifier.isAbstract(callable.getModifiers()) && !type.isSealed()) {
             demands.add(line);
         }
     }
 
-    /** A member that names a type from within the engine is of no use outside of it. */
-    private static boolean isReleased(Class<?> type) {
-        Class<?> element = type.isArray() ? type.getComponentType() : type;
-        return !element.getName().startsWith(OURS) || isReleased(element.getName());
+    private void addMember(Class<?> type, Member member, String line, String declaration) {
+        names.add(line);
+        if (!isApi(type) || sources.isInternal(member)) {
+            return;
+        }
+        api.add(line);
+        // A declaration also has the member's own qualified name, which is no class unless it is a constructor's.
+        List<String> named =
+                OUR_CLASS.matcher(declaration).results().map(MatchResult::group).toList();
+        named.stream()
+                .flatMap(name -> load(name).stream())
+                .filter(other -> !isApi(other))
+                .forEach(other -> leaks.add(line + " names " + other.getName()));
     }
 
-    private static boolean isReleased(String name) {
-        return CLASSES.contains(name) || PACKAGES.contains(name.split("\\.(?=\\p{Upper})", 2)[0]);
+    private boolean isApi(Class<?> type) {
+        return WITHOUT_PAGE.contains(type.getName())
+                || (sources.included().contains(type.getNestHost().getName()) && !sources.isInternal(type));
+    }
+
+    private static List<Class<?>> loadPublic(Collection<String> classNames) {
+        return classNames.stream()
+                .flatMap(name -> load(name).stream())
+                .filter(PublicClasses::isPublic)
+                .toList();
+    }
+
+    private static Optional<Class<?>> load(String name) {
+        try {
+            return Optional.of(Class.forName(name, false, PublicClasses.class.getClassLoader()));
+        } catch (ClassNotFoundException e) {
+            return Optional.empty();
+        }
     }
 
     private static boolean isPublic(Class<?> type) {

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * What was released stays: classes, methods, configuration keys, commands, options, and the fields of messages and records.
- * With {@code -Dbalsa.rewrite=true} what is new is written into the list.
+ * With {@code -Dbalsa.rewrite=true} what is new is written into the list, except top-level types: those are added by hand.
  */
 class ReleasedNamesTest {
     private static final Path ROOT = Path.of(System.getProperty("repository.root"));
@@ -26,20 +25,37 @@ class ReleasedNamesTest {
             "mvn verify -pl benchmarks -am -Dtest=ReleasedNamesTest -Dsurefire.failIfNoSpecifiedTests=false"
                     + " -Dbalsa.rewrite=true";
 
-    private static final PublicClasses CLASSES = new PublicClasses();
+    private static final String MARK = "@hidden Internal, not part of the API.";
+    private static final int MAX_ENGINE_TYPES = 60;
+
+    /** Every name that exists. */
     private static final Set<String> PRESENT = new TreeSet<>();
-    private static Set<String> released = Set.of();
+    /** The names that belong in the list: all but those marked as internal. */
+    private static final Set<String> PUBLISHED = new TreeSet<>();
+
+    private static Set<String> released;
+    private static ApiSources sources;
+    private static PublicClasses classes;
 
     @BeforeAll
     static void readBoth() throws Exception {
-        CLASSES.names().forEach(name -> PRESENT.add("class " + name));
+        released = new TreeSet<>(Files.readAllLines(LIST));
+        sources = new ApiSources(ROOT);
+        classes = new PublicClasses(
+                sources,
+                released.stream()
+                        .filter(line -> line.matches("class [^ ]+"))
+                        .map(line -> line.substring("class ".length()))
+                        .toList());
         CommandLines.all().forEach(command -> PRESENT.add("command " + command));
         addKeys(
                 ConfigFactory.parseResources("reference.conf", ConfigParseOptions.defaults())
                         .root(),
                 "");
         WireFields.of(ROOT.resolve("engine/src/main/sbe/balsa.xml")).forEach(field -> PRESENT.add("wire " + field));
-        released = new TreeSet<>(Files.exists(LIST) ? Files.readAllLines(LIST) : List.of());
+        PUBLISHED.addAll(PRESENT);
+        classes.api().forEach(name -> PUBLISHED.add("class " + name));
+        classes.names().forEach(name -> PRESENT.add("class " + name));
     }
 
     private static void addKeys(ConfigObject section, String path) {
@@ -61,31 +77,68 @@ class ReleasedNamesTest {
 
     @Test
     void releasedInterfacesDemandNothingNew() {
-        assertThat(CLASSES.demands())
+        assertThat(classes.demands())
                 .as("methods without a default, in interfaces that users implement already")
                 .allMatch(name -> released.contains("class " + name)
                         || !released.contains("class " + PublicClasses.typeOf(name)));
     }
 
     @Test
-    void releasedMembersNameReleasedClasses() {
-        assertThat(CLASSES.unexplained())
-                .as("classes that a program gets from released members; PublicClasses releases them or leaves them out")
+    void everyPublicTypeOfTheApiPackagesIsListedOrInternal() {
+        assertThat(without(
+                        classes.documented().stream()
+                                .map(type -> "class " + type.getName())
+                                .toList(),
+                        released))
+                .as(
+                        "public types in a package of the API. If a type is not for users, make it package-private,"
+                            + " move it to an internal package, or put \"%s\" in its Javadoc. To release it, add its"
+                            + " line to %s and run: %s",
+                        MARK, ROOT.relativize(LIST), REWRITE)
+                .isEmpty();
+    }
+
+    @Test
+    void everyReleasedTypeIsDocumentedOrInternal() {
+        assertThat(classes.unmarked())
+                .as(
+                        "released types without a Javadoc page; add them to sourceFileIncludes in pom.xml, or put"
+                                + " \"%s\" in their Javadoc",
+                        MARK)
+                .isEmpty();
+    }
+
+    @Test
+    void theJavadocOfTheEngineStaysSmall() {
+        assertThat(classes.documented().stream().filter(sources::isOfEngine).map(Class::getName))
+                .as("top-level types in the Javadoc of the engine; an embedder must use or implement each")
+                .contains("io.balsa.RaftNode", "io.balsa.api.StateMachine", "io.balsa.spi.Journal")
+                .noneMatch(name -> name.matches("io\\.balsa\\.(internal|core|codec)\\..*"))
+                .hasSizeLessThanOrEqualTo(MAX_ENGINE_TYPES);
+    }
+
+    @Test
+    void theApiExposesNoInternalType() {
+        assertThat(classes.leaks())
+                .as(
+                        "members of the API that take, return or throw an internal type; release the type, or put"
+                                + " \"%s\" in the member's Javadoc",
+                        MARK)
                 .isEmpty();
     }
 
     @Test
     void whatIsNewIsInTheList() throws IOException {
         if (Boolean.getBoolean("balsa.rewrite")) {
-            released.addAll(PRESENT);
+            released.addAll(PUBLISHED);
             Files.write(LIST, released);
         }
-        assertThat(without(PRESENT, released))
+        assertThat(without(PUBLISHED, released))
                 .as("names that %s does not protect yet; to add them: %s", ROOT.relativize(LIST), REWRITE)
                 .isEmpty();
     }
 
-    private static Collection<String> without(Set<String> names, Set<String> others) {
+    private static Collection<String> without(Collection<String> names, Set<String> others) {
         return names.stream().filter(name -> !others.contains(name)).toList();
     }
 }
