@@ -42,7 +42,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }} had more than 3 elections in 10 minutes"
-          action: "Long pauses are the usual cause: see \"Busy machines\" in docs/operating.md. So are nodes that end and start again: read their logs."
+          action: "Long pauses are the usual cause: see \"Frequent elections\" in docs/operating.md. So are nodes that end and start again: read their logs."
 
       - alert: BalsaSlowSyncs
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(balsa_journal_sync_seconds_bucket[5m]))) > 0.05
@@ -66,7 +66,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} refuses commands because its queues are full"
-          action: "Clients send more than the cluster takes: see \"Limits\" in docs/operating.md."
+          action: "Clients send more than the cluster takes: see \"Limits and back-pressure\" in docs/sizing.md."
 
       - alert: BalsaSnapshotsFail
         expr: increase(balsa_snapshots_failed_total[30m]) > 0

@@ -62,7 +62,7 @@ tests:
         alertname: BalsaLeadersChange
         exp_alerts: [ { exp_labels: { job: balsa, severity: warning }, exp_annotations: {
           summary: "balsa had more than 3 elections in 10 minutes",
-          action: "Long pauses are the usual cause: see \"Busy machines\" in docs/operating.md. So are nodes that end and start again: read their logs." } } ]
+          action: "Long pauses are the usual cause: see \"Frequent elections\" in docs/operating.md. So are nodes that end and start again: read their logs." } } ]
 
   - name: a member gets a snapshot from a leader that does not know yet how far its log is
     interval: 5s

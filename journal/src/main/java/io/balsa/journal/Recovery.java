@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Reads a store from its oldest segment to where the stream ends, and decides what that end is: a clean one, a torn tail,
- * which is dropped, or damage, which is refused. See docs/journal.md. One thread, once.
+ * which is dropped, or damage, which is refused. See docs/crash-safety.md. One thread, once.
  */
 final class Recovery {
     private final RecordStore store;

@@ -6,7 +6,7 @@ import io.balsa.spi.JournalException;
 final class Refusal {
     private static final String ADVICE =
             ". Put back exactly what was there. Where that is lost, do not start this node under its id again: it"
-                + " would have forgotten its votes and acknowledgements. docs/operating.md says how the others let it"
+                + " would have forgotten its votes and acknowledgements. docs/recovery.md says how the others let it"
                 + " begin anew";
 
     private Refusal() {}

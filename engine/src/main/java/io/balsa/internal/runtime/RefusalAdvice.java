@@ -6,7 +6,7 @@ import io.balsa.api.Refusal;
 final class RefusalAdvice {
     private static final String LOST =
             "Put its newest data directory back. When that is lost, balsa member readmit takes the node in"
-                    + " again, as docs/operating.md says";
+                    + " again, as docs/recovery.md says";
 
     /** In the logs of both nodes. */
     static final String OTHER_HISTORY =

@@ -42,7 +42,7 @@ public final class SnapshotRestore {
         if (firstIndex > 1) {
             throw new IllegalStateException("the log begins at index " + firstIndex
                     + ", and no snapshot of what came before can be read. Put the newest data directory back; when"
-                    + " that is lost, docs/operating.md says how to begin anew with an empty one");
+                    + " that is lost, docs/recovery.md says how to begin anew with an empty one");
         }
         return null;
     }

@@ -21,7 +21,7 @@ final class Diagnosis {
     /** Of a member that works. */
     static final String TAKES_NO_MORE = "it has as many clients as balsa.server.max-connections allows";
 
-    private static final String LOST_DATA = ": see \"Lost data\" in docs/operating.md";
+    private static final String LOST_DATA = ": see \"Lost data\" in docs/recovery.md";
 
     private final List<Place> members;
     private final Map<Integer, NodeInfo> before;

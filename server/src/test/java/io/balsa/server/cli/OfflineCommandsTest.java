@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The ways back that {@code docs/operating.md} describes, with real node processes. */
+/** The procedures of {@code docs/recovery.md} and {@code docs/backup.md}, with real node processes. */
 class OfflineCommandsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final List<String> FLAGS = TestNodes.FLAGS;

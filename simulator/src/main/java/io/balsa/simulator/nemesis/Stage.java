@@ -87,7 +87,7 @@ public final class Stage {
 
     /**
      * Whether each majority with that node has another member that remembers its earlier life. Otherwise nobody can know that it had one:
-     * see "What nobody can know" in {@code docs/operating.md}.
+     * see "Limits of data loss detection" in {@code docs/recovery.md}.
      */
     private boolean isRemembered(int id) {
         List<Node> members =

@@ -130,7 +130,7 @@ final class Liveness {
                 () -> !members.isOpen() && writes.stream().noneMatch(Operation::isOpen));
     }
 
-    /** The way back that {@code docs/operating.md} has for nodes that lost their data: they are readmitted, one after the other. */
+    /** The way back that {@code docs/recovery.md} has for nodes that lost their data: they are readmitted, one after the other. */
     private void bringBackLost() {
         List<Node> lost = stage.lost().stream().filter(electorate::has).toList();
         List<Node> others = up();
