@@ -1,106 +1,185 @@
 package io.balsa.internal.client;
 
-import io.balsa.internal.eventloop.Wakeup;
+import static java.lang.System.Logger.Level.ERROR;
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.balsa.config.LoopConfig;
+import io.balsa.internal.eventloop.LoopRunner;
+import io.balsa.internal.eventloop.PolledLoop;
+import io.balsa.internal.platform.Interrupts;
 import io.balsa.spi.ClientTransport;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.BiFunction;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.jspecify.annotations.Nullable;
 
-/** A running client: the desk where callers place calls, the loop behind it, and a thread that tells outcomes. */
-public sealed interface Client extends AutoCloseable permits ThreadedClient, PolledClient {
-    /** Where callers place calls. */
-    PendingCalls desk();
+/** A running remote client: its event loop, turned by a thread of its own or by the caller, and the threads that complete calls. */
+public final class Client implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger("io.balsa.client.ThreadedClient");
+    /** Close timeouts that {@link #close} waits: for calls in flight, for the transport, and one more. */
+    private static final int STEPS_OF_CLOSE = 3;
 
-    /** One turn of the loop; see {@link PolledClient}. @throws IllegalStateException when the loop has a thread of its own */
-    int poll();
+    private final NanoClock clock = SystemNanoClock.INSTANCE;
+    private final PendingCalls desk;
+    private final Completer completer;
+    private final @Nullable MessageThread messages;
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final String name;
+    private final long closeTimeoutNs;
+    // Exactly one of the two turns the loop.
+    private final @Nullable LoopRunner runner;
+    private final @Nullable PolledLoop polled;
 
-    /** As {@link #poll()}; where there is nothing to do, waits up to {@code ns}, and up to a millisecond more, until there is. */
-    int poll(long ns);
-
-    /** Takes no more calls, gives those under way the close timeout to end, and tells the rest what is known. Idempotent. */
-    @Override
-    void close();
-
-    /**
-     * Starts a client whose loop has a thread of its own.
-     *
-     * @param transport its own from now on, and closed with it
-     */
-    static Client start(ClientSettings settings, ClientTransport transport) {
-        return make(settings, transport, ThreadedClient::new);
+    private Client(ClientSettings settings, ClientTransport transport, boolean isPolled) {
+        long session = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+        name = Long.toHexString(session);
+        closeTimeoutNs = settings.limits().closeTimeoutNs();
+        desk = new PendingCalls(settings.limits(), clock, (int) session, CallEvents.logged());
+        ClientLoop loop = new ClientLoop(settings, transport, desk, clock, session);
+        completer = new Completer(
+                desk.completions(),
+                Thread::startVirtualThread,
+                settings.limits().backlogs().maxCompleterThreads());
+        ClientSettings.Messages wanted = settings.messages();
+        messages = wanted == null
+                ? null
+                : new MessageThread(wanted.listener(), wanted.queueBytes(), desk.completions()::ranOutOfMemory);
+        if (messages != null) {
+            loop.deliverTo(messages);
+        }
+        runner = isPolled ? null : new LoopRunner(loop, settings.loop(), clock, closeTimeoutNs);
+        polled = isPolled ? new PolledLoop(loop, clock, closeTimeoutNs) : null;
+        desk.connect(runner != null ? runner : polled(), completer);
     }
 
-    /** Makes a client whose loop turns when somebody polls. @param transport its own from now on, and closed with it */
-    static Client polled(ClientSettings settings, ClientTransport transport) {
-        return make(settings, transport, PolledClient::new);
+    /** Starts a client whose loop has a thread of its own. It owns the transport from now on, and closes it. */
+    public static Client start(ClientSettings settings, ClientTransport transport) {
+        return start(settings, transport, false);
     }
 
-    private static Client make(
-            ClientSettings settings, ClientTransport transport, BiFunction<ClientSettings, Parts, Client> maker) {
+    /** Starts a client whose loop turns only in {@link #poll}. It owns the transport from now on, and closes it. */
+    public static Client polled(ClientSettings settings, ClientTransport transport) {
+        return start(settings, transport, true);
+    }
+
+    private static Client start(ClientSettings settings, ClientTransport transport, boolean isPolled) {
         try {
-            return maker.apply(settings, new Parts(settings, transport));
+            Client client = new Client(settings, transport, isPolled);
+            client.startThreads(settings.loop());
+            return client;
         } catch (RuntimeException e) {
             transport.close();
             throw e;
         }
     }
 
-    /** What both kinds are made of. */
-    final class Parts {
-        final NanoClock clock = SystemNanoClock.INSTANCE;
-        final PendingCalls desk;
-        final ClientLoop loop;
-        private final Completer completer;
-        final String name;
-        private final @Nullable MessageThread messages;
-        private final Thread completerThread;
-
-        private Parts(ClientSettings settings, ClientTransport transport) {
-            long session = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-            name = Long.toHexString(session);
-            desk = new PendingCalls(settings.limits(), clock, (int) session, CallEvents.logged());
-            loop = new ClientLoop(settings, transport, desk, clock, session);
-            completer = new Completer(
-                    desk.completions(),
-                    Thread::startVirtualThread,
-                    settings.limits().backlogs().maxCompleterThreads());
-            completerThread =
-                    Thread.ofVirtual().name("balsa-client-completer-" + name).unstarted(completer);
-            messages = messages(settings.messages());
+    private void startThreads(LoopConfig config) {
+        Thread.ofVirtual().name("balsa-client-completer-" + name).start(completer);
+        if (messages != null) {
+            messages.start("balsa-client-messages-" + name);
         }
-
-        private @Nullable MessageThread messages(ClientSettings.@Nullable Messages wanted) {
-            if (wanted == null) {
-                return null;
-            }
-            MessageThread thread =
-                    new MessageThread(wanted.listener(), wanted.queueBytes(), desk.completions()::ranOutOfMemory);
-            loop.deliverTo(thread);
-            return thread;
+        if (runner != null) {
+            LoopRunner own = runner;
+            LoopRunner.thread(config).name("balsa-client-" + name).start(() -> run(own));
         }
+    }
 
-        /** Connects the desk to who turns the loop, and starts the threads that tell callers and listeners. */
-        void start(Wakeup wakeup) {
-            desk.connect(wakeup, completer);
-            completerThread.start();
-            if (messages != null) {
-                messages.start("balsa-client-messages-" + name);
+    private void run(LoopRunner own) {
+        try {
+            own.run();
+        } finally {
+            endThreads();
+            stopped.countDown();
+            Throwable failure = own.failure();
+            if (failure != null) {
+                LOG.log(ERROR, "balsa-client-" + name + " has stopped: " + failure.getMessage(), failure);
             }
         }
+    }
 
-        /** Waits until everybody is told, at most so long. */
-        void awaitTold(long timeoutNs) {
-            completer.awaitEnd(timeoutNs);
+    /** Where callers place calls. */
+    public PendingCalls desk() {
+        return desk;
+    }
+
+    /**
+     * One turn of the loop.
+     *
+     * @throws IllegalStateException when the loop has a thread of its own
+     * @throws RuntimeException what ended the loop; every call is completed by then
+     */
+    public int poll() {
+        PolledLoop loop = polled();
+        try {
+            return loop.poll();
+        } finally {
+            endIfOver(loop);
         }
+    }
 
-        /** The loop has ended: everybody is told what there is, and no more. */
-        void end() {
-            completer.end();
-            if (messages != null) {
-                messages.end();
-            }
+    /** As {@link #poll()}; where there is nothing to do, waits up to {@code ns}, and up to a millisecond more, until there is. */
+    public int poll(long ns) {
+        PolledLoop loop = polled();
+        try {
+            return loop.poll(ns);
+        } finally {
+            endIfOver(loop);
+        }
+    }
+
+    private PolledLoop polled() {
+        if (polled == null) {
+            throw new IllegalStateException(
+                    "this client has a thread of its own; only one built with .polled() is polled");
+        }
+        return polled;
+    }
+
+    /** Takes no more calls, gives those in flight the close timeout to end, and completes the rest with what is known. Idempotent. */
+    @Override
+    public void close() {
+        if (runner != null ? stop(runner) : stop(polled())) {
+            completer.awaitEnd(closeTimeoutNs);
+        }
+    }
+
+    /** @return whether the loop has ended */
+    private boolean stop(LoopRunner own) {
+        own.stop();
+        if (own.isOnLoop()) {
+            return false;
+        }
+        boolean hasEnded = Interrupts.await(stopped, STEPS_OF_CLOSE * closeTimeoutNs);
+        if (!hasEnded) {
+            LOG.log(
+                    WARNING,
+                    "{0} does not stop: its loop is held up, perhaps by an outcome handler",
+                    "balsa-client-" + name);
+        }
+        return hasEnded;
+    }
+
+    private boolean stop(PolledLoop loop) {
+        try {
+            loop.stop();
+        } finally {
+            endIfOver(loop);
+        }
+        return loop.hasEnded();
+    }
+
+    private void endIfOver(PolledLoop loop) {
+        if (loop.isOnLoop() && loop.hasEnded()) {
+            endThreads();
+        }
+    }
+
+    /** The loop has ended: the other threads deliver what is left, and end. */
+    private void endThreads() {
+        completer.end();
+        if (messages != null) {
+            messages.end();
         }
     }
 }

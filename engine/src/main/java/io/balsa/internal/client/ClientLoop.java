@@ -56,8 +56,7 @@ public final class ClientLoop implements Loop {
         search = new LeaderSearch(addresses);
         connection = new NodeConnection(
                 transport, settings.times(), search, new Greeting(envelope, session, messages), sender);
-        incoming =
-                new IncomingFrames(envelope, connection, addresses, sender, new IncomingMessages(messages, own), desk);
+        incoming = new IncomingFrames(envelope, connection, addresses, sender, messages, own, desk);
         taker = sender::add;
         checkFrames();
         connection.start(clock.nanoTime());

@@ -3,27 +3,32 @@ package io.balsa.internal.client;
 import io.balsa.api.Reason;
 import io.balsa.codec.GoodbyeDecoder;
 import io.balsa.codec.MessagesDecoder;
+import io.balsa.codec.MessagesDecoder.MessageDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.WelcomeDecoder;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.ReceivedFrame.Speaker;
 import io.balsa.spi.ClientTransport;
+import io.balsa.spi.Plausible;
 import org.agrona.DirectBuffer;
 
 /**
- * Hears the node: what does not fit this cluster, this connection or its own lengths is counted and dropped before anything is
- * changed for it. Loop thread.
+ * Validates and dispatches the frames that a remote client receives. A frame that does not fit this cluster, this connection or its own
+ * lengths is counted and dropped before it changes anything. Loop thread.
  */
 final class IncomingFrames implements ClientTransport.FrameHandler {
     private final ReceivedFrame received = new ReceivedFrame();
     private final RepliesDecoder replies = new RepliesDecoder();
     private final WelcomeDecoder welcome = new WelcomeDecoder();
+    private final MessagesDecoder messages = new MessagesDecoder();
+    private final SessionMessage message = new SessionMessage();
     private final Envelope envelope;
     private final NodeConnection connection;
     private final NodeAddresses addresses;
     private final Sender sender;
-    private final IncomingMessages messages;
+    private final OwnMessages ownMessages;
+    private final OwnSession session;
     private final PendingCalls desk;
     private final OtherClusterNotice otherCluster;
     private long nowNs;
@@ -34,13 +39,15 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
             NodeConnection connection,
             NodeAddresses addresses,
             Sender sender,
-            IncomingMessages messages,
+            OwnMessages ownMessages,
+            OwnSession session,
             PendingCalls desk) {
         this.envelope = envelope;
         this.connection = connection;
         this.addresses = addresses;
         this.sender = sender;
-        this.messages = messages;
+        this.ownMessages = ownMessages;
+        this.session = session;
         this.desk = desk;
         this.otherCluster = new OtherClusterNotice(envelope);
     }
@@ -99,7 +106,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
             }
             case MessagesDecoder.TEMPLATE_ID -> {
                 connection.onTraffic(nowNs);
-                return messages.take(frame, body, received.blockLength(), received.version());
+                return onMessages(frame);
             }
             case GoodbyeDecoder.TEMPLATE_ID -> connection.onGoodbye(nowNs);
             default -> throw new IllegalStateException("no node says " + received.template());
@@ -130,5 +137,27 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
         }
         desk.withoutLeader(Reason.NO_LEADER);
         return true;
+    }
+
+    /** Messages of the state machine. @return false when a number is impossible; the rest of the frame is then ignored */
+    private boolean onMessages(DirectBuffer frame) {
+        messages.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
+        long of = messages.session();
+        long newest = messages.newest();
+        for (MessageDecoder next : messages.message()) {
+            if (!Plausible.isCount(next.number())) {
+                return false;
+            }
+            message.to(of, next.number()).at(next.index());
+            int payload = messages.limit() + MessageDecoder.payloadHeaderLength();
+            ownMessages.onMessage(message.payload(frame, payload, next.payloadLength()));
+            next.skipPayload();
+        }
+        if (newest == SessionMessage.ENDED) {
+            session.onEnded(of);
+        } else if (Plausible.isCount(newest)) {
+            ownMessages.onNewest(of, newest);
+        }
+        return Plausible.isCount(newest) || newest == SessionMessage.ENDED;
     }
 }

@@ -8,6 +8,7 @@ import io.balsa.codec.ReadIndexRequestEncoder;
 import io.balsa.core.Members;
 import io.balsa.core.Raft;
 import io.balsa.internal.membership.MembershipCodec;
+import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
@@ -67,7 +68,7 @@ public final class Introductions {
         }
     }
 
-    private boolean introduceTo(Raft raft, int member, NodeLink link) {
+    private boolean introduceTo(Raft raft, int member, Link link) {
         if (raft.members().needIntroduction() && !tellConfigurations(raft, member, link)) {
             return false;
         }
@@ -80,7 +81,7 @@ public final class Introductions {
      * The configuration in force, and whose ids are taken. That goes as an earlier configuration, so that nobody takes it for the one in force.
      * One that was removed may learn only from it that it ever was a member, and so hears of the present members once more.
      */
-    private boolean tellConfigurations(Raft raft, int member, NodeLink link) {
+    private boolean tellConfigurations(Raft raft, int member, Link link) {
         Members members = raft.members();
         long present = members.configurationIndex();
         Membership taken = members.takenIds();
@@ -90,13 +91,13 @@ public final class Introductions {
                                 && (raft.membership().find(member) != null || tellPresent(raft, link)));
     }
 
-    private boolean tellPresent(Raft raft, NodeLink link) {
+    private boolean tellPresent(Raft raft, Link link) {
         Members members = raft.members();
         long present = members.configurationIndex();
         return tell(link, members, present, members.introduced(), present <= raft.commitIndex());
     }
 
-    private boolean tell(NodeLink link, Members members, long index, Membership membership, boolean isCommitted) {
+    private boolean tell(Link link, Members members, long index, Membership membership, boolean isCommitted) {
         byte[] configuration = MembershipCodec.encode(membership);
         link.envelope(frame, IntroductionEncoder.TEMPLATE_ID, IntroductionEncoder.BLOCK_LENGTH);
         introduction

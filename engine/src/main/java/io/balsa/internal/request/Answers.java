@@ -112,7 +112,7 @@ public final class Answers {
     private ReplyBatch memberBatch(int memberId) {
         ReplyBatch batch = members.get(memberId);
         if (batch == null) {
-            batch = new ReplyBatch(context.links().to(memberId), context.counters(), context.limits());
+            batch = new ReplyBatch(context, Requester.MEMBER, memberId);
             members.put(memberId, batch);
         }
         return batch;

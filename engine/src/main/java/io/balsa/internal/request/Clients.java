@@ -3,6 +3,7 @@ package io.balsa.internal.request;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.codec.ClientHelloDecoder;
+import io.balsa.codec.ElsewhereEncoder;
 import io.balsa.codec.GoodbyeEncoder;
 import io.balsa.codec.MemberKind;
 import io.balsa.codec.WelcomeEncoder;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class Clients {
     /** Between two tries to answer those to whom there is no way yet: a way comes up in the driver's turns, not in ours. */
     private static final long RETRY_NS = 1_000_000;
+    /** Least time between two replies to clients of other clusters. */
+    private static final long STRANGER_INTERVAL_NS = 5_000_000;
 
     private final Long2ObjectHashMap<Client> clients = new Long2ObjectHashMap<>();
     // By link as well, but kept behind a goodbye: frames may come once more until the link is gone.
@@ -26,8 +29,9 @@ public final class Clients {
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(512);
     private final WelcomeEncoder welcome = new WelcomeEncoder();
     private final GoodbyeEncoder goodbye = new GoodbyeEncoder();
+    private final ElsewhereEncoder elsewhere = new ElsewhereEncoder();
     private final LoopContext context;
-    private final OtherClusterReplies strangers;
+    private long nextStrangerAtNs;
     private int toldLeader;
     private long toldTerm;
     private int toldBatchLength;
@@ -36,12 +40,27 @@ public final class Clients {
 
     public Clients(LoopContext context) {
         this.context = context;
-        this.strangers = new OtherClusterReplies(context);
+        this.nextStrangerAtNs = context.clock().nowNs();
     }
 
-    /** Somebody says hello to another cluster, in a frame of that length. */
+    /**
+     * Answers a client that looks for another cluster with the name of this one. A forged source address could turn that against others, so
+     * replies are rare and never longer than the hello. Clients of earlier releases leave no room for one, and get none.
+     */
     public void onStranger(long link, int helloLength) {
-        strangers.onHello(link, helloLength);
+        long nowNs = context.clock().nowNs();
+        if (nowNs - nextStrangerAtNs < 0) {
+            return;
+        }
+        Envelope envelope = context.raft().envelope();
+        envelope.write(frame, Requester.NONE, ElsewhereEncoder.TEMPLATE_ID, ElsewhereEncoder.BLOCK_LENGTH);
+        int length = elsewhere
+                .wrap(frame, Envelope.LENGTH)
+                .cluster(envelope.clusterName())
+                .limit();
+        if (length <= helloLength && context.transport().reply(link, frame, 0, length)) {
+            nextStrangerAtNs = nowNs + STRANGER_INTERVAL_NS;
+        }
     }
 
     /** The batch for a client, or null when it never said hello. */
@@ -62,8 +81,7 @@ public final class Clients {
                 onGone(link);
                 return;
             }
-            client = new Client(
-                    link, new ReplyBatch(context.links().toClient(link), context.counters(), context.limits()));
+            client = new Client(link, new ReplyBatch(context, Requester.CLIENT, link));
             clients.put(link, client);
             context.counters().set(Counter.CLIENTS, clients.size());
         }

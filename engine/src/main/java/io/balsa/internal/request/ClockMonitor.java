@@ -9,7 +9,7 @@ import io.balsa.codec.ClockNoticeEncoder;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.core.Raft;
 import io.balsa.internal.eventloop.LoopClock;
-import io.balsa.internal.peer.NodeLink;
+import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.node.Counter;
@@ -144,7 +144,7 @@ public final class ClockMonitor {
         for (Member member : members) {
             // Only a member that reports its clock knows this message. One that is lost is followed by the next.
             if (majority.isReporting(member.id())) {
-                NodeLink link = context.links().to(member.id());
+                Link link = context.links().to(member.id());
                 link.envelope(frame, ClockNoticeEncoder.TEMPLATE_ID, ClockNoticeEncoder.BLOCK_LENGTH);
                 link.send(frame, 0, Envelope.LENGTH + ClockNoticeEncoder.BLOCK_LENGTH);
             }

@@ -3,7 +3,6 @@ package io.balsa.internal.request;
 import io.balsa.codec.MessagesEncoder;
 import io.balsa.codec.MessagesEncoder.MessageEncoder;
 import io.balsa.internal.client.SessionMessage;
-import io.balsa.internal.peer.NodeLink;
 import io.balsa.internal.wire.Envelope;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -21,9 +20,9 @@ final class MessageBatch {
     final long clientLink;
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(512);
     private final MessagesEncoder messages = new MessagesEncoder();
-    private final NodeLink link;
-    private final FrameQueue queue;
-    private final int usualFrameLength;
+
+    private final ReplyChannel channel;
+
     private MessageEncoder message;
     private long newest;
     private long heard;
@@ -31,13 +30,10 @@ final class MessageBatch {
     private boolean isDue;
     private boolean isListed;
 
-    MessageBatch(long session, long clientLink, NodeLink link, int queueBytes) {
+    MessageBatch(long session, long clientLink, LoopContext context, int queueBytes) {
         this.session = session;
         this.clientLink = clientLink;
-        this.link = link;
-        this.queue = new FrameQueue(link, queueBytes);
-        // So that a frame that the link has no room for has room in the queue.
-        this.usualFrameLength = Math.min(Envelope.USUAL_FRAME_LENGTH, Math.min(link.maxFrameLength(), queueBytes / 2));
+        this.channel = new ReplyChannel(context, Requester.CLIENT, clientLink, queueBytes);
         this.message = messages.wrap(frame, Envelope.LENGTH).messageCount(0);
     }
 
@@ -62,7 +58,7 @@ final class MessageBatch {
             return false;
         }
         // Of one that no frame takes the client is told the number alone, and so that it missed the message.
-        if (FRAME_OVERHEAD + MESSAGE_OVERHEAD + next.length() <= link.maxFrameLength()) {
+        if (FRAME_OVERHEAD + MESSAGE_OVERHEAD + next.length() <= channel.maxFrameLength()) {
             append(next);
         }
         newest = next.number();
@@ -71,7 +67,7 @@ final class MessageBatch {
     }
 
     private void append(SessionMessage next) {
-        boolean isFull = messages.limit() + MESSAGE_OVERHEAD + next.length() > usualFrameLength;
+        boolean isFull = messages.limit() + MESSAGE_OVERHEAD + next.length() > channel.usualFrameLength();
         if (count > 0 && (isFull || count == MAX_MESSAGES)) {
             seal();
         }
@@ -96,13 +92,13 @@ final class MessageBatch {
 
     /** Sends what there is, as far as the link takes it. @return whether nothing is left to send */
     boolean flush() {
-        if (!queue.flush()) {
+        if (!channel.flush()) {
             return false;
         }
         if (isDue) {
             seal();
         }
-        return queue.isEmpty();
+        return channel.isEmpty();
     }
 
     private void seal() {
@@ -114,7 +110,7 @@ final class MessageBatch {
         count = 0;
         isDue = false;
         messages.session(session).newest(newest);
-        link.envelope(frame, MessagesEncoder.TEMPLATE_ID, MessagesEncoder.BLOCK_LENGTH);
-        queue.send(frame, messages.limit());
+        channel.envelope(frame, MessagesEncoder.TEMPLATE_ID, MessagesEncoder.BLOCK_LENGTH);
+        channel.send(frame, messages.limit());
     }
 }

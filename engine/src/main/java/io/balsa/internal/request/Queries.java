@@ -5,7 +5,7 @@ import io.balsa.codec.ReadIndexRequestEncoder;
 import io.balsa.config.LimitsConfig;
 import io.balsa.internal.client.RecordQueue;
 import io.balsa.internal.eventloop.TimeBudget;
-import io.balsa.internal.peer.NodeLink;
+import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.statemachine.GuardedStateMachine;
 import io.balsa.internal.statemachine.ResultBuffer;
 import io.balsa.internal.wire.Envelope;
@@ -227,7 +227,7 @@ public final class Queries {
 
     /** @param isAgain whether that is for reads that were asked for already: then it takes no place among the questions */
     private void askLeader(int leader, boolean isAgain) {
-        NodeLink link = context.links().to(leader);
+        Link link = context.links().to(leader);
         link.envelope(frame, ReadIndexRequestEncoder.TEMPLATE_ID, ReadIndexRequestEncoder.BLOCK_LENGTH);
         request.wrap(frame, Envelope.LENGTH).correlationId(lastQuestion + 1);
         if (link.send(frame, 0, request.limit())) {

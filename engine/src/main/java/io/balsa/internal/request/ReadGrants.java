@@ -2,7 +2,7 @@ package io.balsa.internal.request;
 
 import io.balsa.codec.ReadIndexReplyEncoder;
 import io.balsa.internal.peer.Introductions;
-import io.balsa.internal.peer.NodeLink;
+import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -100,7 +100,7 @@ public final class ReadGrants {
         if (member == NOBODY) {
             return;
         }
-        NodeLink link = context.links().to(member);
+        Link link = context.links().to(member);
         link.envelope(frame, ReadIndexReplyEncoder.TEMPLATE_ID, ReadIndexReplyEncoder.BLOCK_LENGTH);
         reply.wrap(frame, Envelope.LENGTH).correlationId(question).readIndex(readIndex);
         link.send(frame, 0, reply.limit());

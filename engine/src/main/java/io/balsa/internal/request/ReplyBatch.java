@@ -1,22 +1,23 @@
 package io.balsa.internal.request;
 
 import io.balsa.api.Reason;
+import io.balsa.codec.MessageHeaderEncoder;
+import io.balsa.codec.RepliesDecoder;
+import io.balsa.codec.RepliesDecoder.ReplyDecoder;
 import io.balsa.codec.RepliesEncoder;
 import io.balsa.codec.RepliesEncoder.ReplyEncoder;
 import io.balsa.codec.ReplyStatus;
-import io.balsa.config.LimitsConfig;
-import io.balsa.internal.peer.NodeLink;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.ResultBlock;
 import io.balsa.node.Counter;
-import io.balsa.node.LoopCounters;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What one destination is told in one turn: replies travel together, in frames of the usual length. Frames that the link
- * has no room for wait in a bounded queue. Of replies beyond that, the receiver is told as soon as there is room that they are lost: it
- * asks again where that is harmless. Loop thread.
+ * Encodes the replies of one turn to one client or member, several in a frame. When the receiver is too slow even for the channel's queue,
+ * results are dropped and only the requests are remembered. They are reported as lost once there is room, so that the receiver retries and
+ * does not wait for its timeout. Loop thread.
  */
 public final class ReplyBatch {
     private static final int FRAME_OVERHEAD = Envelope.LENGTH + RepliesEncoder.BLOCK_LENGTH + ReplyEncoder.HEADER_SIZE;
@@ -28,25 +29,23 @@ public final class ReplyBatch {
     private final RepliesEncoder replies = new RepliesEncoder();
     private final ResultBlock rest = new ResultBlock();
     private final ResultBlock part = new ResultBlock();
-    private final NodeLink link;
-    private final LoopCounters counters;
-    private final FrameQueue queue;
-    private final LostReplies lost;
-    private final int usualFrameLength;
+    private final LoopContext context;
+    private final ReplyChannel channel;
+    private final RepliesDecoder dropped = new RepliesDecoder();
+    /** Correlation ids of the dropped replies. */
+    private final LongArrayList lost = new LongArrayList();
+    /** Status and reason that each of them gets instead. */
+    private final LongArrayList verdicts = new LongArrayList();
+
     private ReplyEncoder reply = replies.wrap(frame, Envelope.LENGTH).replyCount(0);
     private int count;
     private boolean isListed;
     private boolean isClosed;
 
-    ReplyBatch(NodeLink link, LoopCounters counters, LimitsConfig limits) {
-        int maxBacklogBytes = limits.backlogs().maxReplyBacklogBytes();
-        this.lost = new LostReplies(limits.maxPendingCalls());
-        this.link = link;
-        this.counters = counters;
-        this.queue = new FrameQueue(link, maxBacklogBytes);
-        // So that a frame that the link has no room for has room in the backlog.
-        this.usualFrameLength =
-                Math.min(Envelope.USUAL_FRAME_LENGTH, Math.min(link.maxFrameLength(), maxBacklogBytes / 2));
+    ReplyBatch(LoopContext context, int kind, long source) {
+        this.context = context;
+        this.channel = new ReplyChannel(
+                context, kind, source, context.limits().backlogs().maxReplyBacklogBytes());
     }
 
     /** Bytes of a frame that holds one reply with a payload of that length. */
@@ -58,7 +57,7 @@ public final class ReplyBatch {
     void applied(long correlationId, ResultBlock results) {
         rest.firstOf(results, Integer.MAX_VALUE, Integer.MAX_VALUE);
         for (; rest.count() > 0; rest.skip(part.count())) {
-            part.firstOf(rest, Integer.MAX_VALUE, usualFrameLength - frameLength(0));
+            part.firstOf(rest, Integer.MAX_VALUE, channel.usualFrameLength() - frameLength(0));
             begin(correlationId, part.length())
                     .index(part.index())
                     .term(part.term())
@@ -100,23 +99,28 @@ public final class ReplyBatch {
         if (isClosed) {
             return true;
         }
-        if (!queue.flush()) {
+        if (!channel.flush()) {
             return false;
         }
         seal();
-        tellLost();
-        return queue.isEmpty() && lost.isEmpty();
+        reportLost();
+        return channel.isEmpty() && lost.isEmpty();
     }
 
-    /** Behind everything that waits, so that what is asked again finds room. */
-    private void tellLost() {
-        int perFrame = Math.clamp((usualFrameLength - FRAME_OVERHEAD) / REPLY_OVERHEAD, 1, MAX_REPLIES);
-        boolean isTold = true;
-        while (isTold && queue.isEmpty() && !lost.isEmpty()) {
+    /** Only once the queue is empty, so that the replies to the retries find room. */
+    private void reportLost() {
+        int perFrame = Math.clamp((channel.usualFrameLength() - FRAME_OVERHEAD) / REPLY_OVERHEAD, 1, MAX_REPLIES);
+        boolean isSent = true;
+        while (isSent && channel.isEmpty() && !lost.isEmpty()) {
             for (int i = 0; i < perFrame && !lost.isEmpty(); i++) {
-                lost.tellLast(this);
+                int last = lost.size() - 1;
+                long verdict = verdicts.fastUnorderedRemove(last);
+                refuse(
+                        lost.fastUnorderedRemove(last),
+                        ReplyStatus.get((short) (verdict >>> Integer.SIZE)),
+                        Reason.of((int) verdict));
             }
-            isTold = seal();
+            isSent = seal();
         }
     }
 
@@ -130,7 +134,7 @@ public final class ReplyBatch {
     }
 
     private ReplyEncoder begin(long correlationId, int payloadLength) {
-        boolean isFull = replies.limit() + REPLY_OVERHEAD + payloadLength > usualFrameLength;
+        boolean isFull = replies.limit() + REPLY_OVERHEAD + payloadLength > channel.usualFrameLength();
         if (count > 0 && (isFull || count == MAX_REPLIES)) {
             seal();
         }
@@ -148,17 +152,34 @@ public final class ReplyBatch {
         }
         count = 0;
         reply.resetCountToIndex();
-        replies.leaderId(link.leaderId());
-        link.envelope(frame, RepliesEncoder.TEMPLATE_ID, RepliesEncoder.BLOCK_LENGTH);
+        replies.leaderId(context.leaderId());
+        channel.envelope(frame, RepliesEncoder.TEMPLATE_ID, RepliesEncoder.BLOCK_LENGTH);
         // A result from before the limits were lowered may be longer than any frame.
-        if (replies.limit() > link.maxFrameLength()) {
-            counters.add(Counter.REPLIES_DROPPED, 1);
+        if (replies.limit() > channel.maxFrameLength()) {
+            context.counters().add(Counter.REPLIES_DROPPED, 1);
             return false;
         }
-        if (!queue.send(frame, replies.limit())) {
-            counters.add(Counter.REPLIES_DROPPED, lost.add(frame));
+        if (!channel.send(frame, replies.limit())) {
+            context.counters().add(Counter.REPLIES_DROPPED, rememberLost());
             return false;
         }
         return true;
+    }
+
+    /** Remembers the requests of the frame, as many as one receiver can have open. @return how many replies the frame held */
+    private int rememberLost() {
+        dropped.wrap(frame, Envelope.LENGTH, RepliesDecoder.BLOCK_LENGTH, MessageHeaderEncoder.SCHEMA_VERSION);
+        int held = 0;
+        for (ReplyDecoder each = dropped.reply(); each.hasNext(); held++) {
+            each.next();
+            if (lost.size() < context.limits().maxPendingCalls()) {
+                boolean isResult = each.status() == ReplyStatus.APPLIED || each.status() == ReplyStatus.RESULTS;
+                long status = isResult ? ReplyStatus.UNKNOWN.value() : each.statusRaw();
+                lost.addLong(each.correlationId());
+                verdicts.addLong(status << Integer.SIZE | (isResult ? Reason.LEADER_LOST.code() : each.reason()));
+            }
+            each.skipPayload();
+        }
+        return held;
     }
 }

@@ -69,8 +69,7 @@ public final class SessionMessages implements Outbox {
     }
 
     private MessageBatch add(long link, long session) {
-        MessageBatch batch =
-                new MessageBatch(session, link, context.links().toClient(link), service.messageQueueBytes());
+        MessageBatch batch = new MessageBatch(session, link, context, service.messageQueueBytes());
         byLink.put(link, batch);
         bySession.put(session, batch);
         return batch;

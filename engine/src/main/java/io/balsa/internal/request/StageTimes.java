@@ -4,7 +4,9 @@ import io.balsa.api.RoleName;
 import io.balsa.core.Raft;
 import io.balsa.core.Replication;
 import io.balsa.metrics.Stage;
+import io.balsa.metrics.Timing;
 import java.util.Arrays;
+import java.util.stream.Stream;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -20,7 +22,9 @@ public final class StageTimes {
     private final Raft raft;
     private final Replication replication;
     private final NanoClock clock;
-    private final Timings timings;
+    private final Timing[] timings =
+            Stream.generate(Timing::new).limit(STAGES.length).toArray(Timing[]::new);
+    private final Timing syncs = new Timing();
     private final long[] indexes = new long[MOST];
     private final long[] calledNs = new long[MOST];
     /** How many of the commands have reached each stage. */
@@ -32,11 +36,20 @@ public final class StageTimes {
     private long lastNs;
     private boolean isWanted = true;
 
-    public StageTimes(Raft raft, NanoClock clock, Timings timings) {
+    public StageTimes(Raft raft, NanoClock clock) {
         this.raft = raft;
         this.replication = raft.members().replication();
         this.clock = clock;
-        this.timings = timings;
+    }
+
+    /** From the caller's call until its command reached a stage. Any thread. */
+    public Timing of(Stage stage) {
+        return timings[stage.ordinal()];
+    }
+
+    /** How long the journal's syncs take. Any thread. */
+    public Timing syncs() {
+        return syncs;
     }
 
     /** Whether the command that is appended next is to be timed. */
@@ -129,7 +142,7 @@ public final class StageTimes {
 
     private void record(Stage stage, long nowNs) {
         int slot = slot(passed[stage.ordinal()]++);
-        timings.of(stage).record(nowNs - calledNs[slot]);
+        of(stage).record(nowNs - calledNs[slot]);
     }
 
     private static int slot(long number) {

@@ -18,6 +18,7 @@ import io.balsa.core.Raft;
 import io.balsa.internal.request.Clients;
 import io.balsa.internal.request.ClockMonitor;
 import io.balsa.internal.request.Forwards;
+import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.PendingEntries;
 import io.balsa.internal.request.Proposals;
 import io.balsa.internal.request.Queries;
@@ -32,7 +33,7 @@ import io.balsa.spi.TransportHandler;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Every frame that comes in, admitted and brought to whom it concerns. Loop thread. */
+/** Passes each received frame through {@link Admission}, and dispatches it to its handler. Loop thread. */
 final class FrameRouter implements TransportHandler {
     private final ReadIndexRequestDecoder readIndexRequest = new ReadIndexRequestDecoder();
     private final ReadIndexReplyDecoder readIndexReply = new ReadIndexReplyDecoder();
@@ -46,11 +47,21 @@ final class FrameRouter implements TransportHandler {
     private final Admission admission;
     private final ReceivedFrame received;
     private final LoopCounters counters;
-    private final Edges edges;
+    private final Proposals proposals;
+    private final Forwards forwards;
+    private final Queries queries;
+    private final ReadGrants grants;
+    private final Clients clients;
+    private final SessionMessages messages;
+    private final PendingEntries pending;
+    private final ClockMonitor clocks;
+    private final @Nullable NodeSnapshots snapshots;
+
     private final LongFrames longFrames;
 
-    /** Whom frames concern, besides the core. */
-    record Edges(
+    FrameRouter(
+            LoopContext context,
+            Admission admission,
             Proposals proposals,
             Forwards forwards,
             Queries queries,
@@ -59,14 +70,20 @@ final class FrameRouter implements TransportHandler {
             SessionMessages messages,
             PendingEntries pending,
             ClockMonitor clocks,
-            @Nullable NodeSnapshots snapshots) {}
-
-    FrameRouter(Raft raft, Admission admission, LoopCounters counters, Edges edges) {
-        this.raft = raft;
+            @Nullable NodeSnapshots snapshots) {
+        this.raft = context.raft();
         this.admission = admission;
         this.received = admission.admitted();
-        this.counters = counters;
-        this.edges = edges;
+        this.counters = context.counters();
+        this.proposals = proposals;
+        this.forwards = forwards;
+        this.queries = queries;
+        this.grants = grants;
+        this.clients = clients;
+        this.messages = messages;
+        this.pending = pending;
+        this.clocks = clocks;
+        this.snapshots = snapshots;
         this.longFrames = new LongFrames(raft);
     }
 
@@ -79,18 +96,18 @@ final class FrameRouter implements TransportHandler {
         }
         switch (template) {
             case -1 -> {}
-            case RequestsDecoder.TEMPLATE_ID -> edges.proposals.onMember(received.sender(), requests(frame));
+            case RequestsDecoder.TEMPLATE_ID -> proposals.onMember(received.sender(), requests(frame));
             case RepliesDecoder.TEMPLATE_ID ->
-                edges.forwards.onReplies(
+                forwards.onReplies(
                         received.sender(),
                         replies.wrap(frame, received.bodyOffset(), received.blockLength(), received.version()));
             case ReadIndexRequestDecoder.TEMPLATE_ID -> {
                 readIndexRequest.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
-                edges.grants.onQuestion(received.sender(), readIndexRequest.correlationId());
+                grants.onQuestion(received.sender(), readIndexRequest.correlationId());
             }
             case ReadIndexReplyDecoder.TEMPLATE_ID -> {
                 readIndexReply.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
-                edges.queries.onReadIndex(readIndexReply.correlationId(), readIndexReply.readIndex());
+                queries.onReadIndex(readIndexReply.correlationId(), readIndexReply.readIndex());
             }
             case SnapshotOfferDecoder.TEMPLATE_ID,
                     SnapshotRequestDecoder.TEMPLATE_ID,
@@ -98,10 +115,10 @@ final class FrameRouter implements TransportHandler {
             case ReadmissionDecoder.TEMPLATE_ID, ReadmissionReplyDecoder.TEMPLATE_ID ->
                 raft.members().onReadmission(received, frame);
             case AppendReplyDecoder.TEMPLATE_ID, VoteReplyDecoder.TEMPLATE_ID -> {
-                edges.clocks.onReply(received, frame);
+                clocks.onReply(received, frame);
                 raft.onMessage(frame, offset, length);
             }
-            case ClockNoticeDecoder.TEMPLATE_ID -> edges.clocks.onNotice(received, frame);
+            case ClockNoticeDecoder.TEMPLATE_ID -> clocks.onNotice(received, frame);
             default -> raft.onMessage(frame, offset, length);
         }
     }
@@ -115,11 +132,11 @@ final class FrameRouter implements TransportHandler {
 
     @Override
     public void onClientProgress(long clientLink) {
-        edges.clients.onProgress(clientLink);
+        clients.onProgress(clientLink);
     }
 
     private void onSnapshot(DirectBuffer frame) {
-        NodeSnapshots snapshots = edges.snapshots;
+
         if (snapshots == null) {
             counters.dropped(DropReason.TEMPLATE);
             return;
@@ -142,36 +159,36 @@ final class FrameRouter implements TransportHandler {
             case RequestsDecoder.TEMPLATE_ID -> onClientRequests(clientLink, frame);
             case ClientHelloDecoder.TEMPLATE_ID -> onHello(clientLink, frame);
             case GoodbyeDecoder.TEMPLATE_ID -> onGoodbye(clientLink);
-            case Admission.HELLO_TO_ANOTHER_CLUSTER -> edges.clients.onStranger(clientLink, length);
+            case Admission.HELLO_TO_ANOTHER_CLUSTER -> clients.onStranger(clientLink, length);
             default -> {}
         }
     }
 
     private void onHello(long clientLink, DirectBuffer frame) {
         hello.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
-        edges.clients.onHello(clientLink, hello);
-        if (edges.clients.find(clientLink) != null) {
-            edges.messages.onHello(clientLink, hello, received.blockLength() >= ClientHelloDecoder.BLOCK_LENGTH);
+        clients.onHello(clientLink, hello);
+        if (clients.find(clientLink) != null) {
+            messages.onHello(clientLink, hello, received.blockLength() >= ClientHelloDecoder.BLOCK_LENGTH);
         }
     }
 
     @Override
     public void onClientGone(long clientLink) {
         onGoodbye(clientLink);
-        edges.clients.onGone(clientLink);
+        clients.onGone(clientLink);
     }
 
     private void onGoodbye(long clientLink) {
-        edges.clients.remove(clientLink);
-        edges.messages.remove(clientLink);
-        edges.pending.removeSource(Requester.CLIENT, clientLink);
+        clients.remove(clientLink);
+        messages.remove(clientLink);
+        pending.removeSource(Requester.CLIENT, clientLink);
     }
 
     private void onClientRequests(long clientLink, DirectBuffer frame) {
-        if (edges.clients.find(clientLink) == null) {
+        if (clients.find(clientLink) == null) {
             counters.dropped(DropReason.CLIENT);
         } else {
-            edges.proposals.onClient(clientLink, edges.clients.seenFrom(clientLink), requests(frame));
+            proposals.onClient(clientLink, clients.seenFrom(clientLink), requests(frame));
         }
     }
 

@@ -106,14 +106,6 @@ public final class ListenerThread implements RaftListener {
         }
     }
 
-    /** Tells nobody of a change of role. The JVM links that code now, and not on the loop during an election. */
-    public static void rehearse() {
-        ListenerThread nobody =
-                new ListenerThread(new RaftListener() {}, Thread.ofVirtual().factory(), 1);
-        nobody.onRole(RoleName.LEADER, 0);
-        nobody.end();
-    }
-
     /** Whom to tell when a listener finds no memory left. */
     public void onOutOfMemory(Consumer<OutOfMemoryError> ends) {
         onOutOfMemory = ends;

@@ -161,13 +161,13 @@ final class MetricList {
                     "balsa.command.stage",
                     "From a caller's call until its command reached a stage on the leader; sampled.",
                     Map.of("stage", name(stage)),
-                    loop.parts().timings.of(stage).copy()));
+                    loop.stages.of(stage).copy()));
         }
         durations.add(new Durations(
                 "balsa.journal.sync",
                 "Syncs of the journal.",
                 NO_TAGS,
-                loop.parts().timings.syncs().copy()));
+                loop.stages.syncs().copy()));
     }
 
     private void count(String name, String help, Counter counter) {

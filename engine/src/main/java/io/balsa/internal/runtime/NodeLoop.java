@@ -1,34 +1,103 @@
 package io.balsa.internal.runtime;
 
+import io.balsa.api.MemberStatus;
 import io.balsa.api.NodeStatus;
+import io.balsa.api.Reason;
+import io.balsa.codec.EntryType;
+import io.balsa.config.LimitsConfig;
 import io.balsa.core.Raft;
+import io.balsa.core.Setup;
+import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.MessageTaker;
+import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.client.Sender;
+import io.balsa.internal.eventloop.Clocks;
+import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.internal.eventloop.Loop;
 import io.balsa.internal.eventloop.LoopClock;
+import io.balsa.internal.eventloop.StatusBoard;
+import io.balsa.internal.membership.NameSource;
+import io.balsa.internal.peer.CatchUp;
+import io.balsa.internal.peer.Introductions;
+import io.balsa.internal.peer.Links;
+import io.balsa.internal.peer.Presence;
+import io.balsa.internal.request.Answers;
+import io.balsa.internal.request.CallIntake;
+import io.balsa.internal.request.Clients;
+import io.balsa.internal.request.ClockMonitor;
+import io.balsa.internal.request.ClusterRequests;
+import io.balsa.internal.request.Forwards;
+import io.balsa.internal.request.LoopContext;
+import io.balsa.internal.request.PendingEntries;
+import io.balsa.internal.request.ProbeAnswers;
+import io.balsa.internal.request.Proposals;
+import io.balsa.internal.request.Queries;
+import io.balsa.internal.request.ReadGrants;
+import io.balsa.internal.request.Requester;
+import io.balsa.internal.request.SessionMessages;
+import io.balsa.internal.request.StageTimes;
+import io.balsa.internal.snapshot.SnapshotSetup;
+import io.balsa.internal.statemachine.GuardedStateMachine;
+import io.balsa.internal.statemachine.ResultBuffer;
+import io.balsa.internal.statemachine.Service;
 import io.balsa.node.Counter;
 import io.balsa.node.Counters;
 import io.balsa.node.LoopCounters;
 import io.balsa.spi.Arrivals;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
+import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.Transport;
+import java.util.List;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Page one: what one node does, again and again. Everything that arrived since the last turn is one batch; no timer waits
- * for more. One thread turns a loop and owns all that is below it; a simulator turns the same object with its own clock.
+ * The event loop of a node. Each turn has six phases and handles everything that arrived since the last one, so batches grow with the
+ * load and no timer waits for more. One thread turns the loop and owns all that it holds. The simulator turns the same object with its
+ * own clock.
  */
 public final class NodeLoop implements Loop, JournalEvents {
     private static final long LIVELY_NS = 20_000_000;
+    private static final UnsafeBuffer NO_PAYLOAD = new UnsafeBuffer(0, 0);
 
     private final Raft raft;
+    private final LoopClock clock;
+    private final LoopCounters counters = new LoopCounters();
+    private final LoopContext context;
+    private final Introductions introductions = new Introductions();
+    private final Presence presence;
+    private final CatchUp catchUp;
+    private final PendingEntries pending = new PendingEntries();
+    private final PendingCalls desk;
+    private final OwnSession session;
+    final Clients clients;
+    private final Answers answers;
+    private final Proposals proposals;
+    final StageTimes stages;
+    private final ClusterRequests cluster;
+    private final Forwards forwards;
+    private final Queries queries;
+    private final ReadGrants grants;
+    private final ProbeAnswers probes;
+    private final Applier applier;
+    private final CallIntake intake;
+    final FrameRouter router;
+    final StatusBoard statusBoard;
+    private final @Nullable NodeSnapshots snapshots;
+    private final Departure departure;
+    private final Service service;
+    private final ClockMonitor clocks;
+    private final SessionMessages messages;
+    private final Resignation resignation;
+
+    private final Admission admission;
     private final Journal journal;
     private final Transport transport;
-    private final LoopClock clock;
-    private final LoopCounters counters;
-    private final LoopParts parts;
-    private final int framesPerTurn;
+    private final LimitsConfig limits;
+
     /** In this turn: commands and reads that moved. */
     private int work;
 
@@ -39,13 +108,68 @@ public final class NodeLoop implements Loop, JournalEvents {
     private boolean isFresh = true;
 
     public NodeLoop(LoopSetup setup) {
-        parts = new LoopParts(setup);
-        raft = parts.raft;
+        limits = setup.limits();
         journal = setup.journal();
         transport = setup.transport();
-        clock = parts.clock;
-        counters = parts.counters;
-        framesPerTurn = setup.limits().framesPerTurn();
+        service = setup.service();
+        FrameFit.check(transport.maxFrameLength(), limits);
+        Clocks sources = setup.clocks();
+        SnapshotSetup keeping = setup.snapshots();
+        SnapshotHead restored = keeping == null ? null : keeping.restored();
+
+        presence = new Presence(setup.listener(), introductions, setup.raft().electionTimeoutNs());
+        catchUp = new CatchUp(setup.listener());
+        CoreEvents events = new CoreEvents(counters, setup.listener(), introductions, presence);
+        long process = sources.random().getAsLong();
+        NameSource names = new NameSource(process);
+        raft = new Raft(new Setup(
+                setup.identity(),
+                setup.initialMembers(),
+                setup.raft(),
+                journal,
+                transport,
+                sources.random(),
+                names,
+                events,
+                restored));
+        clock = new LoopClock(sources.monotonic(), sources.wall());
+        context = new LoopContext(
+                raft, transport, new Links(raft.envelope(), transport), limits, setup.raft(), clock, counters);
+        admission = new Admission(raft.envelope(), counters, events);
+
+        desk = new PendingCalls(
+                limits, sources.monotonic(), (int) sources.random().getAsLong(), counters.ofCalls());
+        session = new OwnSession(desk);
+        Sender sender = new Sender(desk, session, raft.envelope(), process, limits);
+        resignation = new Resignation(context);
+        departure = new Departure(context, events, desk);
+
+        clients = new Clients(context);
+        answers = new Answers(context, sender, clients);
+        stages = new StageTimes(raft, sources.monotonic());
+        clocks = new ClockMonitor(context, setup.listener());
+        cluster = new ClusterRequests(context, answers, admission.versions(), clocks);
+        GuardedStateMachine machine =
+                new GuardedStateMachine(service, limits.maxResultLength(), counters, desk.interrupts());
+        queries = new Queries(context, machine, new ResultBuffer(limits.maxResultLength()), answers);
+        grants = new ReadGrants(context);
+        probes = new ProbeAnswers(context, queries, answers);
+        proposals = new Proposals(
+                context, service, pending, answers, queries, cluster, probes, admission.versions(), stages);
+        forwards = new Forwards(context, desk, sender, session, proposals, pending);
+        intake = new CallIntake(desk, sender, queries);
+
+        applier = new Applier(context, journal, machine, pending, answers, restored);
+        messages = new SessionMessages(context, service, session, applier::appliedIndex);
+        snapshots = keeping == null ? null : new NodeSnapshots(context, keeping, service, applier, names);
+
+        raft.limitBatches(PendingCalls.batchLimit(limits));
+        events.connect(raft, admission, pending, grants);
+        events.onTruncation(forwards::onTruncated);
+        router = new FrameRouter(
+                context, admission, proposals, forwards, queries, grants, clients, messages, pending, clocks,
+                snapshots);
+        statusBoard = new StatusBoard(this::status, sources.monotonic());
     }
 
     /**
@@ -56,7 +180,7 @@ public final class NodeLoop implements Loop, JournalEvents {
      */
     @Override
     public int turn() {
-        parts.desk.interrupts().putAside();
+        desk.interrupts().putAside();
         try {
             long nowNs = clock.turn();
             work = 0;
@@ -69,31 +193,45 @@ public final class NodeLoop implements Loop, JournalEvents {
             reply(nowNs);
             return work + upkeep;
         } finally {
-            parts.desk.interrupts().giveBack();
+            desk.interrupts().giveBack();
         }
     }
 
     /** Reads frames from members and clients. A leader appends their requests as they come. Timers come last: what arrived may reset them. */
     private void receive(long nowNs) {
         raft.onTime(nowNs);
-        upkeep += transport.poll(parts.router, framesPerTurn);
+        upkeep += transport.poll(router, limits.framesPerTurn());
         raft.onTick(nowNs);
     }
 
     /** Takes the calls of this process, and appends or forwards them. */
     private void propose(long nowNs) {
-        parts.keepSession(nowNs);
-        work += parts.intake.take(nowNs);
-        work += parts.forwards.send();
-        parts.queries.ask();
-        parts.clusterTime.poll(parts.applier.appliedIndex());
+        int leader = raft.leaderId();
+        session.poll(nowNs, leader == 0 ? 0 : admission.versions().of(leader, raft));
+        messages.followSession();
+        work += intake.take(nowNs);
+        work += forwards.send();
+        queries.ask();
+        advanceTimeForTimers();
+    }
+
+    /** A due timer fires only when an entry carries its time. An entry in flight carries one too, and may cancel the timer. */
+    private void advanceTimeForTimers() {
+        long dueMs = service.nextTimerMs();
+        if (dueMs != Long.MAX_VALUE
+                && raft.takesCommands()
+                && applier.appliedIndex() == raft.lastIndex()
+                && clock.nowMs() >= dueMs) {
+            raft.origin(0, 0, clock.nowMs());
+            raft.append(EntryType.NO_OP, NO_PAYLOAD, 0, 0);
+        }
     }
 
     /** New entries leave at once, so that the followers write them while the leader does. */
     private void replicate(long nowNs) {
         raft.replicate();
-        parts.stages.afterReplicating(nowNs);
-        if (raft.writtenIndex() < raft.lastIndex() && parts.context.isLeader()) {
+        stages.afterReplicating(nowNs);
+        if (raft.writtenIndex() < raft.lastIndex() && context.isLeader()) {
             upkeep += transport.flushEarly();
         }
     }
@@ -107,32 +245,32 @@ public final class NodeLoop implements Loop, JournalEvents {
 
     /** Advances the commit index, applies entries, and serves the reads and admin requests that waited for them. */
     private void commitAndApply() {
-        parts.stages.beforeCommit();
+        stages.beforeCommit();
         raft.commit();
-        parts.stages.afterCommit();
-        work += parts.applier.apply();
-        long applied = parts.applier.appliedIndex();
-        parts.stages.afterApplying(applied);
+        stages.afterCommit();
+        work += applier.apply();
+        long applied = applier.appliedIndex();
+        stages.afterApplying(applied);
         raft.onApplied(applied);
-        work += parts.queries.serve(applied);
-        work += parts.grants.grant();
-        parts.cluster.poll();
-        parts.probes.poll(applied);
-        upkeep += parts.keepSnapshots();
+        work += queries.serve(applied);
+        work += grants.grant();
+        cluster.poll();
+        probes.poll(applied);
+        upkeep += snapshots == null ? 0 : snapshots.poll();
     }
 
     /** Sends replies and messages, and wakes local callers. What no caller waits for comes after that. */
     private void reply(long nowNs) {
-        parts.resignation.poll();
-        if (parts.resignation.refusesCalls()) {
-            parts.desk.close();
+        resignation.poll();
+        if (resignation.refusesCalls()) {
+            desk.close();
         }
-        upkeep += parts.desk.sweep(nowNs, raft.leaderId() != 0);
-        parts.clients.sayWelcome();
-        parts.answers.flush();
-        parts.messages.flush();
-        parts.desk.flush(nowNs);
-        parts.stages.afterAnswering(parts.applier.appliedIndex());
+        upkeep += desk.sweep(nowNs, raft.leaderId() != 0);
+        clients.sayWelcome();
+        answers.flush();
+        messages.flush();
+        desk.flush(nowNs);
+        stages.afterAnswering(applier.appliedIndex());
         upkeep += transport.flush();
         endTurn(nowNs);
     }
@@ -145,7 +283,7 @@ public final class NodeLoop implements Loop, JournalEvents {
     @Override
     public void onRead(long token, long firstIndex, long lastIndex, DirectBuffer frames, int offset, int length) {
         if (token == Applier.READ_TOKEN) {
-            parts.applier.onRead(lastIndex, frames, offset, length);
+            applier.onRead(lastIndex, frames, offset, length);
         } else {
             raft.onRead(token, firstIndex, frames, offset, length);
         }
@@ -158,39 +296,39 @@ public final class NodeLoop implements Loop, JournalEvents {
 
     /** Where callers place calls. */
     public PendingCalls desk() {
-        return parts.desk;
+        return desk;
     }
 
-    /** Who hears the messages of the state machine to the session of this process. Before the first turn. */
+    /** Sets the receiver of the state machine's messages to the session of this process. Before the first turn. */
     public void deliverTo(MessageTaker listener) {
-        parts.messages.own().deliverTo(listener);
+        messages.own().deliverTo(listener);
     }
 
     /** A leader hands over first. */
     @Override
     public void refuseCalls() {
-        if (!parts.resignation.isLeading()) {
-            parts.desk.close();
+        if (!resignation.isLeading()) {
+            desk.close();
         }
     }
 
-    /** How a loop that sleeps hears of what was done elsewhere. Before the first turn. */
-    void onErrand(Runnable wake) {
-        if (parts.snapshots != null) {
-            parts.snapshots.errands().onResult(wake);
+    /** Sets what wakes a sleeping loop when a background task has ended. Before the first turn. */
+    void onTaskDone(Runnable wake) {
+        if (snapshots != null) {
+            snapshots.errands().onResult(wake);
         }
     }
 
     /** The next turn takes a snapshot, if this node keeps any. Any thread. */
     public void wantSnapshot() {
-        if (parts.snapshots != null) {
-            parts.snapshots.want();
+        if (snapshots != null) {
+            snapshots.want();
         }
     }
 
     /** Last index that the newest snapshot reflects; 0 for none. Any thread. */
     public long snapshotIndex() {
-        return parts.snapshots == null ? 0 : parts.snapshots.newestIndex();
+        return snapshots == null ? 0 : snapshots.newestIndex();
     }
 
     /** Numbers about this loop; any thread. */
@@ -198,33 +336,56 @@ public final class NodeLoop implements Loop, JournalEvents {
         return counters;
     }
 
-    /** For who turns the loop: the core, to look at. */
+    /** The core, for inspection. Loop thread. */
     public Raft raft() {
         return raft;
     }
 
-    /** For who turns the loop: last index that the state machine reflects. */
+    /** Last index that the state machine reflects. Loop thread. */
     public long appliedIndex() {
-        return parts.applier.appliedIndex();
+        return applier.appliedIndex();
     }
 
-    /** For who turns the loop: the status right now. */
+    /** The status between two turns. Loop thread. */
     public NodeStatus status() {
-        return parts.status();
+        return new NodeStatus(
+                raft.envelope().nodeId(),
+                raft.role(),
+                raft.term(),
+                raft.votedFor(),
+                raft.leaderId(),
+                raft.firstIndex(),
+                raft.lastIndex(),
+                raft.durableIndex(),
+                raft.commitIndex(),
+                applier.appliedIndex(),
+                journal.durability(),
+                raft.membership(),
+                raft.peers(),
+                members());
     }
 
-    /** Whether nobody waits for anything any more. */
+    private List<MemberStatus> members() {
+        int self = raft.envelope().nodeId();
+        return raft.membership().all().stream()
+                .map(member -> member.id() == self
+                        ? new MemberStatus(self, true, 0, raft.knownCommitIndex() - applier.appliedIndex())
+                        : presence.status(
+                                member.id(),
+                                raft.lagOf(member.id()),
+                                raft.members().replication().roundTripNs(member.id())))
+                .toList();
+    }
+
+    /** Whether no call, request or leadership transfer is in flight. */
     @Override
     public boolean isQuiet() {
-        return parts.desk.isQuiet()
-                && parts.pending.size() == 0
-                && parts.cluster.isQuiet()
-                && parts.resignation.isOver();
+        return desk.isQuiet() && pending.size() == 0 && cluster.isQuiet() && resignation.isOver();
     }
 
     @Override
     public void onStopping() {
-        parts.resignation.begin();
+        resignation.begin();
     }
 
     /** Whether a command or a read moved within the last moments; heartbeats and the upkeep of links do not count. */
@@ -234,31 +395,48 @@ public final class NodeLoop implements Loop, JournalEvents {
     }
 
     /**
-     * The end: every open call is told what is known of it, clients hear goodbye, journal and transport are closed. The loop
-     * must not be turned again.
+     * Completes every open call with what is known of it, says goodbye to clients, and closes journal and transport. The loop must not be
+     * turned again.
      *
-     * @param inGoodOrder false after a failure: then nothing more is said to others
+     * @param inGoodOrder false after a failure: then nothing more is sent
      */
     @Override
     public void finish(boolean inGoodOrder) {
         try {
-            new LoopEnd(parts, journal, transport).run(inGoodOrder);
+            ClosingSteps ending = new ClosingSteps();
+            // The later steps may take long, and a caller of status() would wait for them.
+            ending.step("tell the last status of a turn", statusBoard::end);
+            desk.end(ending, clock.nowNs());
+            if (inGoodOrder) {
+                ending.step("tell the clients", this::notifyRequesters);
+            }
+            ending.step("close the journal", journal::close);
+            ending.step("close the transport", transport::close);
+            ending.step("tell the last status", statusBoard::publish);
+            ending.done();
         } finally {
-            parts.desk.interrupts().giveBack();
+            desk.interrupts().giveBack();
         }
     }
 
-    LoopParts parts() {
-        return parts;
+    private void notifyRequesters() {
+        Requester requester = new Requester();
+        while (pending.size() > 0) {
+            answers.unknown(pending.removeFirst(requester), Reason.CLOSED);
+        }
+        queries.close();
+        answers.flush();
+        clients.sayGoodbyeToAll();
+        transport.flush();
     }
 
     private void endTurn(long nowNs) {
-        parts.watchCluster(nowNs);
-        parts.introductions.send(raft, parts.context.links(), nowNs);
-        parts.proposals.endTurn();
-        parts.watchCongestion();
-        parts.statusBoard.answer();
-        parts.departure.poll(isQuiet(), parts.clients);
+        watchCluster(nowNs);
+        introductions.send(raft, context.links(), nowNs);
+        proposals.endTurn();
+        applyBackPressure();
+        statusBoard.answer();
+        departure.poll(isQuiet(), clients);
         counters.add(Counter.TURNS, 1);
         if (work > 0) {
             workedAtNs = nowNs;
@@ -269,5 +447,27 @@ public final class NodeLoop implements Loop, JournalEvents {
         } else {
             counters.raise(Counter.MAX_TURN_NS, clock.elapsedNs());
         }
+    }
+
+    /** Checks the clocks, whether members answer, and whether the state machine keeps up. */
+    private void watchCluster(long nowNs) {
+        clocks.poll(applier.clusterTimeMs());
+        presence.look(raft.envelope().nodeId(), nowNs);
+        if (presence.hasChanged()) {
+            raft.members().onSilence(presence::isSilent);
+        }
+        catchUp.look(applier.appliedIndex(), raft.knownCommitIndex(), nowNs);
+    }
+
+    /** Refuses callers while too many commands are held, or too many reads wait. */
+    private void applyBackPressure() {
+        boolean isFull = desk.heldBytes() > limits.backlogs().maxHeldBytes();
+        desk.congested(CallForms.SUBMIT, isFull);
+        desk.congested(CallForms.PLAIN, isFull);
+        desk.congested(CallForms.QUERY, queries.isFull());
+        desk.congested(CallForms.READ, queries.isFull());
+        counters.set(Counter.PENDING_CALLS, desk.openCount());
+        counters.set(Counter.HELD_BYTES, desk.heldBytes());
+        counters.set(Counter.PENDING_READS, queries.waiting());
     }
 }

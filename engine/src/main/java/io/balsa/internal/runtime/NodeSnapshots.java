@@ -56,7 +56,10 @@ final class NodeSnapshots implements SnapshotFetch.Target {
                 store, errands, context.links(), usable, setup.config().transferRate(), taker::want);
         offers = new SnapshotOffers(store, errands, context.links(), source, usable, heartbeatNs, setup.config());
         fetch = new SnapshotFetch(
-                new SnapshotFetch.Parts(store, service, errands, context.links()),
+                store,
+                service,
+                errands,
+                context.links(),
                 this,
                 heartbeatNs,
                 PATIENCE * context.raftConfig().electionTimeoutNs());

@@ -9,7 +9,6 @@ import io.balsa.internal.client.MessageThread;
 import io.balsa.internal.eventloop.LoopRunner;
 import io.balsa.internal.eventloop.StatusBoard;
 import io.balsa.internal.platform.Interrupts;
-import io.balsa.internal.request.LeaderRehearsal;
 import io.balsa.metrics.FlightEvents;
 import io.balsa.metrics.NodeMetrics;
 import io.balsa.node.Counters;
@@ -58,10 +57,10 @@ public final class NodeThreads {
                 setup.limits().backlogs().maxCompleterThreads());
         loop.desk().connect(runner, completer);
         setup.journal().onProgress(runner::wake);
-        loop.onErrand(runner::wake);
+        loop.onTaskDone(runner::wake);
         FlightEvents events = new FlightEvents(nodeId);
         setup.journal().onSync(tookNs -> {
-            loop.parts().timings.syncs().record(tookNs);
+            loop.stages.syncs().record(tookNs);
             events.sync(tookNs);
         });
         listener.onOutOfMemory(loop.desk().completions()::ranOutOfMemory);
@@ -86,7 +85,7 @@ public final class NodeThreads {
                 Long.toString(status.term()),
                 Long.toString(status.lastIndex()),
                 status.durability());
-        LeaderRehearsal.begin(status.membership(), ListenerThread::rehearse);
+
         completerThread.start();
         if (messages != null) {
             messages.start("balsa-messages-" + loop.raft().envelope().nodeId());
@@ -131,7 +130,7 @@ public final class NodeThreads {
     /** Asks the loop while it runs. */
     public NodeStatus status() {
         runner.checkMayWait();
-        StatusBoard board = loop.parts().statusBoard;
+        StatusBoard board = loop.statusBoard;
         return loopThread.isAlive() ? board.ask(runner) : board.latest();
     }
 

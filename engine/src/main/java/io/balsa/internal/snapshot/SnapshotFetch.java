@@ -5,7 +5,7 @@ import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestEncoder;
 import io.balsa.internal.eventloop.Errands;
 import io.balsa.internal.peer.Links;
-import io.balsa.internal.peer.NodeLink;
+import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.platform.ProcessErrors;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.Envelope;
@@ -88,19 +88,23 @@ public final class SnapshotFetch {
      * @param retryNs    after which a piece that did not come is asked for again, at the earliest
      * @param patienceNs after which a member that does not answer is given up for another offer
      */
-    public SnapshotFetch(Parts parts, Target target, long retryNs, long patienceNs) {
-        this.store = parts.store();
-        this.service = parts.service();
-        this.errands = parts.errands();
-        this.links = parts.links();
+    public SnapshotFetch(
+            SnapshotStore store,
+            Service service,
+            Errands errands,
+            Links links,
+            Target target,
+            long retryNs,
+            long patienceNs) {
+        this.store = store;
+        this.service = service;
+        this.errands = errands;
+        this.links = links;
         this.target = target;
         this.retryNs = retryNs;
         this.waitNs = retryNs;
         this.patienceNs = patienceNs;
     }
-
-    /** What a fetch works with. */
-    public record Parts(SnapshotStore store, Service service, Errands errands, Links links) {}
 
     /** The leader has a snapshot, and this node needs one. */
     public void onOffer(int leader, SnapshotOfferDecoder offer, long nowNs) {
@@ -288,7 +292,7 @@ public final class SnapshotFetch {
         if (present == null || state != State.ASKING || (hasAsked && nowNs - askedAtNs < waitNs)) {
             return;
         }
-        NodeLink link = links.to(present.source());
+        Link link = links.to(present.source());
         link.envelope(frame, SnapshotRequestEncoder.TEMPLATE_ID, SnapshotRequestEncoder.BLOCK_LENGTH);
         request.wrap(frame, Envelope.LENGTH)
                 .snapshotId(present.head().id())

@@ -6,7 +6,7 @@ import io.balsa.config.SnapshotConfig;
 import io.balsa.core.Raft;
 import io.balsa.internal.eventloop.Errands;
 import io.balsa.internal.peer.Links;
-import io.balsa.internal.peer.NodeLink;
+import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.SnapshotHead;
@@ -98,7 +98,7 @@ public final class SnapshotOffers {
         }
     }
 
-    private void offer(SnapshotHead head, NodeLink link, long term) {
+    private void offer(SnapshotHead head, Link link, long term) {
         long length = lengths.get(head.id());
         if (length == UNKNOWN) {
             measure(head, false);

@@ -4,7 +4,7 @@ import io.balsa.codec.SnapshotChunkEncoder;
 import io.balsa.codec.SnapshotRequestDecoder;
 import io.balsa.internal.eventloop.Errands;
 import io.balsa.internal.peer.Links;
-import io.balsa.internal.peer.NodeLink;
+import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
@@ -234,7 +234,7 @@ public final class SnapshotSource {
         pieces.values().removeIf(piece -> isOver(piece, nowNs));
     }
 
-    private void send(Piece piece, NodeLink link) {
+    private void send(Piece piece, Link link) {
         if (piece.sent < 0 && sendChunk(piece, link, 0, 0)) {
             piece.sent = piece.length;
         }
@@ -249,7 +249,7 @@ public final class SnapshotSource {
         }
     }
 
-    private boolean sendChunk(Piece piece, NodeLink link, int from, int count) {
+    private boolean sendChunk(Piece piece, Link link, int from, int count) {
         link.envelope(frame, SnapshotChunkEncoder.TEMPLATE_ID, SnapshotChunkEncoder.BLOCK_LENGTH);
         chunk.wrap(frame, Envelope.LENGTH)
                 .snapshotId(piece.id)

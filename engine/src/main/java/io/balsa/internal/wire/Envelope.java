@@ -109,8 +109,8 @@ public final class Envelope {
                 .reserved(own.origin())
                 .senderIncarnation(own.number())
                 .receiverIncarnation(receiver == 0 ? 0 : lives.addressOf(receiver));
-        int historyAt = FrameShape.historyOffset(templateId);
-        if (historyAt != FrameShape.NO_HISTORY && historyAt < blockLength) {
+        int historyAt = ReceivedFrame.historyOffset(templateId);
+        if (historyAt != ReceivedFrame.NO_HISTORY && historyAt < blockLength) {
             frame.putLong(LENGTH + historyAt, history.id(), MessageHeaderEncoder.BYTE_ORDER);
         }
     }

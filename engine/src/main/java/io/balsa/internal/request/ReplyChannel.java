@@ -1,0 +1,83 @@
+package io.balsa.internal.request;
+
+import io.balsa.internal.client.RecordQueue;
+import io.balsa.internal.wire.Envelope;
+import io.balsa.spi.Transport;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/** Sends frames to one client or member in order. Frames that the transport has no room for wait here, up to a limit. Loop thread. */
+final class ReplyChannel {
+    private final Transport transport;
+    private final Envelope envelope;
+    /** 0 for a client. */
+    private final int memberId;
+
+    private final long clientLink;
+    private final RecordQueue waiting;
+    private final int usualFrameLength;
+
+    /** @param kind {@link Requester#CLIENT}, whose {@code source} is its link, or {@link Requester#MEMBER} with its id */
+    ReplyChannel(LoopContext context, int kind, long source, int maxBytes) {
+        this.transport = context.transport();
+        this.envelope = context.raft().envelope();
+        this.memberId = kind == Requester.MEMBER ? (int) source : 0;
+        this.clientLink = source;
+        this.waiting = new RecordQueue(64, maxBytes);
+        // So that a frame that the transport has no room for has room in the queue.
+        this.usualFrameLength = Math.min(Envelope.USUAL_FRAME_LENGTH, Math.min(maxFrameLength(), maxBytes / 2));
+    }
+
+    int maxFrameLength() {
+        return transport.maxFrameLength();
+    }
+
+    /** Length at which a frame with several replies or messages is full. */
+    int usualFrameLength() {
+        return usualFrameLength;
+    }
+
+    /** Writes the envelope at the beginning of a frame for this receiver. */
+    void envelope(MutableDirectBuffer frame, int templateId, int blockLength) {
+        envelope.write(frame, memberId, templateId, blockLength);
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
+    /** Sends what waits, as far as the transport takes it. @return whether nothing is left */
+    boolean flush() {
+        while (!waiting.isEmpty()) {
+            long head = waiting.head();
+            int offset = waiting.offset(head);
+            int length = waiting.buffer().getInt(offset);
+            if (!offer(waiting.buffer(), offset + Integer.BYTES, length)) {
+                return false;
+            }
+            waiting.release(head);
+        }
+        return true;
+    }
+
+    /** Sends a frame now or later. @return false when there was no room for it, and it is lost */
+    boolean send(DirectBuffer frame, int length) {
+        if (waiting.isEmpty() && offer(frame, 0, length)) {
+            return true;
+        }
+        long position = waiting.claim(Integer.BYTES + length);
+        if (position == RecordQueue.FULL) {
+            return false;
+        }
+        int offset = waiting.offset(position);
+        waiting.buffer().putInt(offset, length);
+        waiting.buffer().putBytes(offset + Integer.BYTES, frame, 0, length);
+        return true;
+    }
+
+    private boolean offer(DirectBuffer frame, int offset, int length) {
+        return memberId == 0
+                ? transport.reply(clientLink, frame, offset, length)
+                : transport.send(memberId, frame, offset, length);
+    }
+}
