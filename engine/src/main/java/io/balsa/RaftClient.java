@@ -44,7 +44,7 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
 
     private RaftClient(Client client) {
         this.client = client;
-        this.forms = client.desk().forms();
+        this.forms = client.pendingCalls().forms();
         this.cluster = new ClusterCalls(forms);
     }
 

@@ -1,6 +1,6 @@
 package io.balsa.core;
 
-import io.balsa.internal.platform.UntouchedMemory;
+import io.balsa.internal.platform.DirectMemory;
 import io.balsa.internal.wire.AppendBatch;
 import io.balsa.spi.EntryFrame;
 import java.nio.ByteOrder;
@@ -38,7 +38,7 @@ final class LogTail {
      * @param lastIndex  index after which the first entry will be put
      */
     LogTail(int capacity, int maxEntries, long lastIndex) {
-        this.buffer = new UnsafeBuffer(UntouchedMemory.allocate(capacity).order(ByteOrder.LITTLE_ENDIAN));
+        this.buffer = new UnsafeBuffer(DirectMemory.allocateUntouched(capacity).order(ByteOrder.LITTLE_ENDIAN));
         this.capacity = capacity;
         this.positions = new long[maxEntries];
         this.lastIndexes = new long[maxEntries];

@@ -30,7 +30,7 @@ final class ClusterDesk {
     /** Tells what the last turn found out. */
     void tell(Process process) {
         if (!open.isEmpty()) {
-            process.loop().desk().completions().drain();
+            process.loop().pendingCalls().completions().drain();
             open.removeIf(call -> !call.isOpen());
         }
     }

@@ -54,7 +54,7 @@ final class Host implements Caller {
     private final EventQueue time;
     private final Chance chance;
     private final Turn turn = new Turn();
-    private final ClusterDesk desk = new ClusterDesk();
+    private final ClusterDesk pendingCalls = new ClusterDesk();
     private final Inbox inbox;
     private @Nullable Process process;
     private @Nullable Replica replica;
@@ -242,7 +242,7 @@ final class Host implements Caller {
         Process ended = process;
         if (isUp && ended != null) {
             ended.stop();
-            desk.tell(ended);
+            pendingCalls.tell(ended);
             end();
             loseProcess();
         }
@@ -252,7 +252,7 @@ final class Host implements Caller {
         isUp = false;
         time.cancel(turn);
         simulation.onDeath(node);
-        desk.lose();
+        pendingCalls.lose();
     }
 
     /** The process stands still for so long, and does not notice. */
@@ -289,7 +289,7 @@ final class Host implements Caller {
     /** Asks for something about the cluster itself, as whoever runs the node does. */
     ClusterCall ask(Function<ClusterCalls, CompletableFuture<ClusterOutcome>> question) {
         wake();
-        return desk.ask(isUp ? process : null, question);
+        return pendingCalls.ask(isUp ? process : null, question);
     }
 
     /** The next turn takes a snapshot. */
@@ -322,7 +322,7 @@ final class Host implements Caller {
             if (replica != null) {
                 replica.checkAnswers();
             }
-            desk.tell(present);
+            pendingCalls.tell(present);
         } catch (JournalException | RemovedException e) {
             die(e);
         } catch (RuntimeException e) {

@@ -27,7 +27,7 @@ final class RemoteProcess implements Caller {
     private final Simulation simulation;
     private final EventQueue time;
     private final SimClientTransport transport;
-    private final PendingCalls desk;
+    private final PendingCalls pendingCalls;
     private final IntSupplier loop;
     private final Turn turn = new Turn();
     private final ClientLoop own;
@@ -51,8 +51,9 @@ final class RemoteProcess implements Caller {
                 UNUSED,
                 ClientSettings.Times.DEFAULT);
         transport = new SimClientTransport(simulation.wires(), id, this::wake);
-        desk = new PendingCalls(settings.limits(), clock::monotonicNs, (int) chance.nextLong(), CallEvents.logged());
-        own = new ClientLoop(settings, transport, desk, clock::monotonicNs, chance.nextLong() >>> 1);
+        pendingCalls =
+                new PendingCalls(settings.limits(), clock::monotonicNs, (int) chance.nextLong(), CallEvents.logged());
+        own = new ClientLoop(settings, transport, pendingCalls, clock::monotonicNs, chance.nextLong() >>> 1);
         name = "client " + -id;
         hearing = chance.branch(HEARING);
         inbox = new Inbox(simulation, name);
@@ -64,14 +65,14 @@ final class RemoteProcess implements Caller {
     private PolledLoop polled(VirtualClock clock, ClientSettings settings) {
         PolledLoop polled =
                 new PolledLoop(own, clock::monotonicNs, settings.limits().closeTimeoutNs());
-        desk.connect(polled, new Completions.Consumer() {});
+        pendingCalls.connect(polled, new Completions.Consumer() {});
         return polled;
     }
 
     @Override
     public boolean call(Operation operation) {
         wake();
-        return operation.placeIn(desk.forms(), simulation.kindOf(operation));
+        return operation.placeIn(pendingCalls.forms(), simulation.kindOf(operation));
     }
 
     @Override
@@ -117,7 +118,7 @@ final class RemoteProcess implements Caller {
         public void happen() {
             time.schedule(this, time.nowNs() + simulation.tickNs());
             // A turn takes only so many calls and frames, and a real loop does not rest before the others.
-            if (loop.getAsInt() > 0 && (desk.hasWaiting() || transport.hasWaiting())) {
+            if (loop.getAsInt() > 0 && (pendingCalls.hasWaiting() || transport.hasWaiting())) {
                 wake();
             }
         }

@@ -90,7 +90,7 @@ class BatchDoubtsTest {
             }
             follower.resume();
             simulation.until("the batch has timed out", () -> {
-                process().loop().desk().completions().drain();
+                process().loop().pendingCalls().completions().drain();
                 return outcomes.stream().allMatch(CompletableFuture::isDone);
             });
         }

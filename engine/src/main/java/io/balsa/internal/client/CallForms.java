@@ -44,7 +44,7 @@ public final class CallForms {
 
     private final CallQueue queue;
     private final NanoClock clock;
-    private final Doubts doubts;
+    private final UnknownOutcomes unknownOutcomes;
     private final CallEvents events;
     private final CommandForms withSession;
     private final CommandForms withoutSession;
@@ -54,10 +54,11 @@ public final class CallForms {
     /** Of the blocking callers that wait for room, one tries again and again. The others queue here and cost nothing. */
     private final ReentrantLock retryLock = new ReentrantLock();
 
-    CallForms(CallQueue queue, LimitsConfig limits, NanoClock clock, Doubts doubts, CallEvents events) {
+    CallForms(
+            CallQueue queue, LimitsConfig limits, NanoClock clock, UnknownOutcomes unknownOutcomes, CallEvents events) {
         this.queue = queue;
         this.clock = clock;
-        this.doubts = doubts;
+        this.unknownOutcomes = unknownOutcomes;
         this.events = events;
         this.maxLength = limits.maxCommandLength();
         this.defaultTimeoutNs = limits.submitTimeoutNs();
@@ -149,7 +150,7 @@ public final class CallForms {
                     ? addInTurn(kind, payload, offset, length, deadlineNs, waiter)
                     : queue.add(kind, payload, offset, length, deadlineNs - clock.nanoTime(), waiter, 0);
             if (refusal == null) {
-                Outcome outcome = waiter.await(clock, deadlineNs + GRACE_NS, doubts);
+                Outcome outcome = waiter.await(clock, deadlineNs + GRACE_NS, unknownOutcomes);
                 if (!(outcome instanceof Outcome.NotAppended no && no.reason() == Reason.BUSY)) {
                     return outcome;
                 }
@@ -195,7 +196,7 @@ public final class CallForms {
 
     /** What became of a command whose outcome was unknown. */
     public CompletableFuture<Outcome> whatBecameOf(Outcome.Unknown outcome, long timeoutNs) {
-        CompletableFuture<Outcome> asked = doubts.ask(outcome, timeoutNs);
+        CompletableFuture<Outcome> asked = unknownOutcomes.ask(outcome, timeoutNs);
         if (asked.isDone()) {
             return asked;
         }

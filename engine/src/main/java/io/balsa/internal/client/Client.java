@@ -21,7 +21,7 @@ public final class Client implements AutoCloseable {
     private static final int STEPS_OF_CLOSE = 3;
 
     private final NanoClock clock = SystemNanoClock.INSTANCE;
-    private final PendingCalls desk;
+    private final PendingCalls pendingCalls;
     private final Completer completer;
     private final @Nullable MessageThread messages;
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -35,22 +35,22 @@ public final class Client implements AutoCloseable {
         long session = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
         name = Long.toHexString(session);
         closeTimeoutNs = settings.limits().closeTimeoutNs();
-        desk = new PendingCalls(settings.limits(), clock, (int) session, CallEvents.logged());
-        ClientLoop loop = new ClientLoop(settings, transport, desk, clock, session);
+        pendingCalls = new PendingCalls(settings.limits(), clock, (int) session, CallEvents.logged());
+        ClientLoop loop = new ClientLoop(settings, transport, pendingCalls, clock, session);
         completer = new Completer(
-                desk.completions(),
+                pendingCalls.completions(),
                 Thread::startVirtualThread,
                 settings.limits().backlogs().maxCompleterThreads());
         ClientSettings.Messages wanted = settings.messages();
         messages = wanted == null
                 ? null
-                : new MessageThread(wanted.listener(), wanted.queueBytes(), desk.completions()::ranOutOfMemory);
+                : new MessageThread(wanted.listener(), wanted.queueBytes(), pendingCalls.completions()::ranOutOfMemory);
         if (messages != null) {
             loop.deliverTo(messages);
         }
         runner = isPolled ? null : new LoopRunner(loop, settings.loop(), clock, closeTimeoutNs);
         polled = isPolled ? new PolledLoop(loop, clock, closeTimeoutNs) : null;
-        desk.connect(runner != null ? runner : polled(), completer);
+        pendingCalls.connect(runner != null ? runner : polled(), completer);
     }
 
     /** Starts a client whose loop has a thread of its own. It owns the transport from now on, and closes it. */
@@ -99,8 +99,8 @@ public final class Client implements AutoCloseable {
     }
 
     /** Where callers place calls. */
-    public PendingCalls desk() {
-        return desk;
+    public PendingCalls pendingCalls() {
+        return pendingCalls;
     }
 
     /**

@@ -19,7 +19,7 @@ public final class ClientLoop implements Loop {
     private static final long LIVELY_NS = 20_000_000;
 
     private final ClientTransport transport;
-    private final PendingCalls desk;
+    private final PendingCalls pendingCalls;
     private final NanoClock clock;
     private final OwnSession own;
     private final OwnMessages messages = new OwnMessages();
@@ -43,20 +43,24 @@ public final class ClientLoop implements Loop {
      * @throws IllegalArgumentException when the transport's frames are too short for the longest command
      */
     public ClientLoop(
-            ClientSettings settings, ClientTransport transport, PendingCalls desk, NanoClock clock, long session) {
+            ClientSettings settings,
+            ClientTransport transport,
+            PendingCalls pendingCalls,
+            NanoClock clock,
+            long session) {
         this.transport = transport;
-        this.desk = desk;
+        this.pendingCalls = pendingCalls;
         this.clock = clock;
         this.maxPayloadLength = settings.limits().maxCommandLength();
         this.framesPerTurn = settings.limits().framesPerTurn();
         Envelope envelope = new Envelope(new NodeIdentity(settings.clusterName(), settings.groupId(), 0), 0);
         NodeAddresses addresses = new NodeAddresses(settings.addresses());
-        own = new OwnSession(desk);
-        sender = new Sender(desk, own, envelope, session, settings.limits());
+        own = new OwnSession(pendingCalls);
+        sender = new Sender(pendingCalls, own, envelope, session, settings.limits());
         search = new LeaderSearch(addresses);
         connection = new NodeConnection(
                 transport, settings.times(), search, new Greeting(envelope, session, messages), sender);
-        incoming = new IncomingFrames(envelope, connection, addresses, sender, messages, own, desk);
+        incoming = new IncomingFrames(envelope, connection, addresses, sender, messages, own, pendingCalls);
         taker = sender::add;
         checkFrames();
         connection.start(clock.nanoTime());
@@ -69,11 +73,11 @@ public final class ClientLoop implements Loop {
 
     @Override
     public int turn() {
-        desk.interrupts().putAside();
+        pendingCalls.interrupts().putAside();
         try {
             return turnParts();
         } finally {
-            desk.interrupts().giveBack();
+            pendingCalls.interrupts().giveBack();
         }
     }
 
@@ -84,7 +88,7 @@ public final class ClientLoop implements Loop {
         messages.follow(own.id());
         work += connection.drive(nowNs);
         own.poll(nowNs, connection.version());
-        int calls = desk.take(nowNs, taker);
+        int calls = pendingCalls.take(nowNs, taker);
         turnedAtNs = nowNs;
         if (calls > 0) {
             wasCalled = true;
@@ -97,8 +101,8 @@ public final class ClientLoop implements Loop {
             work += sender.sendTo(sink, search.nodeId(), epoch, nowNs);
         }
         work += transport.flush();
-        work += desk.sweep(nowNs, connection.isAtLeader());
-        desk.flush(nowNs);
+        work += pendingCalls.sweep(nowNs, connection.isAtLeader());
+        pendingCalls.flush(nowNs);
         return work;
     }
 
@@ -110,12 +114,12 @@ public final class ClientLoop implements Loop {
 
     @Override
     public boolean isQuiet() {
-        return desk.isQuiet();
+        return pendingCalls.isQuiet();
     }
 
     @Override
     public boolean isLively() {
-        return calledWithin(LIVELY_NS) || !desk.isQuiet() || connection.isSearching();
+        return calledWithin(LIVELY_NS) || !pendingCalls.isQuiet() || connection.isSearching();
     }
 
     private boolean calledWithin(long ns) {
@@ -129,7 +133,7 @@ public final class ClientLoop implements Loop {
 
     @Override
     public void refuseCalls() {
-        desk.close();
+        pendingCalls.close();
     }
 
     @Override
@@ -138,9 +142,9 @@ public final class ClientLoop implements Loop {
         if (inGoodOrder) {
             ending.step("say goodbye", connection::close);
         }
-        desk.end(ending, clock.nanoTime());
+        pendingCalls.end(ending, clock.nanoTime());
         ending.step("close the transport", transport::close);
-        desk.interrupts().giveBack();
+        pendingCalls.interrupts().giveBack();
         ending.done();
     }
 

@@ -29,7 +29,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
     private final Sender sender;
     private final OwnMessages ownMessages;
     private final OwnSession session;
-    private final PendingCalls desk;
+    private final PendingCalls pendingCalls;
     private final OtherClusterNotice otherCluster;
     private long nowNs;
     private long dropped;
@@ -41,14 +41,14 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
             Sender sender,
             OwnMessages ownMessages,
             OwnSession session,
-            PendingCalls desk) {
+            PendingCalls pendingCalls) {
         this.envelope = envelope;
         this.connection = connection;
         this.addresses = addresses;
         this.sender = sender;
         this.ownMessages = ownMessages;
         this.session = session;
-        this.desk = desk;
+        this.pendingCalls = pendingCalls;
         this.otherCluster = new OtherClusterNotice(envelope);
     }
 
@@ -70,7 +70,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
         } else if (!isForUs()) {
             dropped++;
             if (otherCluster.isFound(received, frame, length) && connection.isFrom(received.sender())) {
-                desk.withoutLeader(Reason.OTHER_CLUSTER);
+                pendingCalls.withoutLeader(Reason.OTHER_CLUSTER);
                 connection.onGoodbye(nowNs);
             }
         } else if (!received.isWhole(Speaker.NODE) || !take(frame, length)) {
@@ -135,7 +135,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
         if (connection.isAtLeader()) {
             addresses.forgetFormer();
         }
-        desk.withoutLeader(Reason.NO_LEADER);
+        pendingCalls.withoutLeader(Reason.NO_LEADER);
         return true;
     }
 

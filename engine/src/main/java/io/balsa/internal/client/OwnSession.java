@@ -5,7 +5,7 @@ import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionEntryEncoder;
-import io.balsa.internal.client.Doubts.Doubt;
+import io.balsa.internal.client.UnknownOutcomes.Doubt;
 import io.balsa.internal.wire.SettledCommand;
 import io.balsa.spi.CommandNumber;
 import java.util.Objects;
@@ -136,7 +136,7 @@ public final class OwnSession {
 
     private @Nullable Doubt nextDoubt() {
         boolean isDue = id != 0 && nowNs - settleAtNs >= 0 && asked.size() < MOST_QUESTIONS && !calls.isClosed();
-        return isDue ? calls.doubts().next() : null;
+        return isDue ? calls.unknownOutcomes().next() : null;
     }
 
     private void open() {
@@ -158,7 +158,7 @@ public final class OwnSession {
         boolean isAsked = ask(doubt.number(), settling);
         if (!isAsked) {
             asked.remove(doubt.number());
-            calls.doubts().putBack(doubt);
+            calls.unknownOutcomes().putBack(doubt);
         }
         return isAsked;
     }
@@ -170,7 +170,7 @@ public final class OwnSession {
 
     private void askLater(long number) {
         settleAtNs = nowNs + PAUSE_NS;
-        calls.doubts().again(Objects.requireNonNull(asked.remove(number)));
+        calls.unknownOutcomes().again(Objects.requireNonNull(asked.remove(number)));
     }
 
     private void encode(SessionChange change, long number) {

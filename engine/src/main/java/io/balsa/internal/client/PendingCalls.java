@@ -35,7 +35,7 @@ public final class PendingCalls {
     private final CallEvents events;
     private final Interrupts interrupts = new Interrupts();
     private final OpenNumbers numbers = new OpenNumbers();
-    private final Doubts doubts = new Doubts();
+    private final UnknownOutcomes unknownOutcomes = new UnknownOutcomes();
 
     /** A handler can read its own result and nothing beyond. */
     private final UnsafeBuffer result = BoundedBuffer.make();
@@ -66,7 +66,7 @@ public final class PendingCalls {
         firstGeneration = chance;
         queue = new CallQueue(limits, clock);
         completions = new Completions(queue);
-        forms = new CallForms(queue, limits, clock, doubts, events);
+        forms = new CallForms(queue, limits, clock, unknownOutcomes, events);
     }
 
     /** Longest batch with these limits. It is no longer than the longest command, so it fits wherever that does. */
@@ -264,8 +264,9 @@ public final class PendingCalls {
         release(request, request.unanswered(), !isUnknown);
         while (request.unanswered() > 0) {
             events.onRefused(reason);
-            Doubts.Doubt doubt =
-                    isUnknown && request.number != 0 ? doubts.begin(request.number + request.answered()) : null;
+            UnknownOutcomes.Doubt doubt = isUnknown && request.number != 0
+                    ? unknownOutcomes.begin(request.number + request.answered())
+                    : null;
             long correlationId = request.nextCorrelationId();
             Object caller = request.takeCaller();
             if (caller instanceof Waiter waiter) {
@@ -371,7 +372,7 @@ public final class PendingCalls {
     public void end(ClosingSteps ending, long nowNs) {
         queue.close();
         ending.step("end the calls in flight", () -> giveUpAll(true));
-        ending.step("end the open questions", doubts::end);
+        ending.step("end the open questions", unknownOutcomes::end);
         ending.step("refuse the queued calls", this::refuseQueued);
         ending.step("wake the callers", () -> completions.flush(nowNs));
     }
@@ -426,8 +427,8 @@ public final class PendingCalls {
     }
 
     /** Commands with an unknown outcome. */
-    public Doubts doubts() {
-        return doubts;
+    public UnknownOutcomes unknownOutcomes() {
+        return unknownOutcomes;
     }
 
     /** Of the thread that turns the loop, and runs the callers' handlers. */

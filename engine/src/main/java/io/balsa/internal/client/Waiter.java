@@ -33,10 +33,10 @@ final class Waiter {
     private boolean isNotAppended;
 
     /** By which the caller can ask later what became of its command. */
-    private Doubts.@Nullable Doubt doubt;
+    private UnknownOutcomes.@Nullable Doubt doubt;
 
     /** By which a thread that gave up can ask later. */
-    private Doubts.@Nullable Doubt late;
+    private UnknownOutcomes.@Nullable Doubt late;
 
     /** @param future null when the present thread will {@link #await} the outcome */
     Waiter(@Nullable CompletableFuture<Outcome> future) {
@@ -58,7 +58,7 @@ final class Waiter {
         reason = why;
     }
 
-    void setUnknown(Reason why, Doubts.@Nullable Doubt asked) {
+    void setUnknown(Reason why, UnknownOutcomes.@Nullable Doubt asked) {
         reason = why;
         doubt = asked;
     }
@@ -79,11 +79,11 @@ final class Waiter {
     }
 
     /** Blocks until the outcome is known, that time has come, or the thread is interrupted. */
-    Outcome await(NanoClock clock, long untilNs, Doubts doubts) {
+    Outcome await(NanoClock clock, long untilNs, UnknownOutcomes unknownOutcomes) {
         while (state.get() != DONE) {
             long leftNs = untilNs - clock.nanoTime();
             if (leftNs <= 0 || Thread.currentThread().isInterrupted()) {
-                Doubts.Doubt later = doubts.late();
+                UnknownOutcomes.Doubt later = unknownOutcomes.late();
                 late = later;
                 if (state.compareAndSet(WAITING, ABANDONED)) {
                     return later.tell(Reason.DEADLINE);

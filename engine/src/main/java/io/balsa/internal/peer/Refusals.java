@@ -15,12 +15,12 @@ public final class Refusals {
     private final Int2ObjectHashMap<EnumSet<Refusal>> told = new Int2ObjectHashMap<>();
     private final EnumSet<Refusal> toldHere = EnumSet.noneOf(Refusal.class);
     private final RaftListener listener;
-    private final Presence presence;
+    private final FailureDetector failureDetector;
     private final Introductions introductions;
 
-    public Refusals(RaftListener listener, Presence presence, Introductions introductions) {
+    public Refusals(RaftListener listener, FailureDetector failureDetector, Introductions introductions) {
         this.listener = listener;
-        this.presence = presence;
+        this.failureDetector = failureDetector;
         this.introductions = introductions;
     }
 
@@ -31,7 +31,7 @@ public final class Refusals {
             introductions.introduceAgain(sender);
         }
         // While the newest life of a member answers, what comes from an earlier one was on its way.
-        if (why != Refusal.OLDER_DATA || !presence.answers(sender)) {
+        if (why != Refusal.OLDER_DATA || !failureDetector.answers(sender)) {
             tell(sender, why);
         }
     }

@@ -1,8 +1,12 @@
 package io.balsa.internal.platform;
 
 import io.balsa.config.BalsaConfig;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import org.agrona.UnsafeApi;
 
-/** Whether this JVM may take the memory outside of the heap that a node needs from its start on. */
+/** Checks that the JVM has the off-heap memory that a node needs, and allocates it. */
 public final class DirectMemory {
     /** For the buffers of journal and transport. */
     private static final long REST_BYTES = 4 << 20;
@@ -47,5 +51,23 @@ public final class DirectMemory {
 
     private static long mib(long bytes) {
         return bytes + (1 << MIB_BITS) - 1 >> MIB_BITS;
+    }
+
+    /**
+     * Unlike {@link ByteBuffer#allocateDirect} this writes no zeros, so the system need not find every page at once. For the log's tail that
+     * would take longer than most of a node's start.
+     *
+     * @return a buffer that is freed when nobody can reach it; what it holds is not defined
+     * @throws OutOfMemoryError when the system has not so much
+     */
+    @SuppressWarnings("restricted") // native access is granted in jvm.args
+    public static ByteBuffer allocateUntouched(int bytes) {
+        if (!DirectMemory.class.getModule().isNativeAccessEnabled()) {
+            return ByteBuffer.allocateDirect(bytes);
+        }
+        long address = UnsafeApi.allocateMemory(bytes);
+        return MemorySegment.ofAddress(address)
+                .reinterpret(bytes, Arena.ofAuto(), memory -> UnsafeApi.freeMemory(address))
+                .asByteBuffer();
     }
 }

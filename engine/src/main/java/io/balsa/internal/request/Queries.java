@@ -275,7 +275,7 @@ public final class Queries {
 
     private void answer(long position) {
         Requester from = requesterAt(position);
-        // The desk knows of its own calls whether they are over.
+        // PendingCalls knows whether a local call is over.
         boolean isTooLate = from.kind != Requester.LOCAL && isOver(position);
         if (isTooLate) {
             answers.notAppended(from, Reason.DEADLINE);

@@ -6,8 +6,8 @@ import io.balsa.api.Refusal;
 import io.balsa.api.RoleName;
 import io.balsa.core.Raft;
 import io.balsa.core.RaftObserver;
+import io.balsa.internal.peer.FailureDetector;
 import io.balsa.internal.peer.Introductions;
-import io.balsa.internal.peer.Presence;
 import io.balsa.internal.peer.Refusals;
 import io.balsa.internal.request.PendingEntries;
 import io.balsa.internal.request.ReadGrants;
@@ -23,7 +23,7 @@ final class CoreEvents implements RaftObserver, Admission.Events {
     private final LoopCounters counters;
     private final RaftListener listener;
     private final Introductions introductions;
-    private final Presence presence;
+    private final FailureDetector failureDetector;
     private final Refusals refusals;
     private @Nullable Admission admission;
     private @Nullable PendingEntries pending;
@@ -33,12 +33,16 @@ final class CoreEvents implements RaftObserver, Admission.Events {
     private LongConsumer truncation = index -> {};
     private long removedAt;
 
-    CoreEvents(LoopCounters counters, RaftListener listener, Introductions introductions, Presence presence) {
+    CoreEvents(
+            LoopCounters counters,
+            RaftListener listener,
+            Introductions introductions,
+            FailureDetector failureDetector) {
         this.counters = counters;
         this.listener = listener;
         this.introductions = introductions;
-        this.presence = presence;
-        this.refusals = new Refusals(listener, presence, introductions);
+        this.failureDetector = failureDetector;
+        this.refusals = new Refusals(listener, failureDetector, introductions);
     }
 
     /** The core reports its configuration while it is made, before these can be. */
@@ -75,7 +79,7 @@ final class CoreEvents implements RaftObserver, Admission.Events {
 
     @Override
     public void onMembership(Membership present) {
-        presence.onMembership(present);
+        failureDetector.onMembership(present);
         listener.onMembership(present);
     }
 
@@ -129,7 +133,7 @@ final class CoreEvents implements RaftObserver, Admission.Events {
 
     @Override
     public void onHeard(int nodeId) {
-        presence.onHeard(nodeId);
+        failureDetector.onHeard(nodeId);
     }
 
     @Override

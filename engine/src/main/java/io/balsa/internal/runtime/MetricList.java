@@ -80,7 +80,7 @@ final class MetricList {
                 "bytes",
                 "Calls that the loop has not taken yet.",
                 NO_TAGS,
-                loop.desk().waitingBytes());
+                loop.pendingCalls().waitingBytes());
         gauge("balsa.clients", "", "Remote clients linked.", Counter.CLIENTS);
     }
 

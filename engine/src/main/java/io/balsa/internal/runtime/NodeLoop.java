@@ -19,9 +19,9 @@ import io.balsa.internal.eventloop.LoopClock;
 import io.balsa.internal.eventloop.StatusBoard;
 import io.balsa.internal.membership.NameSource;
 import io.balsa.internal.peer.CatchUp;
+import io.balsa.internal.peer.FailureDetector;
 import io.balsa.internal.peer.Introductions;
 import io.balsa.internal.peer.Links;
-import io.balsa.internal.peer.Presence;
 import io.balsa.internal.request.Answers;
 import io.balsa.internal.request.CallIntake;
 import io.balsa.internal.request.Clients;
@@ -68,10 +68,10 @@ public final class NodeLoop implements Loop, JournalEvents {
     private final LoopCounters counters = new LoopCounters();
     private final LoopContext context;
     private final Introductions introductions = new Introductions();
-    private final Presence presence;
+    private final FailureDetector failureDetector;
     private final CatchUp catchUp;
     private final PendingEntries pending = new PendingEntries();
-    private final PendingCalls desk;
+    private final PendingCalls pendingCalls;
     private final OwnSession session;
     final Clients clients;
     private final Answers answers;
@@ -117,9 +117,10 @@ public final class NodeLoop implements Loop, JournalEvents {
         SnapshotSetup keeping = setup.snapshots();
         SnapshotHead restored = keeping == null ? null : keeping.restored();
 
-        presence = new Presence(setup.listener(), introductions, setup.raft().electionTimeoutNs());
+        failureDetector = new FailureDetector(
+                setup.listener(), introductions, setup.raft().electionTimeoutNs());
         catchUp = new CatchUp(setup.listener());
-        CoreEvents events = new CoreEvents(counters, setup.listener(), introductions, presence);
+        CoreEvents events = new CoreEvents(counters, setup.listener(), introductions, failureDetector);
         long process = sources.random().getAsLong();
         NameSource names = new NameSource(process);
         raft = new Raft(new Setup(
@@ -137,12 +138,12 @@ public final class NodeLoop implements Loop, JournalEvents {
                 raft, transport, new Links(raft.envelope(), transport), limits, setup.raft(), clock, counters);
         admission = new Admission(raft.envelope(), counters, events);
 
-        desk = new PendingCalls(
+        pendingCalls = new PendingCalls(
                 limits, sources.monotonic(), (int) sources.random().getAsLong(), counters.ofCalls());
-        session = new OwnSession(desk);
-        Sender sender = new Sender(desk, session, raft.envelope(), process, limits);
+        session = new OwnSession(pendingCalls);
+        Sender sender = new Sender(pendingCalls, session, raft.envelope(), process, limits);
         resignation = new Resignation(context);
-        departure = new Departure(context, events, desk);
+        departure = new Departure(context, events, pendingCalls);
 
         clients = new Clients(context);
         answers = new Answers(context, sender, clients);
@@ -150,14 +151,14 @@ public final class NodeLoop implements Loop, JournalEvents {
         clocks = new ClockMonitor(context, setup.listener());
         cluster = new ClusterRequests(context, answers, admission.versions(), clocks);
         GuardedStateMachine machine =
-                new GuardedStateMachine(service, limits.maxResultLength(), counters, desk.interrupts());
+                new GuardedStateMachine(service, limits.maxResultLength(), counters, pendingCalls.interrupts());
         queries = new Queries(context, machine, new ResultBuffer(limits.maxResultLength()), answers);
         grants = new ReadGrants(context);
         probes = new ProbeAnswers(context, queries, answers);
         proposals = new Proposals(
                 context, service, pending, answers, queries, cluster, probes, admission.versions(), stages);
-        forwards = new Forwards(context, desk, sender, session, proposals, pending);
-        intake = new CallIntake(desk, sender, queries);
+        forwards = new Forwards(context, pendingCalls, sender, session, proposals, pending);
+        intake = new CallIntake(pendingCalls, sender, queries);
 
         applier = new Applier(context, journal, machine, pending, answers, restored);
         messages = new SessionMessages(context, service, session, applier::appliedIndex);
@@ -180,7 +181,7 @@ public final class NodeLoop implements Loop, JournalEvents {
      */
     @Override
     public int turn() {
-        desk.interrupts().putAside();
+        pendingCalls.interrupts().putAside();
         try {
             long nowNs = clock.turn();
             work = 0;
@@ -193,7 +194,7 @@ public final class NodeLoop implements Loop, JournalEvents {
             reply(nowNs);
             return work + upkeep;
         } finally {
-            desk.interrupts().giveBack();
+            pendingCalls.interrupts().giveBack();
         }
     }
 
@@ -263,13 +264,13 @@ public final class NodeLoop implements Loop, JournalEvents {
     private void reply(long nowNs) {
         resignation.poll();
         if (resignation.refusesCalls()) {
-            desk.close();
+            pendingCalls.close();
         }
-        upkeep += desk.sweep(nowNs, raft.leaderId() != 0);
+        upkeep += pendingCalls.sweep(nowNs, raft.leaderId() != 0);
         clients.sayWelcome();
         answers.flush();
         messages.flush();
-        desk.flush(nowNs);
+        pendingCalls.flush(nowNs);
         stages.afterAnswering(applier.appliedIndex());
         upkeep += transport.flush();
         endTurn(nowNs);
@@ -295,8 +296,8 @@ public final class NodeLoop implements Loop, JournalEvents {
     }
 
     /** Where callers place calls. */
-    public PendingCalls desk() {
-        return desk;
+    public PendingCalls pendingCalls() {
+        return pendingCalls;
     }
 
     /** Sets the receiver of the state machine's messages to the session of this process. Before the first turn. */
@@ -308,14 +309,14 @@ public final class NodeLoop implements Loop, JournalEvents {
     @Override
     public void refuseCalls() {
         if (!resignation.isLeading()) {
-            desk.close();
+            pendingCalls.close();
         }
     }
 
     /** Sets what wakes a sleeping loop when a background task has ended. Before the first turn. */
     void onTaskDone(Runnable wake) {
         if (snapshots != null) {
-            snapshots.errands().onResult(wake);
+            snapshots.tasks().onResult(wake);
         }
     }
 
@@ -370,7 +371,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         return raft.membership().all().stream()
                 .map(member -> member.id() == self
                         ? new MemberStatus(self, true, 0, raft.knownCommitIndex() - applier.appliedIndex())
-                        : presence.status(
+                        : failureDetector.status(
                                 member.id(),
                                 raft.lagOf(member.id()),
                                 raft.members().replication().roundTripNs(member.id())))
@@ -380,7 +381,7 @@ public final class NodeLoop implements Loop, JournalEvents {
     /** Whether no call, request or leadership transfer is in flight. */
     @Override
     public boolean isQuiet() {
-        return desk.isQuiet() && pending.size() == 0 && cluster.isQuiet() && resignation.isOver();
+        return pendingCalls.isQuiet() && pending.size() == 0 && cluster.isQuiet() && resignation.isOver();
     }
 
     @Override
@@ -406,7 +407,7 @@ public final class NodeLoop implements Loop, JournalEvents {
             ClosingSteps ending = new ClosingSteps();
             // The later steps may take long, and a caller of status() would wait for them.
             ending.step("tell the last status of a turn", statusBoard::end);
-            desk.end(ending, clock.nowNs());
+            pendingCalls.end(ending, clock.nowNs());
             if (inGoodOrder) {
                 ending.step("tell the clients", this::notifyRequesters);
             }
@@ -415,7 +416,7 @@ public final class NodeLoop implements Loop, JournalEvents {
             ending.step("tell the last status", statusBoard::publish);
             ending.done();
         } finally {
-            desk.interrupts().giveBack();
+            pendingCalls.interrupts().giveBack();
         }
     }
 
@@ -452,22 +453,22 @@ public final class NodeLoop implements Loop, JournalEvents {
     /** Checks the clocks, whether members answer, and whether the state machine keeps up. */
     private void watchCluster(long nowNs) {
         clocks.poll(applier.clusterTimeMs());
-        presence.look(raft.envelope().nodeId(), nowNs);
-        if (presence.hasChanged()) {
-            raft.members().onSilence(presence::isSilent);
+        failureDetector.look(raft.envelope().nodeId(), nowNs);
+        if (failureDetector.hasChanged()) {
+            raft.members().onSilence(failureDetector::isSilent);
         }
         catchUp.look(applier.appliedIndex(), raft.knownCommitIndex(), nowNs);
     }
 
     /** Refuses callers while too many commands are held, or too many reads wait. */
     private void applyBackPressure() {
-        boolean isFull = desk.heldBytes() > limits.backlogs().maxHeldBytes();
-        desk.congested(CallForms.SUBMIT, isFull);
-        desk.congested(CallForms.PLAIN, isFull);
-        desk.congested(CallForms.QUERY, queries.isFull());
-        desk.congested(CallForms.READ, queries.isFull());
-        counters.set(Counter.PENDING_CALLS, desk.openCount());
-        counters.set(Counter.HELD_BYTES, desk.heldBytes());
+        boolean isFull = pendingCalls.heldBytes() > limits.backlogs().maxHeldBytes();
+        pendingCalls.congested(CallForms.SUBMIT, isFull);
+        pendingCalls.congested(CallForms.PLAIN, isFull);
+        pendingCalls.congested(CallForms.QUERY, queries.isFull());
+        pendingCalls.congested(CallForms.READ, queries.isFull());
+        counters.set(Counter.PENDING_CALLS, pendingCalls.openCount());
+        counters.set(Counter.HELD_BYTES, pendingCalls.heldBytes());
         counters.set(Counter.PENDING_READS, queries.waiting());
     }
 }

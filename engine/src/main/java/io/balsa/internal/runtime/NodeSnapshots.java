@@ -4,7 +4,7 @@ import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
 import io.balsa.core.Raft;
-import io.balsa.internal.eventloop.Errands;
+import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.snapshot.SnapshotFetch;
 import io.balsa.internal.snapshot.SnapshotOffers;
@@ -34,7 +34,7 @@ final class NodeSnapshots implements SnapshotFetch.Target {
     private final SnapshotStore store;
     private final Applier applier;
     private final LongSupplier ids;
-    private final Errands errands;
+    private final BackgroundTasks tasks;
     private final SnapshotTaker taker;
     private final SnapshotSource source;
     private final SnapshotOffers offers;
@@ -49,24 +49,24 @@ final class NodeSnapshots implements SnapshotFetch.Target {
         this.ids = ids;
         store = setup.store();
         long heartbeatNs = context.raftConfig().heartbeatIntervalNs();
-        errands = new Errands(setup.elsewhere());
-        UsableSnapshots usable = new UsableSnapshots(store, errands);
-        taker = new SnapshotTaker(store, service, errands, setup.config(), usable);
+        tasks = new BackgroundTasks(setup.elsewhere());
+        UsableSnapshots usable = new UsableSnapshots(store, tasks);
+        taker = new SnapshotTaker(store, service, tasks, setup.config(), usable);
         source = new SnapshotSource(
-                store, errands, context.links(), usable, setup.config().transferRate(), taker::want);
-        offers = new SnapshotOffers(store, errands, context.links(), source, usable, heartbeatNs, setup.config());
+                store, tasks, context.links(), usable, setup.config().transferRate(), taker::want);
+        offers = new SnapshotOffers(store, tasks, context.links(), source, usable, heartbeatNs, setup.config());
         fetch = new SnapshotFetch(
                 store,
                 service,
-                errands,
+                tasks,
                 context.links(),
                 this,
                 heartbeatNs,
                 PATIENCE * context.raftConfig().electionTimeoutNs());
     }
 
-    Errands errands() {
-        return errands;
+    BackgroundTasks tasks() {
+        return tasks;
     }
 
     /** The next turn takes a snapshot. */
@@ -83,7 +83,7 @@ final class NodeSnapshots implements SnapshotFetch.Target {
     /** After a turn's commands were applied. @return how much there was to do */
     int poll() {
         long nowNs = context.clock().nowNs();
-        int work = errands.poll();
+        int work = tasks.poll();
         taker.onApplied(applier.takeAppliedBytes());
         if (context.raft().isTermDurable()) {
             // A snapshot may be durable before the log that it reflects, but never before the term of its last entry

@@ -49,13 +49,13 @@ public final class NodeThreads {
         this.closeTimeoutNs = setup.limits().closeTimeoutNs();
         this.listener = listener;
         this.loop = new NodeLoop(setup);
-        this.calls = loop.desk().forms();
+        this.calls = loop.pendingCalls().forms();
         this.runner = new LoopRunner(loop, config, clock, closeTimeoutNs);
         this.completer = new Completer(
-                loop.desk().completions(),
+                loop.pendingCalls().completions(),
                 Thread::startVirtualThread,
                 setup.limits().backlogs().maxCompleterThreads());
-        loop.desk().connect(runner, completer);
+        loop.pendingCalls().connect(runner, completer);
         setup.journal().onProgress(runner::wake);
         loop.onTaskDone(runner::wake);
         FlightEvents events = new FlightEvents(nodeId);
@@ -63,7 +63,7 @@ public final class NodeThreads {
             loop.stages.syncs().record(tookNs);
             events.sync(tookNs);
         });
-        listener.onOutOfMemory(loop.desk().completions()::ranOutOfMemory);
+        listener.onOutOfMemory(loop.pendingCalls().completions()::ranOutOfMemory);
         this.loopThread = LoopRunner.thread(config).name("balsa-loop-" + nodeId).unstarted(this::runLoop);
         this.completerThread =
                 Thread.ofVirtual().name("balsa-completer-" + nodeId).unstarted(completer);
@@ -71,7 +71,8 @@ public final class NodeThreads {
 
     /** Who hears the messages of the state machine to the session of this node. Before the start. */
     public void deliverTo(MessageListener heard, int queueBytes) {
-        MessageThread thread = new MessageThread(heard, queueBytes, loop.desk().completions()::ranOutOfMemory);
+        MessageThread thread =
+                new MessageThread(heard, queueBytes, loop.pendingCalls().completions()::ranOutOfMemory);
         loop.deliverTo(thread);
         messages = thread;
     }
@@ -152,7 +153,7 @@ public final class NodeThreads {
             return;
         }
         if (!Interrupts.await(stopped, STEPS_OF_CLOSE * closeTimeoutNs)) {
-            loop.desk().close();
+            loop.pendingCalls().close();
             LOG.log(
                     System.Logger.Level.WARNING,
                     "{0} does not stop: its loop is held up, perhaps by the state machine or an outcome handler",

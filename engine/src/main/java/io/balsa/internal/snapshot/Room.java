@@ -1,7 +1,7 @@
 package io.balsa.internal.snapshot;
 
 import io.balsa.config.SnapshotConfig;
-import io.balsa.internal.eventloop.Errands;
+import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.spi.SnapshotStore;
 
 /** Knows whether the disk gets short of room. It is asked elsewhere, and only while the log grows, so that an idle node sleeps. Loop thread. */
@@ -10,7 +10,7 @@ final class Room {
     private static final long EACH_NS = 1_000_000_000L;
 
     private final SnapshotStore store;
-    private final Errands errands;
+    private final BackgroundTasks tasks;
     private final SnapshotConfig config;
     private long freeBytes = Long.MAX_VALUE;
     private boolean isAsking;
@@ -18,9 +18,9 @@ final class Room {
     private long askedAtBytes;
     private long askedAtNs;
 
-    Room(SnapshotStore store, Errands errands, SnapshotConfig config) {
+    Room(SnapshotStore store, BackgroundTasks tasks, SnapshotConfig config) {
         this.store = store;
-        this.errands = errands;
+        this.tasks = tasks;
         this.config = config;
     }
 
@@ -30,7 +30,7 @@ final class Room {
             isAsking = true;
             askedAtBytes = logBytes;
             askedAtNs = nowNs;
-            errands.send(store::freeBytes, this::know, this::failed);
+            tasks.submit(store::freeBytes, this::know, this::failed);
         }
         return !isAsking && config.isShort(freeBytes, snapshotBytes);
     }

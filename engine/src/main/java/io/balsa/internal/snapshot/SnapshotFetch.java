@@ -3,7 +3,7 @@ package io.balsa.internal.snapshot;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestEncoder;
-import io.balsa.internal.eventloop.Errands;
+import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.platform.ProcessErrors;
@@ -42,7 +42,7 @@ public final class SnapshotFetch {
     private final byte[] piece = new byte[SnapshotSource.PIECE_BYTES];
     private final SnapshotStore store;
     private final Service service;
-    private final Errands errands;
+    private final BackgroundTasks tasks;
     private final Links links;
     private final Target target;
     private final long retryNs;
@@ -91,14 +91,14 @@ public final class SnapshotFetch {
     public SnapshotFetch(
             SnapshotStore store,
             Service service,
-            Errands errands,
+            BackgroundTasks tasks,
             Links links,
             Target target,
             long retryNs,
             long patienceNs) {
         this.store = store;
         this.service = service;
-        this.errands = errands;
+        this.tasks = tasks;
         this.links = links;
         this.target = target;
         this.retryNs = retryNs;
@@ -134,7 +134,7 @@ public final class SnapshotFetch {
         offer.getConfiguration(configuration, 0, configuration.length);
         state = State.BUSY;
         heardAtNs = nowNs;
-        errands.send(
+        tasks.submit(
                 () -> new Fetched(head, length, leader, store.receive(head, length)),
                 begun -> {
                     fetched = begun;
@@ -182,7 +182,7 @@ public final class SnapshotFetch {
     private void keep(Fetched present) {
         state = State.BUSY;
         int count = filled;
-        errands.send(
+        tasks.submit(
                 () -> {
                     present.file().write(piece, 0, count);
                     return present;
@@ -207,7 +207,7 @@ public final class SnapshotFetch {
     }
 
     private void restoreBeside(Fetched present) {
-        errands.send(
+        tasks.submit(
                 () -> {
                     present.file().finish();
                     return SnapshotRestore.restore(store, present.head(), service);
@@ -224,7 +224,7 @@ public final class SnapshotFetch {
     private void putAside(SnapshotHead head) {
         unrestored = null;
         state = State.BUSY;
-        errands.send(
+        tasks.submit(
                 () -> {
                     if (store.list().stream().anyMatch(head::isSame)) {
                         store.reject(head);
@@ -248,7 +248,7 @@ public final class SnapshotFetch {
     }
 
     private void verify(Fetched present) {
-        errands.send(
+        tasks.submit(
                 () -> {
                     present.file().finish();
                     return present;
@@ -266,7 +266,7 @@ public final class SnapshotFetch {
         }
         state = State.BUSY;
         service.discardState();
-        errands.send(() -> SnapshotRestore.restore(store, head, service), restored -> install(present, restored), e -> {
+        tasks.submit(() -> SnapshotRestore.restore(store, head, service), restored -> install(present, restored), e -> {
             ProcessErrors.rethrow(e);
             throw new IllegalStateException(
                     "the state machine discarded its state and could not read the snapshot at index " + head.index()
@@ -325,7 +325,7 @@ public final class SnapshotFetch {
         filled = 0;
         state = State.IDLE;
         if (present != null) {
-            Warnings.closeOrWarn(LOG, errands, present.file());
+            Warnings.closeOrWarn(LOG, tasks, present.file());
         }
     }
 }

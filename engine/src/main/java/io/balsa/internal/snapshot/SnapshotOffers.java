@@ -4,7 +4,7 @@ import io.balsa.api.Member;
 import io.balsa.codec.SnapshotOfferEncoder;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.core.Raft;
-import io.balsa.internal.eventloop.Errands;
+import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;
@@ -32,7 +32,7 @@ public final class SnapshotOffers {
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(512);
     private final SnapshotOfferEncoder offer = new SnapshotOfferEncoder();
     private final SnapshotStore store;
-    private final Errands errands;
+    private final BackgroundTasks tasks;
     private final Links links;
     private final SnapshotSource source;
     private final UsableSnapshots usable;
@@ -47,14 +47,14 @@ public final class SnapshotOffers {
 
     public SnapshotOffers(
             SnapshotStore store,
-            Errands errands,
+            BackgroundTasks tasks,
             Links links,
             SnapshotSource source,
             UsableSnapshots usable,
             long intervalNs,
             SnapshotConfig config) {
         this.store = store;
-        this.errands = errands;
+        this.tasks = tasks;
         this.links = links;
         this.source = source;
         this.usable = usable;
@@ -123,7 +123,7 @@ public final class SnapshotOffers {
             return;
         }
         isMeasuring = true;
-        errands.send(
+        tasks.submit(
                 () -> lengthOf(head),
                 length -> {
                     isMeasuring = false;

@@ -2,7 +2,7 @@ package io.balsa.internal.snapshot;
 
 import io.balsa.codec.SnapshotChunkEncoder;
 import io.balsa.codec.SnapshotRequestDecoder;
-import io.balsa.internal.eventloop.Errands;
+import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;
@@ -32,7 +32,7 @@ public final class SnapshotSource {
     private final SnapshotChunkEncoder chunk = new SnapshotChunkEncoder();
     private final Int2ObjectHashMap<Piece> pieces = new Int2ObjectHashMap<>();
     private final SnapshotStore store;
-    private final Errands errands;
+    private final BackgroundTasks tasks;
     private final Links links;
     private final UsableSnapshots usable;
     private final long bytesPerSecond;
@@ -78,13 +78,13 @@ public final class SnapshotSource {
     /** @param onDamaged a snapshot turned out to be damaged and is gone */
     public SnapshotSource(
             SnapshotStore store,
-            Errands errands,
+            BackgroundTasks tasks,
             Links links,
             UsableSnapshots usable,
             long bytesPerSecond,
             Runnable onDamaged) {
         this.store = store;
-        this.errands = errands;
+        this.tasks = tasks;
         this.links = links;
         this.usable = usable;
         this.bytesPerSecond = bytesPerSecond;
@@ -127,7 +127,7 @@ public final class SnapshotSource {
         SnapshotHead head = piece.head;
         if (hadAll(piece) && head != null && request.snapshotId() == piece.id && request.position() == 0) {
             piece.isLast = false;
-            errands.send(
+            tasks.submit(
                     () -> check(head),
                     isWell -> {
                         if (!isWell) {
@@ -169,7 +169,7 @@ public final class SnapshotSource {
             return;
         }
         piece.isReading = true;
-        errands.send(() -> readHere(piece, head, position, count), length -> answer(piece, id, position, length), e -> {
+        tasks.submit(() -> readHere(piece, head, position, count), length -> answer(piece, id, position, length), e -> {
             failed(piece, head, e);
             answer(piece, id, position, 0);
         });
@@ -262,7 +262,7 @@ public final class SnapshotSource {
         boolean isOver = !piece.isReading && nowNs - piece.gotOnAtNs >= IDLE_NS;
         SnapshotStore.Sending file = piece.file;
         if (isOver && file != null) {
-            Warnings.closeOrWarn(LOG, errands, file);
+            Warnings.closeOrWarn(LOG, tasks, file);
         }
         return isOver;
     }

@@ -1,7 +1,7 @@
 package io.balsa.internal.snapshot;
 
 import io.balsa.config.SnapshotConfig;
-import io.balsa.internal.eventloop.Errands;
+import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.platform.ProcessErrors;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.metrics.FlightEvents;
@@ -24,7 +24,7 @@ public final class SnapshotTaker {
 
     private final SnapshotStore store;
     private final Service service;
-    private final Errands errands;
+    private final BackgroundTasks tasks;
     private final SnapshotConfig config;
     private final Room room;
     private final UsableSnapshots usable;
@@ -44,13 +44,17 @@ public final class SnapshotTaker {
     private record Written(SnapshotHead head, long bytes) {}
 
     public SnapshotTaker(
-            SnapshotStore store, Service service, Errands errands, SnapshotConfig config, UsableSnapshots usable) {
+            SnapshotStore store,
+            Service service,
+            BackgroundTasks tasks,
+            SnapshotConfig config,
+            UsableSnapshots usable) {
         this.store = store;
         this.service = service;
-        this.errands = errands;
+        this.tasks = tasks;
         this.config = config;
         this.usable = usable;
-        this.room = new Room(store, errands, config);
+        this.room = new Room(store, tasks, config);
     }
 
     /** So many bytes of log were applied. */
@@ -117,7 +121,7 @@ public final class SnapshotTaker {
         if (state.isWrittenByLoop()) {
             writeHere(head, state, nowNs);
         } else {
-            errands.send(() -> write(head, state), this::written, e -> failed(e, nowNs));
+            tasks.submit(() -> write(head, state), this::written, e -> failed(e, nowNs));
         }
     }
 

@@ -1,6 +1,6 @@
 package io.balsa.internal.snapshot;
 
-import io.balsa.internal.eventloop.Errands;
+import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
@@ -23,7 +23,7 @@ public final class UsableSnapshots {
     private static final long REPLACE_INTERVAL_NS = 10_000_000_000L;
 
     private final SnapshotStore store;
-    private final Errands errands;
+    private final BackgroundTasks tasks;
     /** These stay in the store, because the cause may pass: too many open files, for instance. */
     private volatile List<SnapshotHead> unreadable = List.of();
 
@@ -33,9 +33,9 @@ public final class UsableSnapshots {
     private long probedAtNs;
     private long replacedAtNs;
 
-    public UsableSnapshots(SnapshotStore store, Errands errands) {
+    public UsableSnapshots(SnapshotStore store, BackgroundTasks tasks) {
         this.store = store;
-        this.errands = errands;
+        this.tasks = tasks;
     }
 
     /** Once a turn. @return whether a snapshot is to be taken in the place of a lost one */
@@ -62,7 +62,7 @@ public final class UsableSnapshots {
             return;
         }
         isProbing = true;
-        errands.send(
+        tasks.submit(
                 () -> {
                     probe();
                     return store;

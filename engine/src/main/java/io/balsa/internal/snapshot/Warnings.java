@@ -1,6 +1,6 @@
 package io.balsa.internal.snapshot;
 
-import io.balsa.internal.eventloop.Errands;
+import io.balsa.internal.eventloop.BackgroundTasks;
 import java.io.Closeable;
 
 /** Logs failures of snapshot work from a thread of its own: a logger may wait for a disk, and the loop must not. Any thread. */
@@ -12,8 +12,8 @@ final class Warnings {
     }
 
     /** Closes a file off the loop, and warns when that fails. */
-    static void closeOrWarn(System.Logger log, Errands errands, Closeable file) {
-        errands.send(
+    static void closeOrWarn(System.Logger log, BackgroundTasks tasks, Closeable file) {
+        tasks.submit(
                 () -> {
                     file.close();
                     return file;

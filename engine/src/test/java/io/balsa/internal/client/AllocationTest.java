@@ -105,7 +105,7 @@ class AllocationTest {
 
     private final Count count = new Count();
     private final UnsafeBuffer command = new UnsafeBuffer(new byte[256]);
-    private final PendingCalls desk;
+    private final PendingCalls pendingCalls;
     private final ClientLoop loop;
 
     AllocationTest() {
@@ -114,13 +114,13 @@ class AllocationTest {
         // A keep-alive beyond the test: the frames of this fake node cost memory.
         var times = new ClientSettings.Times(1L << 60, 1L << 60, 1L << 61);
         var settings = new ClientSettings(NodeFrames.CLUSTER, 0, List.of("n1:1"), limits, loopConfig, times);
-        desk = new PendingCalls(limits, System::nanoTime, 1, CallEvents.logged());
-        loop = new ClientLoop(settings, new Echo(), desk, System::nanoTime, 1);
+        pendingCalls = new PendingCalls(limits, System::nanoTime, 1, CallEvents.logged());
+        loop = new ClientLoop(settings, new Echo(), pendingCalls, System::nanoTime, 1);
     }
 
     private void call(int times) {
         for (int i = 0; i < times; i++) {
-            if (!desk.forms().call(CallForms.SUBMIT, command, 0, command.capacity(), i, count)) {
+            if (!pendingCalls.forms().call(CallForms.SUBMIT, command, 0, command.capacity(), i, count)) {
                 throw new AssertionError("refused");
             }
             loop.turn();

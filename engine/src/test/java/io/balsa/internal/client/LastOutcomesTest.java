@@ -38,16 +38,16 @@ class LastOutcomesTest {
         }
     };
 
-    private final PendingCalls desk = new PendingCalls(LIMITS, System::nanoTime, 0, CallEvents.logged());
+    private final PendingCalls pendingCalls = new PendingCalls(LIMITS, System::nanoTime, 0, CallEvents.logged());
 
     private CompletableFuture<Outcome> submit() {
-        return desk.forms().call(CallForms.SUBMIT, COMMAND, 0, 1, PATIENCE_NS);
+        return pendingCalls.forms().call(CallForms.SUBMIT, COMMAND, 0, 1, PATIENCE_NS);
     }
 
     private void endLoop() {
-        desk.flush(System.nanoTime());
+        pendingCalls.flush(System.nanoTime());
         ClosingSteps ending = new ClosingSteps();
-        desk.end(ending, System.nanoTime());
+        pendingCalls.end(ending, System.nanoTime());
         ending.done();
     }
 
@@ -57,24 +57,24 @@ class LastOutcomesTest {
         for (int i = 0; i < 250; i++) {
             outcomes.add(submit());
         }
-        desk.take(System.nanoTime(), request -> desk.notAppended(request, Reason.BUSY));
+        pendingCalls.take(System.nanoTime(), request -> pendingCalls.notAppended(request, Reason.BUSY));
         for (int i = 0; i < 40; i++) {
             outcomes.add(submit());
             if (i == 20) {
-                desk.take(System.nanoTime(), request -> {});
+                pendingCalls.take(System.nanoTime(), request -> {});
             }
         }
 
         endLoop();
-        desk.completions().drain();
+        pendingCalls.completions().drain();
 
         assertThat(outcomes.stream().filter(outcome -> !outcome.isDone())).isEmpty();
     }
 
     @Test
     void aChainMayWaitForAnotherCallAlsoAfterTheEndOfTheLoop() throws Exception {
-        Completer completer = new Completer(desk.completions(), Thread::startVirtualThread, 4);
-        desk.connect(() -> {}, completer);
+        Completer completer = new Completer(pendingCalls.completions(), Thread::startVirtualThread, 4);
+        pendingCalls.connect(() -> {}, completer);
         CompletableFuture<Outcome> first = submit();
         CompletableFuture<Outcome> second = submit();
         CompletableFuture<Outcome> chained = first.thenApply(outcome -> second.join());
@@ -88,19 +88,20 @@ class LastOutcomesTest {
 
     @Test
     void whoAsksOnTheLoopWhatBecameOfACommandMustNotWait() {
-        desk.connect(ON_THE_LOOP, new Completions.Consumer() {});
-        Outcome.Unknown unknown = desk.doubts().begin(1).tell(Reason.DEADLINE);
+        pendingCalls.connect(ON_THE_LOOP, new Completions.Consumer() {});
+        Outcome.Unknown unknown = pendingCalls.unknownOutcomes().begin(1).tell(Reason.DEADLINE);
 
-        CompletableFuture<Outcome> answer = desk.forms().whatBecameOf(unknown, PATIENCE_NS);
+        CompletableFuture<Outcome> answer = pendingCalls.forms().whatBecameOf(unknown, PATIENCE_NS);
 
         assertThatThrownBy(answer::join).hasMessage("on the loop");
     }
 
     @Test
     void whatIsChainedToAnAnswerThatNobodyGivesRunsOnAVirtualThread() throws Exception {
-        Outcome.Unknown unknown = desk.doubts().begin(1).tell(Reason.DEADLINE);
+        Outcome.Unknown unknown = pendingCalls.unknownOutcomes().begin(1).tell(Reason.DEADLINE);
 
-        CompletableFuture<Boolean> isVirtual = desk.forms()
+        CompletableFuture<Boolean> isVirtual = pendingCalls
+                .forms()
                 .whatBecameOf(unknown, TimeUnit.MILLISECONDS.toNanos(50))
                 .thenApply(outcome -> Thread.currentThread().isVirtual());
 

@@ -23,7 +23,7 @@ final class TurnedClient {
 
     final FakeTransport transport;
     final Outcomes outcomes = new Outcomes();
-    final PendingCalls desk;
+    final PendingCalls pendingCalls;
     final ClientLoop loop;
     private long nowNs = -5_000_000_000L;
     private int read;
@@ -42,8 +42,8 @@ final class TurnedClient {
         ClientSettings settings =
                 new ClientSettings(NodeFrames.CLUSTER, 0, List.of(addresses), limits, loopConfig, times);
         // Tokens that are negative numbers, because half of all are.
-        desk = new PendingCalls(limits, () -> nowNs, FIRST_GENERATION, CallEvents.logged());
-        loop = new ClientLoop(settings, transport, desk, () -> nowNs, SESSION);
+        pendingCalls = new PendingCalls(limits, () -> nowNs, FIRST_GENERATION, CallEvents.logged());
+        loop = new ClientLoop(settings, transport, pendingCalls, () -> nowNs, SESSION);
     }
 
     static LimitsConfig limits(int maxCommandLength, int ringBytes, int maxPendingCalls) {
@@ -114,7 +114,7 @@ final class TurnedClient {
     /** The loop for who polls it; calls of the thread that does may go past the ring from then on. */
     PolledLoop polled() {
         PolledLoop polled = new PolledLoop(loop, () -> nowNs, ns(1000));
-        desk.connect(polled, new Completions.Consumer() {});
+        pendingCalls.connect(polled, new Completions.Consumer() {});
         polled.poll();
         return polled;
     }
@@ -133,7 +133,7 @@ final class TurnedClient {
 
     private boolean call(int kind, long id, String payload, long patienceNs) {
         byte[] bytes = payload.getBytes(StandardCharsets.UTF_8);
-        return desk.forms().call(kind, new UnsafeBuffer(bytes), 0, bytes.length, patienceNs, id, outcomes);
+        return pendingCalls.forms().call(kind, new UnsafeBuffer(bytes), 0, bytes.length, patienceNs, id, outcomes);
     }
 
     /** Frames of requests that left since the last look. */

@@ -51,10 +51,10 @@ class LoopRunnerStressTest {
         for (int i = 0; i < LOOPS; i++) {
             Answering loop = new Answering(arrivals);
             LoopRunner runner = new LoopRunner(loop, sleepsAtOnce, SystemNanoClock.INSTANCE, 0);
-            loop.desk.connect(runner, new Completions.Consumer() {});
+            loop.pendingCalls.connect(runner, new Completions.Consumer() {});
             Thread thread = LoopRunner.thread(sleepsAtOnce).start(runner);
             for (int call = 0; call < CALLS; call++) {
-                loop.desk
+                loop.pendingCalls
                         .forms()
                         .call(CallForms.SUBMIT, COMMAND, 0, COMMAND.capacity(), HOUR_NS)
                         .get();
@@ -67,7 +67,7 @@ class LoopRunnerStressTest {
 
     /** Tells every caller at once. */
     private static final class Answering implements Loop {
-        private final PendingCalls desk =
+        private final PendingCalls pendingCalls =
                 new PendingCalls(TestConfigs.limits(), SystemNanoClock.INSTANCE, 0, CallEvents.logged());
         private final Arrivals arrivals;
 
@@ -77,8 +77,9 @@ class LoopRunnerStressTest {
 
         @Override
         public int turn() {
-            int calls = desk.take(System.nanoTime(), request -> desk.unknown(request, Reason.LEADER_LOST));
-            desk.completions().drain();
+            int calls =
+                    pendingCalls.take(System.nanoTime(), request -> pendingCalls.unknown(request, Reason.LEADER_LOST));
+            pendingCalls.completions().drain();
             return calls;
         }
 
@@ -94,7 +95,7 @@ class LoopRunnerStressTest {
 
         @Override
         public void refuseCalls() {
-            desk.close();
+            pendingCalls.close();
         }
 
         @Override

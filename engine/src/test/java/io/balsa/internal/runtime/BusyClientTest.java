@@ -33,7 +33,7 @@ class BusyClientTest {
 
     private final TurnedCluster cluster = new TurnedCluster(3, TestConfigs.raft(), LIMITS);
     private final MemoryClientTransport transport = cluster.network.client();
-    private final PendingCalls desk;
+    private final PendingCalls pendingCalls;
     private final ClientLoop client;
 
     BusyClientTest() {
@@ -45,18 +45,18 @@ class BusyClientTest {
                 LIMITS,
                 LoopConfig.builder().build(),
                 new ClientSettings.Times(100 * ms, 50 * ms, 200 * ms));
-        desk = new PendingCalls(LIMITS, cluster.clock::nowNs, -5, CallEvents.logged());
-        client = new ClientLoop(settings, transport, desk, cluster.clock::nowNs, 4711);
+        pendingCalls = new PendingCalls(LIMITS, cluster.clock::nowNs, -5, CallEvents.logged());
+        client = new ClientLoop(settings, transport, pendingCalls, cluster.clock::nowNs, 4711);
     }
 
     private CompletableFuture<Outcome> call(int kind, byte[] bytes) {
-        return desk.forms().call(kind, new UnsafeBuffer(bytes), 0, bytes.length);
+        return pendingCalls.forms().call(kind, new UnsafeBuffer(bytes), 0, bytes.length);
     }
 
     private void untilDone(List<CompletableFuture<Outcome>> calls) {
         for (int i = 0; i < 20_000 && !calls.stream().allMatch(CompletableFuture::isDone); i++) {
             client.turn();
-            desk.completions().drain();
+            pendingCalls.completions().drain();
             cluster.turn();
         }
     }
@@ -88,7 +88,8 @@ class BusyClientTest {
         };
         List<CompletableFuture<Outcome>> reads = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
-            reads.add(desk.forms()
+            reads.add(pendingCalls
+                    .forms()
                     .call(CallForms.QUERY, new UnsafeBuffer(new byte[0]), 0, 0, TimeUnit.SECONDS.toNanos(1)));
         }
         untilDone(reads);

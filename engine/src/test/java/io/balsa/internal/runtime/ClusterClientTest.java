@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class ClusterClientTest {
     private final TurnedCluster cluster = new TurnedCluster(
             3, TestConfigs.raft().toBuilder().electionTimeoutNs(ns(500)).build(), TestConfigs.limits());
-    private final PendingCalls desk;
+    private final PendingCalls pendingCalls;
     private final ClientLoop client;
 
     ClusterClientTest() {
@@ -34,8 +34,8 @@ class ClusterClientTest {
         LoopConfig loop = LoopConfig.builder().build();
         List<String> addresses = List.of(MemoryNetwork.address(1), MemoryNetwork.address(2));
         ClientSettings settings = new ClientSettings("test", 0, addresses, TestConfigs.limits(), loop, times);
-        desk = new PendingCalls(settings.limits(), cluster.clock::nowNs, -5, CallEvents.logged());
-        client = new ClientLoop(settings, cluster.network.client(), desk, cluster.clock::nowNs, 4711);
+        pendingCalls = new PendingCalls(settings.limits(), cluster.clock::nowNs, -5, CallEvents.logged());
+        client = new ClientLoop(settings, cluster.network.client(), pendingCalls, cluster.clock::nowNs, 4711);
     }
 
     private static long ns(long ms) {
@@ -44,12 +44,12 @@ class ClusterClientTest {
 
     private void turn() {
         client.turn();
-        desk.completions().drain();
+        pendingCalls.completions().drain();
         cluster.turn();
     }
 
     private CompletableFuture<Outcome> add(long number) {
-        return desk.forms().call(CallForms.SUBMIT, new UnsafeBuffer(Adder.add(number)), 0, Long.BYTES);
+        return pendingCalls.forms().call(CallForms.SUBMIT, new UnsafeBuffer(Adder.add(number)), 0, Long.BYTES);
     }
 
     private <T> T outcome(CompletableFuture<T> future) {
@@ -61,7 +61,7 @@ class ClusterClientTest {
     }
 
     private long sum() {
-        return outcome(desk.forms().call(CallForms.QUERY, new UnsafeBuffer(new byte[0]), 0, 0))
+        return outcome(pendingCalls.forms().call(CallForms.QUERY, new UnsafeBuffer(new byte[0]), 0, 0))
                 .asLong();
     }
 
@@ -74,7 +74,7 @@ class ClusterClientTest {
         // It stands still: its links stay up.
         cluster.nodes.remove(next.id);
 
-        assertThat(outcome(new ClusterCalls(desk.forms()).transfer(next.id, Duration.ofMinutes(1))))
+        assertThat(outcome(new ClusterCalls(pendingCalls.forms()).transfer(next.id, Duration.ofMinutes(1))))
                 .isEqualTo(new ClusterOutcome.Refused(ClusterRefusal.NOT_TAKEN_OVER));
     }
 
@@ -127,7 +127,7 @@ class ClusterClientTest {
 
     @Test
     void leadersHandOverUnderLoadAndEveryCommandIsApplied() {
-        ClusterCalls admin = new ClusterCalls(desk.forms());
+        ClusterCalls admin = new ClusterCalls(pendingCalls.forms());
         List<CompletableFuture<Outcome>> calls = new ArrayList<>();
         for (int round = 0; round < 5; round++) {
             outcome(add(0));
@@ -149,7 +149,7 @@ class ClusterClientTest {
 
     @Test
     void aClientChangesMembers() {
-        ClusterCalls admin = new ClusterCalls(desk.forms());
+        ClusterCalls admin = new ClusterCalls(pendingCalls.forms());
         Duration patience = Duration.ofSeconds(5);
         outcome(add(1));
         ClusterOutcome.Done before = (ClusterOutcome.Done) outcome(admin.members(patience));

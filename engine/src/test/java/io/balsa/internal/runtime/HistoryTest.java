@@ -244,29 +244,30 @@ class HistoryTest {
 
     @Test
     void aClientOfAClusterThatWasFoundedAgainNeverUsesTheSessionOfAnother() {
-        PendingCalls desk = new PendingCalls(TestConfigs.limits(), cluster.clock::nowNs, 0, CallEvents.logged());
-        ClientLoop client = cluster.client(desk);
+        PendingCalls pendingCalls =
+                new PendingCalls(TestConfigs.limits(), cluster.clock::nowNs, 0, CallEvents.logged());
+        ClientLoop client = cluster.client(pendingCalls);
         startEmpty(THREE, 1, 2, 3);
-        assertThat(addThrough(client, desk).isApplied()).isTrue();
+        assertThat(addThrough(client, pendingCalls).isApplied()).isTrue();
         stopAll();
         startEmpty(THREE, 1, 2, 3);
         // The session of this node has the index that names the client's.
         add(1, 5);
 
-        Outcome outcome = addThrough(client, desk);
-        outcome = outcome.isApplied() ? outcome : addThrough(client, desk);
+        Outcome outcome = addThrough(client, pendingCalls);
+        outcome = outcome.isApplied() ? outcome : addThrough(client, pendingCalls);
 
         assertThat(outcome).matches(Outcome::isApplied);
         cluster.turns(100);
         assertThat(node(1).adder.sum()).isEqualTo(105);
     }
 
-    private Outcome addThrough(ClientLoop client, PendingCalls desk) {
+    private Outcome addThrough(ClientLoop client, PendingCalls pendingCalls) {
         CompletableFuture<Outcome> outcome =
-                desk.forms().call(CallForms.SUBMIT, new UnsafeBuffer(Adder.add(100)), 0, Long.BYTES);
+                pendingCalls.forms().call(CallForms.SUBMIT, new UnsafeBuffer(Adder.add(100)), 0, Long.BYTES);
         cluster.until("an outcome", () -> {
             client.turn();
-            desk.completions().drain();
+            pendingCalls.completions().drain();
             return outcome.isDone();
         });
         return outcome.join();

@@ -52,7 +52,7 @@ class HostileRepliesTest {
 
     private void deliver(byte[] frame) {
         node.loop.router.onPeerFrame(new UnsafeBuffer(frame), 0, frame.length);
-        node.loop.desk().completions().drain();
+        node.loop.pendingCalls().completions().drain();
     }
 
     private void assertNobodyWasTold() {

@@ -63,7 +63,7 @@ class LoopAllocationTest {
                     Clocks.ofSystem()));
             loop.deliverTo(tally);
             loops.add(loop);
-            calls.add(loop.desk().forms());
+            calls.add(loop.pendingCalls().forms());
         }
     }
 

@@ -41,9 +41,9 @@ class LostRequestsTest {
     private static final int RECOVERY = 400;
 
     private final TurnedCluster cluster = new TurnedCluster(3);
-    private final PendingCalls desk =
+    private final PendingCalls pendingCalls =
             new PendingCalls(TestConfigs.limits(), cluster.clock::nowNs, -5, CallEvents.logged());
-    private final ClientLoop client = cluster.client(desk);
+    private final ClientLoop client = cluster.client(pendingCalls);
     private final boolean areAnswersLost;
     private final Node leader;
     private final Node follower;
@@ -61,7 +61,7 @@ class LostRequestsTest {
         }
         leader = cluster.leader();
         follower = cluster.follower();
-        calls = isRemote ? desk.forms() : follower.calls;
+        calls = isRemote ? pendingCalls.forms() : follower.calls;
         admin = new ClusterCalls(calls);
     }
 
@@ -115,7 +115,7 @@ class LostRequestsTest {
     private void turns(int count) {
         for (int i = 0; i < count; i++) {
             client.turn();
-            desk.completions().drain();
+            pendingCalls.completions().drain();
             cluster.turn();
         }
     }
@@ -168,7 +168,7 @@ class LostRequestsTest {
     @Test
     void aQueryIsAnswered() {
         CompletableFuture<Outcome> query =
-                desk.forms().call(CallForms.QUERY, new UnsafeBuffer(new byte[0]), 0, 0, TIMEOUT.toNanos());
+                pendingCalls.forms().call(CallForms.QUERY, new UnsafeBuffer(new byte[0]), 0, 0, TIMEOUT.toNanos());
 
         assertThat(afterLoss(query).asLong()).isZero();
     }

@@ -29,7 +29,7 @@ class MessagesTest {
     private final TurnedCluster cluster = new TurnedCluster(3);
     private final MemoryClientTransport transport = cluster.network.client();
     private final Heard heard = new Heard();
-    private final PendingCalls desk;
+    private final PendingCalls pendingCalls;
     private final ClientLoop client;
 
     MessagesTest() {
@@ -40,15 +40,15 @@ class MessagesTest {
                 TestConfigs.limits(),
                 LoopConfig.builder().build(),
                 new ClientSettings.Times(100_000_000, 50_000_000, 200_000_000));
-        desk = new PendingCalls(settings.limits(), cluster.clock::nowNs, -5, CallEvents.logged());
-        client = new ClientLoop(settings, transport, desk, cluster.clock::nowNs, 4711);
+        pendingCalls = new PendingCalls(settings.limits(), cluster.clock::nowNs, -5, CallEvents.logged());
+        client = new ClientLoop(settings, transport, pendingCalls, cluster.clock::nowNs, 4711);
         client.deliverTo(heard);
     }
 
     private void until(String what, BooleanSupplier condition) {
         for (int i = 0; i < LONG_ENOUGH && !condition.getAsBoolean(); i++) {
             client.turn();
-            desk.completions().drain();
+            pendingCalls.completions().drain();
             cluster.turn();
         }
         assertThat(condition.getAsBoolean()).as(what).isTrue();
@@ -63,7 +63,7 @@ class MessagesTest {
     /** The client submits a command that sends it messages. @return its entry */
     private long addAndHear(long number, long messages) {
         byte[] command = Adder.addAndTell(number, 0, messages);
-        return outcome(desk.forms().call(CallForms.SUBMIT, new UnsafeBuffer(command), 0, command.length))
+        return outcome(pendingCalls.forms().call(CallForms.SUBMIT, new UnsafeBuffer(command), 0, command.length))
                 .index();
     }
 

@@ -164,7 +164,7 @@ class NodeLimitsTest {
                 .hasMessageContaining("at index 4, term 1")
                 .hasMessageContaining("Correct the state machine");
         node.loop.finish(false);
-        node.loop.desk().completions().drain();
+        node.loop.pendingCalls().completions().drain();
 
         assertThat(poison.join()).isEqualTo(new Outcome.Unknown(Reason.CLOSED));
     }
@@ -179,7 +179,7 @@ class NodeLimitsTest {
 
         Assertions.assertThatThrownBy(() -> cluster.turns(10)).isInstanceOf(JournalException.class);
         node.loop.finish(false);
-        node.loop.desk().completions().drain();
+        node.loop.pendingCalls().completions().drain();
 
         assertThat(command.join()).isEqualTo(new Outcome.Unknown(Reason.CLOSED));
         assertThat(node.adder.sum()).isZero();
@@ -198,7 +198,7 @@ class NodeLimitsTest {
         CompletableFuture<Outcome> queued = leader.add(2);
         cluster.network.isolate(follower.id);
 
-        leader.loop.desk().close();
+        leader.loop.pendingCalls().close();
         assertThat(leader.add(3).join()).isEqualTo(new Outcome.NotAppended(Reason.CLOSED));
         Recorder recorder = new Recorder();
         UnsafeBuffer late = new UnsafeBuffer(Adder.add(4));
@@ -206,7 +206,7 @@ class NodeLimitsTest {
                 .isTrue();
         assertThat(recorder.said).containsExactly("not appended 42 CLOSED");
         leader.loop.finish(true);
-        leader.loop.desk().completions().drain();
+        leader.loop.pendingCalls().completions().drain();
 
         assertThat(appended.join()).isEqualTo(new Outcome.Unknown(Reason.CLOSED));
         assertThat(read.join()).isEqualTo(new Outcome.NotAppended(Reason.CLOSED));
@@ -227,7 +227,7 @@ class NodeLimitsTest {
         }
 
         leader.loop.finish(true);
-        leader.loop.desk().completions().drain();
+        leader.loop.pendingCalls().completions().drain();
 
         assertThat(others).allMatch(CompletableFuture::isDone);
         assertThat(leader.count(Counter.HANDLER_FAILURES)).isEqualTo(2);

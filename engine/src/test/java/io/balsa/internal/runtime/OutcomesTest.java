@@ -44,7 +44,7 @@ class OutcomesTest {
         cluster.until("the caller's node leads", caller::isLeader);
         cluster.network.isolate(caller.id);
 
-        cluster.until("it is appended again", () -> caller.loop.desk().heldBytes() == 0);
+        cluster.until("it is appended again", () -> caller.loop.pendingCalls().heldBytes() == 0);
         assertThat(caller.isLeader()).isTrue();
         long lost = caller.loop.raft().lastIndex();
         cluster.until(
@@ -120,7 +120,7 @@ class OutcomesTest {
         cluster.network.heal();
         cluster.leader();
         cluster.turns(600);
-        OpenNumbers numbers = leader.loop.desk().numbers();
+        OpenNumbers numbers = leader.loop.pendingCalls().numbers();
         assertThat(numbers.lowest()).isEqualTo(numbers.next());
     }
 }

@@ -21,16 +21,16 @@ import org.junit.jupiter.api.Test;
 class RestoredClusterTest {
 
     private final TurnedCluster cluster = new TurnedCluster(3);
-    private final PendingCalls desk =
+    private final PendingCalls pendingCalls =
             new PendingCalls(TestConfigs.limits(), cluster.clock::nowNs, -5, CallEvents.logged());
-    private final ClientLoop client = cluster.client(desk);
+    private final ClientLoop client = cluster.client(pendingCalls);
 
     private Outcome add(long number) {
         CompletableFuture<Outcome> outcome =
-                desk.forms().call(CallForms.SUBMIT, new UnsafeBuffer(Adder.add(number)), 0, Long.BYTES);
+                pendingCalls.forms().call(CallForms.SUBMIT, new UnsafeBuffer(Adder.add(number)), 0, Long.BYTES);
         cluster.until("an outcome", () -> {
             client.turn();
-            desk.completions().drain();
+            pendingCalls.completions().drain();
             return outcome.isDone();
         });
         return outcome.join();
@@ -102,13 +102,13 @@ class RestoredClusterTest {
         cluster.restore(backups);
         assertThat(add(1).asLong()).isEqualTo(1);
         CompletableFuture<Outcome> underWay =
-                desk.forms().call(CallForms.SUBMIT, new UnsafeBuffer(Adder.add(10)), 0, Long.BYTES);
+                pendingCalls.forms().call(CallForms.SUBMIT, new UnsafeBuffer(Adder.add(10)), 0, Long.BYTES);
         client.turn();
 
         cluster.restore(backups);
         cluster.until("an outcome", () -> {
             client.turn();
-            desk.completions().drain();
+            pendingCalls.completions().drain();
             return underWay.isDone();
         });
         assertThat(underWay.join()).isEqualTo(new Outcome.Unknown(Reason.FORGOTTEN));

@@ -21,9 +21,9 @@ class RetriedCommandTest {
     private static final long PATIENCE_NS = 600_000_000_000L;
 
     private final TurnedCluster cluster = new TurnedCluster(3);
-    private final PendingCalls desk =
+    private final PendingCalls pendingCalls =
             new PendingCalls(TestConfigs.limits(), cluster.clock::nowNs, -5, CallEvents.logged());
-    private final ClientLoop client = cluster.client(desk);
+    private final ClientLoop client = cluster.client(pendingCalls);
 
     @Test
     void itTakesEffectOnceAcrossFiveLeadersAnInstalledSnapshotAndARestartOfAll() {
@@ -70,12 +70,14 @@ class RetriedCommandTest {
     }
 
     private CompletableFuture<Outcome> add(long number) {
-        return desk.forms().call(CallForms.SUBMIT, new UnsafeBuffer(Adder.add(number)), 0, Long.BYTES, PATIENCE_NS);
+        return pendingCalls
+                .forms()
+                .call(CallForms.SUBMIT, new UnsafeBuffer(Adder.add(number)), 0, Long.BYTES, PATIENCE_NS);
     }
 
     private void turnClient() {
         client.turn();
-        desk.completions().drain();
+        pendingCalls.completions().drain();
     }
 
     private Outcome answer(CompletableFuture<Outcome> call) {

@@ -108,7 +108,7 @@ class SessionsTest {
             UnsafeBuffer command = new UnsafeBuffer(Adder.add(4));
             heard.set(node.calls.callAndWait(kind, command, 0, Long.BYTES, timeoutNs));
         });
-        while (!node.loop.desk().hasWaiting()) {
+        while (!node.loop.pendingCalls().hasWaiting()) {
             Thread.onSpinWait();
         }
         caller.interrupt();
@@ -149,7 +149,7 @@ class SessionsTest {
                 "the old leader follows",
                 () -> !old.isLeader() && old.loop.raft().leaderId() != 0);
         cluster.turns(500);
-        assertThat(old.loop.desk().heldBytes()).isZero();
+        assertThat(old.loop.pendingCalls().heldBytes()).isZero();
     }
 
     /** An equal outcome of another command says nothing. */

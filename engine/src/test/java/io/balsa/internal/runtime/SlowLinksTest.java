@@ -118,7 +118,7 @@ class SlowLinksTest {
     @Test
     void aClientStaysWithItsNodeWhileItsLongCommandArrives() {
         Node leader = cluster.leader();
-        PendingCalls desk = new PendingCalls(LIMITS, cluster.clock::nowNs, 1, CallEvents.logged());
+        PendingCalls pendingCalls = new PendingCalls(LIMITS, cluster.clock::nowNs, 1, CallEvents.logged());
         ClientLoop client = new ClientLoop(
                 new ClientSettings(
                         "test",
@@ -128,15 +128,15 @@ class SlowLinksTest {
                         LoopConfig.builder().build(),
                         new ClientSettings.Times(100_000_000, 50_000_000, 200_000_000)),
                 cluster.network.client(),
-                desk,
+                pendingCalls,
                 cluster.clock::nowNs,
                 4711);
         ((SlowTransport) leader.transport).bytesPerTurn = BYTES_PER_TURN;
         CompletableFuture<Outcome> outcome =
-                desk.forms().call(CallForms.SUBMIT, new UnsafeBuffer(new byte[LONG]), 0, LONG);
+                pendingCalls.forms().call(CallForms.SUBMIT, new UnsafeBuffer(new byte[LONG]), 0, LONG);
         cluster.until("an outcome", () -> {
             client.turn();
-            desk.completions().drain();
+            pendingCalls.completions().drain();
             return outcome.isDone();
         });
         assertThat(outcome.join().isApplied()).isTrue();

@@ -111,7 +111,7 @@ final class TurnedCluster {
                     listeners.apply(id),
                     skewed(id, clock.clocks(31L * id + 1009L * lives++)),
                     setup(id, journal, service)));
-            this.calls = loop.desk().forms();
+            this.calls = loop.pendingCalls().forms();
             this.cluster = new ClusterCalls(calls);
         }
 
@@ -145,7 +145,7 @@ final class TurnedCluster {
                 loop.finish(false);
             }
             longestTurnNs = Math.max(longestTurnNs, clock.nowNs() - beganNs);
-            loop.desk().completions().drain();
+            loop.pendingCalls().completions().drain();
         }
     }
 
@@ -225,7 +225,7 @@ final class TurnedCluster {
     }
 
     /** A remote client, which the test turns. */
-    ClientLoop client(PendingCalls desk) {
+    ClientLoop client(PendingCalls pendingCalls) {
         return new ClientLoop(
                 new ClientSettings(
                         "test",
@@ -235,7 +235,7 @@ final class TurnedCluster {
                         LoopConfig.builder().build(),
                         new ClientSettings.Times(100 * STEP_NS, 50 * STEP_NS, 200 * STEP_NS)),
                 network.client(),
-                desk,
+                pendingCalls,
                 clock::nowNs,
                 4711);
     }

@@ -61,7 +61,8 @@ public final class Process {
     public static Process start(Machine machine, Settings settings, Listeners listeners, Chance chance) {
         SimJournalThreads threads =
                 new SimJournalThreads(machine.time(), machine.store(), machine.pace(), listeners.wake());
-        SimErrands errands = new SimErrands(machine.time(), machine.snapshots(), machine.pace(), listeners.wake());
+        SimBackgroundTasks tasks =
+                new SimBackgroundTasks(machine.time(), machine.snapshots(), machine.pace(), listeners.wake());
         machine.snapshots().open();
         RecordJournal journal = new RecordJournal(
                 machine.store(),
@@ -84,8 +85,8 @@ public final class Process {
                     service,
                     listeners.listener(),
                     clocks,
-                    snapshots(journal, settings, service, errands)));
-            return new Process(loop, transport, new Helpers(threads, errands), journal);
+                    snapshots(journal, settings, service, tasks)));
+            return new Process(loop, transport, new Helpers(threads, tasks), journal);
         } catch (RuntimeException failure) {
             transport.close();
             throw failure;
@@ -94,7 +95,7 @@ public final class Process {
 
     /** As production restores them. */
     private static @Nullable SnapshotSetup snapshots(
-            RecordJournal journal, Settings settings, Service service, SimErrands errands) {
+            RecordJournal journal, Settings settings, Service service, SimBackgroundTasks tasks) {
         SnapshotStore store = journal.snapshots();
         SnapshotConfig config = settings.snapshots();
         if (store == null || config == null) {
@@ -102,23 +103,23 @@ public final class Process {
         }
         try {
             long firstIndex = journal.recovered().firstIndex();
-            return new SnapshotSetup(store, SnapshotRestore.newest(store, firstIndex, service), config, errands);
+            return new SnapshotSetup(store, SnapshotRestore.newest(store, firstIndex, service), config, tasks);
         } catch (IllegalStateException refusal) {
             throw new JournalException(String.valueOf(refusal.getMessage()), refusal);
         }
     }
 
     /** What works beside the loop. */
-    private record Helpers(SimJournalThreads threads, SimErrands errands) {
+    private record Helpers(SimJournalThreads threads, SimBackgroundTasks tasks) {
         void kill() {
-            errands.kill();
+            tasks.kill();
             threads.kill();
         }
     }
 
     private Process(NodeLoop loop, SimTransport transport, Helpers helpers, RecordJournal journal) {
         this.loop = loop;
-        this.calls = loop.desk().forms();
+        this.calls = loop.pendingCalls().forms();
         this.transport = transport;
         this.helpers = helpers;
         this.recovered = journal.recovered();
@@ -146,6 +147,6 @@ public final class Process {
     /** Ends in good order. */
     public void stop() {
         loop.finish(true);
-        helpers.errands().kill();
+        helpers.tasks().kill();
     }
 }

@@ -13,10 +13,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands whose callers heard that nobody knows what became of them. The cluster is asked, and the answer told to who asks for it with the
- * outcome that it got: as long as that is in memory, the answer is.
+ * Commands that ended with an unknown outcome. The session asks the cluster what became of each, and the caller looks the answer up by the
+ * {@link Outcome.Unknown} that it got. An answer is kept as long as that object is reachable.
  */
-public final class Doubts {
+public final class UnknownOutcomes {
     private final ArrayDeque<Doubt> unsettled = new ArrayDeque<>();
     private final Map<Told, Doubt> told = new ConcurrentHashMap<>();
     private final ReferenceQueue<Outcome.Unknown> forgotten = new ReferenceQueue<>();

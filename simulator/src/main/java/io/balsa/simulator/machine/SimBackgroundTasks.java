@@ -8,19 +8,19 @@ import java.util.concurrent.Executor;
  * What one life of a process does with its snapshots beside its loop, as events: each piece of work ends when its time has come, in any
  * order. When the process ends, what is under way gets as far as chance wants.
  */
-final class SimErrands implements Executor {
-    /** More than the longest errand takes. */
+final class SimBackgroundTasks implements Executor {
+    /** More than the longest scheduled takes. */
     private static final int STEPS = 6;
 
     private final EventQueue time;
     private final SimSnapshots snapshots;
     private final DiskPace pace;
     private final Runnable wake;
-    private final List<Errand> underWay = new ArrayList<>();
+    private final List<Scheduled> underWay = new ArrayList<>();
     private boolean isOver;
 
     /** {@code wake}: called when something is done that the loop will want to know. */
-    SimErrands(EventQueue time, SimSnapshots snapshots, DiskPace pace, Runnable wake) {
+    SimBackgroundTasks(EventQueue time, SimSnapshots snapshots, DiskPace pace, Runnable wake) {
         this.time = time;
         this.snapshots = snapshots;
         this.pace = pace;
@@ -30,27 +30,27 @@ final class SimErrands implements Executor {
     @Override
     public void execute(Runnable task) {
         if (!isOver) {
-            Errand errand = new Errand(task);
-            underWay.add(errand);
-            time.scheduleIn(errand, pace.snapshotNs());
+            Scheduled scheduled = new Scheduled(task);
+            underWay.add(scheduled);
+            time.scheduleIn(scheduled, pace.snapshotNs());
         }
     }
 
     /** The process is gone. */
     void kill() {
         isOver = true;
-        for (Errand errand : List.copyOf(underWay)) {
-            time.cancel(errand);
+        for (Scheduled scheduled : List.copyOf(underWay)) {
+            time.cancel(scheduled);
             snapshots.endAfter(pace.steps(STEPS));
-            errand.task.run();
+            scheduled.task.run();
         }
         underWay.clear();
     }
 
-    private final class Errand extends Event {
+    private final class Scheduled extends Event {
         private final Runnable task;
 
-        Errand(Runnable task) {
+        Scheduled(Runnable task) {
             this.task = task;
         }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Who answers, and whether the state machine keeps up: told once when it changes. Election timeout 100, seen by node 1. */
-class PresenceTest {
+class FailureDetectorTest {
     private static final long SECOND = 1_000_000_000;
 
     private final List<String> told = new ArrayList<>();
@@ -31,7 +31,7 @@ class PresenceTest {
             told.add("caught up at " + appliedIndex);
         }
     };
-    private final Presence presence = new Presence(listener, new Introductions(), 100);
+    private final FailureDetector presence = new FailureDetector(listener, new Introductions(), 100);
     private final CatchUp catchUp = new CatchUp(listener);
 
     @BeforeEach

@@ -5,30 +5,30 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Work that may wait, done elsewhere, and what the loop does with its result. Loop thread. */
-public final class Errands {
+/** Runs blocking work off the loop, and hands each result back to the loop. Loop thread. */
+public final class BackgroundTasks {
     private final ConcurrentLinkedQueue<Runnable> results = new ConcurrentLinkedQueue<>();
-    private final Executor elsewhere;
+    private final Executor executor;
     private volatile Runnable wakeup = () -> {};
 
-    /** @param elsewhere runs each errand on a thread that may wait; a simulator at a time of its choice */
-    public Errands(Executor elsewhere) {
-        this.elsewhere = elsewhere;
+    /** @param executor runs each task on a thread that may block; the simulator runs it at a time of its choice */
+    public BackgroundTasks(Executor executor) {
+        this.executor = executor;
     }
 
-    /** How a loop that sleeps hears of a result. Before the loop starts. */
+    /** Sets what wakes a sleeping loop when a result is ready. Before the loop starts. */
     public void onResult(Runnable wake) {
         wakeup = wake;
     }
 
     /**
-     * Has something done.
+     * Starts a task.
      *
      * @param then   takes the result, in a later turn
      * @param failed takes what the work threw instead
      */
-    public <T> void send(Callable<T> work, Consumer<T> then, Consumer<Throwable> failed) {
-        elsewhere.execute(() -> {
+    public <T> void submit(Callable<T> work, Consumer<T> then, Consumer<Throwable> failed) {
+        executor.execute(() -> {
             results.add(outcome(work, then, failed));
             wakeup.run();
         });

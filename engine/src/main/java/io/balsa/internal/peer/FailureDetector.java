@@ -8,10 +8,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which members answer. A leader hears everybody all the time; followers hear only the leader, so whoever was silent for an election
- * timeout is asked for a sign of life. Loop thread.
+ * Tracks which members answer. A leader hears from every member all the time. Followers hear only from the leader, so a member that was
+ * silent for an election timeout is probed. Loop thread.
  */
-public final class Presence {
+public final class FailureDetector {
     private static final long NS_PER_MS = 1_000_000;
     /** Election timeouts without a word before a member counts as gone. */
     private static final int PATIENCE = 4;
@@ -38,7 +38,7 @@ public final class Presence {
         }
     }
 
-    public Presence(RaftListener listener, Introductions introductions, long electionTimeoutNs) {
+    public FailureDetector(RaftListener listener, Introductions introductions, long electionTimeoutNs) {
         this.listener = listener;
         this.introductions = introductions;
         this.askAfterNs = electionTimeoutNs;
