@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.runtime.TurnedCluster.Node;
-import io.balsa.internal.snapshot.UsableSnapshots;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.testing.MemorySnapshotStore;
 import java.io.IOException;
@@ -28,7 +27,7 @@ class LostSnapshotsTest {
     private static final int PIECE = 256 * 1024;
 
     private final TurnedCluster cluster = new TurnedCluster(3);
-    private final Logger logger = Logger.getLogger(UsableSnapshots.class.getName());
+    private final Logger logger = Logger.getLogger("io.balsa.snapshot.UsableSnapshots");
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final Handler handler = new Handler() {
         @Override
