@@ -1,5 +1,6 @@
 package io.balsa.internal.peer;
 
+import io.balsa.core.Raft;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.FrameSink;
 import io.balsa.spi.Transport;
@@ -13,8 +14,8 @@ public final class Links {
     private final Envelope envelope;
     private final Transport transport;
 
-    public Links(Envelope envelope, Transport transport) {
-        this.envelope = envelope;
+    public Links(Raft raft, Transport transport) {
+        this.envelope = raft.envelope();
         this.transport = transport;
     }
 

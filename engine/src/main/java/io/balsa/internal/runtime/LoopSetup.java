@@ -9,6 +9,7 @@ import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.spi.Journal;
 import io.balsa.spi.NodeIdentity;
+import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.Transport;
 import org.jspecify.annotations.Nullable;
 
@@ -43,5 +44,11 @@ public record LoopSetup(
             RaftListener listener,
             Clocks clocks) {
         this(identity, initialMembers, raft, limits, journal, transport, service, listener, clocks, null);
+    }
+
+    /** The snapshot that the state machine reflects at the start; null for none. */
+    @Nullable
+    SnapshotHead restored() {
+        return snapshots == null ? null : snapshots.restored();
     }
 }

@@ -47,7 +47,6 @@ import io.balsa.node.LoopCounters;
 import io.balsa.spi.Arrivals;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
-import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.Transport;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -112,46 +111,27 @@ public final class NodeLoop implements Loop, JournalEvents {
         journal = setup.journal();
         transport = setup.transport();
         service = setup.service();
-        FrameFit.check(transport.maxFrameLength(), limits);
-        Clocks sources = setup.clocks();
-        SnapshotSetup keeping = setup.snapshots();
-        SnapshotHead restored = keeping == null ? null : keeping.restored();
-
         failureDetector = new FailureDetector(
                 setup.listener(), introductions, setup.raft().electionTimeoutNs());
         catchUp = new CatchUp(setup.listener());
         CoreEvents events = new CoreEvents(counters, setup.listener(), introductions, failureDetector);
-        long process = sources.random().getAsLong();
+        long process = setup.clocks().random().getAsLong();
         NameSource names = new NameSource(process);
-        raft = new Raft(new Setup(
-                setup.identity(),
-                setup.initialMembers(),
-                setup.raft(),
-                journal,
-                transport,
-                sources.random(),
-                names,
-                events,
-                restored));
-        clock = new LoopClock(sources.monotonic(), sources.wall());
-        context = new LoopContext(
-                raft, transport, new Links(raft.envelope(), transport), limits, setup.raft(), clock, counters);
+        raft = newRaft(setup, events, names);
+        clock = new LoopClock(setup.clocks().monotonic(), setup.clocks().wall());
+        context = new LoopContext(raft, transport, new Links(raft, transport), limits, setup.raft(), clock, counters);
         admission = new Admission(raft.envelope(), counters, events);
-
-        pendingCalls = new PendingCalls(
-                limits, sources.monotonic(), (int) sources.random().getAsLong(), counters.ofCalls());
+        pendingCalls = newPendingCalls(setup.clocks());
         session = new OwnSession(pendingCalls);
         Sender sender = new Sender(pendingCalls, session, raft.envelope(), process, limits);
         resignation = new Resignation(context);
         departure = new Departure(context, events, pendingCalls);
-
         clients = new Clients(context);
         answers = new Answers(context, sender, clients);
-        stages = new StageTimes(raft, sources.monotonic());
+        stages = new StageTimes(raft, setup.clocks().monotonic());
         clocks = new ClockMonitor(context, setup.listener());
         cluster = new ClusterRequests(context, answers, admission.versions(), clocks);
-        GuardedStateMachine machine =
-                new GuardedStateMachine(service, limits.maxResultLength(), counters, pendingCalls.interrupts());
+        var machine = new GuardedStateMachine(service, limits.maxResultLength(), counters, pendingCalls.interrupts());
         queries = new Queries(context, machine, new ResultBuffer(limits.maxResultLength()), answers);
         grants = new ReadGrants(context);
         probes = new ProbeAnswers(context, queries, answers);
@@ -159,18 +139,41 @@ public final class NodeLoop implements Loop, JournalEvents {
                 context, service, pending, answers, queries, cluster, probes, admission.versions(), stages);
         forwards = new Forwards(context, pendingCalls, sender, session, proposals, pending);
         intake = new CallIntake(pendingCalls, sender, queries);
-
-        applier = new Applier(context, journal, machine, pending, answers, restored);
+        applier = new Applier(context, journal, machine, pending, answers, setup.restored());
         messages = new SessionMessages(context, service, session, applier::appliedIndex);
+        SnapshotSetup keeping = setup.snapshots();
         snapshots = keeping == null ? null : new NodeSnapshots(context, keeping, service, applier, names);
+        router = connect(events);
+        statusBoard = new StatusBoard(this::status, setup.clocks().monotonic());
+    }
 
+    private static Raft newRaft(LoopSetup setup, CoreEvents events, NameSource names) {
+        FrameFit.check(setup.transport().maxFrameLength(), setup.limits());
+        return new Raft(new Setup(
+                setup.identity(),
+                setup.initialMembers(),
+                setup.raft(),
+                setup.journal(),
+                setup.transport(),
+                setup.clocks().random(),
+                names,
+                events,
+                setup.restored()));
+    }
+
+    private PendingCalls newPendingCalls(Clocks sources) {
+        return new PendingCalls(
+                limits, sources.monotonic(), (int) sources.random().getAsLong(), counters.ofCalls());
+    }
+
+    /** Leads the core's events and the received frames to their handlers. */
+    private FrameRouter connect(CoreEvents events) {
         raft.limitBatches(PendingCalls.batchLimit(limits));
         events.connect(raft, admission, pending, grants);
         events.onTruncation(forwards::onTruncated);
-        router = new FrameRouter(
+        return new FrameRouter(
                 context, admission, proposals, forwards, queries, grants, clients, messages, pending, clocks,
                 snapshots);
-        statusBoard = new StatusBoard(this::status, sources.monotonic());
     }
 
     /**
