@@ -1,7 +1,6 @@
 package io.balsa.redis;
 
 import io.balsa.redis.store.Operation;
-import io.balsa.redis.store.OperationVersion;
 import io.balsa.redis.store.RequestEncoder;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -48,7 +47,7 @@ final class Batch {
             additions.clear();
         }
         lastRequest = bytes;
-        neededVersion = Math.max(neededVersion, OperationVersion.of(bytes[0]));
+        neededVersion = Math.max(neededVersion, Operation.versionOf(bytes[0]));
         parts.add(new Part(shape, NOTHING, version));
     }
 

@@ -1,7 +1,7 @@
 package io.balsa.redis;
 
 import io.balsa.redis.CommandSpec.Doc;
-import io.balsa.redis.store.NewerOperation;
+import io.balsa.redis.store.Operation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +41,7 @@ final class BitCommands {
             call.error("ERR offset is out of range");
         } else {
             int longest = call.node.config().maxValueLength();
-            call.request(NewerOperation.OVERWRITE).putLong(offset).putVarint(longest);
+            call.request(Operation.OVERWRITE).putLong(offset).putVarint(longest);
             // What the store refuses needs no room.
             call.mayAdd(offset <= longest - call.arguments.length(3) ? offset : 0);
             call.with(1).with(3).write(Shape.PLAIN);
@@ -60,10 +60,7 @@ final class BitCommands {
             call.error("ERR bit is not an integer or out of range");
             return;
         }
-        call.request(NewerOperation.SET_BIT)
-                .putLong(offset)
-                .putByte(bit.intValue())
-                .putVarint(longest);
+        call.request(Operation.SET_BIT).putLong(offset).putByte(bit.intValue()).putVarint(longest);
         call.mayAdd(offset >> BITS_OF_OFFSET);
         call.with(1).write(Shape.PLAIN);
     }
@@ -71,7 +68,7 @@ final class BitCommands {
     private static void get(Call call) {
         Long offset = offset(call, LONGEST_OF_REDIS);
         if (offset != null) {
-            call.request(NewerOperation.GET_BIT).putLong(offset);
+            call.request(Operation.GET_BIT).putLong(offset);
             call.with(1).read(Shape.PLAIN);
         }
     }
@@ -100,8 +97,8 @@ final class BitCommands {
             call.error(ErrorText.NOT_AN_INTEGER);
             return;
         }
-        call.request(NewerOperation.COUNT_BITS)
-                .putByte(inBits ? NewerOperation.IN_BITS : 0)
+        call.request(Operation.COUNT_BITS)
+                .putByte(inBits ? Operation.IN_BITS : 0)
                 .putLong(first)
                 .putLong(last);
         call.with(1).readApart(Shape.PLAIN);

@@ -5,7 +5,6 @@ import io.balsa.redis.resp.Arguments;
 import io.balsa.redis.resp.ReplyWriter;
 import io.balsa.redis.store.Decimal;
 import io.balsa.redis.store.Operation;
-import io.balsa.redis.store.OperationVersion;
 import io.balsa.redis.store.RequestEncoder;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -151,7 +150,7 @@ final class Call {
      * writes need not wait for it. For reads that cost little: every replica would carry it out.
      */
     void read(Shape shape) {
-        boolean isKnown = OperationVersion.of(request.buffer().getByte(0))
+        boolean isKnown = Operation.versionOf(request.buffer().getByte(0))
                 <= node.roster().get().version();
         submit(isKnown && queue.hasLoggedUnderWay() ? Reply.Kind.LOGGED_READ : Reply.Kind.QUERY, shape);
     }

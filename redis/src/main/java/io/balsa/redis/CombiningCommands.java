@@ -3,7 +3,6 @@ package io.balsa.redis;
 import io.balsa.redis.CommandSpec.Action;
 import io.balsa.redis.CommandSpec.Doc;
 import io.balsa.redis.CommandSpec.Keys;
-import io.balsa.redis.store.NewerOperation;
 import io.balsa.redis.store.Operation;
 import io.balsa.redis.store.ValueType;
 import java.util.List;
@@ -61,7 +60,7 @@ final class CombiningCommands {
     }
 
     private static void store(Call call, byte operation) {
-        call.request(NewerOperation.SET_STORE).putByte(operation).putVarint(MemberCommands.longestAnswer(call));
+        call.request(Operation.SET_STORE).putByte(operation).putVarint(MemberCommands.longestAnswer(call));
         MemberCommands.mayStore(call, call.arguments.count() - 2);
         call.with(1).withList(2, 1).write(Shape.PLAIN);
     }
@@ -91,10 +90,7 @@ final class CombiningCommands {
             call.error("ERR LIMIT can't be negative");
             return;
         }
-        call.request(NewerOperation.COUNT_COMMON)
-                .putByte(type.code())
-                .putLong(most)
-                .putVarint(keys.intValue());
+        call.request(Operation.COUNT_COMMON).putByte(type.code()).putLong(most).putVarint(keys.intValue());
         for (int i = 2; i < behind; i++) {
             call.with(i);
         }

@@ -2,7 +2,6 @@ package io.balsa.redis;
 
 import io.balsa.redis.resp.Arguments;
 import io.balsa.redis.resp.Real;
-import io.balsa.redis.store.NewerOperation;
 import io.balsa.redis.store.Operation;
 import io.balsa.redis.store.RequestEncoder;
 import java.util.Arrays;
@@ -32,7 +31,7 @@ final class CombiningWords {
         if (!areKeysCounted() || !areOptionsRead()) {
             return;
         }
-        RequestEncoder request = call.request(isStored ? NewerOperation.SORTED_STORE : NewerOperation.SORTED_COMBINE);
+        RequestEncoder request = call.request(isStored ? Operation.SORTED_STORE : Operation.SORTED_COMBINE);
         if (isStored) {
             request.putVarint(MemberCommands.longestAnswer(call));
             MemberCommands.mayStore(call, weights.length);
@@ -99,11 +98,11 @@ final class CombiningWords {
     }
 
     private boolean isAggregate(int word) {
-        flags &= ~(NewerOperation.LEAST | NewerOperation.GREATEST);
+        flags &= ~(Operation.LEAST | Operation.GREATEST);
         if (call.arguments.is(word, "MIN")) {
-            flags |= NewerOperation.LEAST;
+            flags |= Operation.LEAST;
         } else if (call.arguments.is(word, "MAX")) {
-            flags |= NewerOperation.GREATEST;
+            flags |= Operation.GREATEST;
         } else {
             return call.arguments.is(word, "SUM");
         }

@@ -4,7 +4,6 @@ import io.balsa.redis.resp.Arguments;
 import io.balsa.redis.resp.Real;
 import io.balsa.redis.store.Decimal;
 import io.balsa.redis.store.Fraction;
-import io.balsa.redis.store.NewerOperation;
 import io.balsa.redis.store.Operation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +53,7 @@ final class CounterCommands {
 
     private static void addFraction(Call call) {
         if (isFraction(call, 2, ErrorText.NOT_FINITE)) {
-            call.request(NewerOperation.ADD_FRACTION);
+            call.request(Operation.ADD_FRACTION);
             call.with(2).with(1).write(Shape.PLAIN);
         }
     }

@@ -2,7 +2,6 @@ package io.balsa.redis;
 
 import io.balsa.redis.CommandSpec.Doc;
 import io.balsa.redis.CommandSpec.Keys;
-import io.balsa.redis.store.NewerOperation;
 import io.balsa.redis.store.Operation;
 import io.balsa.redis.store.ValueType;
 import java.util.List;
@@ -45,7 +44,7 @@ final class DrawCommands {
     }
 
     private static void key(Call call) {
-        call.request(NewerOperation.DRAW_KEY).putLong(seed());
+        call.request(Operation.DRAW_KEY).putLong(seed());
         call.readApart(Shape.PLAIN);
     }
 
@@ -72,7 +71,7 @@ final class DrawCommands {
         }
         Long count = count(call, hasValues ? Long.MAX_VALUE / 2 : Long.MAX_VALUE);
         if (count != null) {
-            call.request(NewerOperation.DRAW_MEMBERS)
+            call.request(Operation.DRAW_MEMBERS)
                     .putByte(type.code())
                     .putByte(hasValues ? Operation.VALUES : 0)
                     .putLong(seed())

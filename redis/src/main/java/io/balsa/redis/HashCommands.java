@@ -2,7 +2,6 @@ package io.balsa.redis;
 
 import io.balsa.redis.CommandSpec.Action;
 import io.balsa.redis.CommandSpec.Doc;
-import io.balsa.redis.store.NewerOperation;
 import io.balsa.redis.store.Operation;
 import io.balsa.redis.store.ValueType;
 import java.util.List;
@@ -95,7 +94,7 @@ final class HashCommands {
     /** HINCRBYFLOAT key field increment. */
     private static void addFraction(Call call) {
         if (CounterCommands.isFraction(call, 3, "ERR value is NaN or Infinity")) {
-            call.request(NewerOperation.HASH_ADD_FRACTION);
+            call.request(Operation.HASH_ADD_FRACTION);
             call.with(3).with(1).with(2).write(Shape.PLAIN);
         }
     }

@@ -2,7 +2,7 @@ package io.balsa.redis;
 
 import io.balsa.redis.CommandSpec.Doc;
 import io.balsa.redis.resp.Arguments;
-import io.balsa.redis.store.NewerOperation;
+import io.balsa.redis.store.Operation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +31,7 @@ final class PositionCommand {
             }
         }
         boolean isSingle = matches < 0;
-        call.request(NewerOperation.LIST_FIND)
+        call.request(Operation.LIST_FIND)
                 .putLong(rank)
                 .putLong(isSingle ? 1 : matches)
                 .putLong(looks);

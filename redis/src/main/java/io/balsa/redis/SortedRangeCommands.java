@@ -3,7 +3,6 @@ package io.balsa.redis;
 import io.balsa.redis.CommandSpec.Action;
 import io.balsa.redis.CommandSpec.Doc;
 import io.balsa.redis.CommandSpec.Keys;
-import io.balsa.redis.store.NewerOperation;
 import io.balsa.redis.store.Operation;
 import java.util.List;
 
@@ -63,7 +62,7 @@ final class SortedRangeCommands {
     /** ZRANGESTORE destination key first last, and then as ZRANGE. */
     private static void store(Call call) {
         SortedRangeWords words = new SortedRangeWords(call, 0, 2);
-        if (words.areOptionsRead(true) && words.areBoundsPut(NewerOperation.SORTED_STORE_RANGE)) {
+        if (words.areOptionsRead(true) && words.areBoundsPut(Operation.SORTED_STORE_RANGE)) {
             call.write(Shape.PLAIN);
         }
     }

@@ -4,7 +4,6 @@ import io.balsa.redis.CommandSpec.Action;
 import io.balsa.redis.CommandSpec.Doc;
 import io.balsa.redis.resp.Arguments;
 import io.balsa.redis.resp.Real;
-import io.balsa.redis.store.NewerOperation;
 import io.balsa.redis.store.Operation;
 import io.balsa.redis.store.RequestEncoder;
 import io.balsa.redis.store.ValueType;
@@ -145,7 +144,7 @@ final class SortedSetCommands {
     /** ZRANK key member [WITHSCORE]. */
     private static void rank(Call call, int flags) {
         if (call.arguments.count() == 4 && call.arguments.is(3, "WITHSCORE")) {
-            call.request(NewerOperation.SORTED_PLACE).putByte(flags);
+            call.request(Operation.SORTED_PLACE).putByte(flags);
             call.with(1).with(2).read(Shape.PLACE);
             return;
         }

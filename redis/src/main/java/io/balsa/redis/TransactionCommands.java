@@ -5,7 +5,6 @@ import io.balsa.redis.CommandSpec.Doc;
 import io.balsa.redis.CommandSpec.Keys;
 import io.balsa.redis.resp.Arguments;
 import io.balsa.redis.store.Operation;
-import io.balsa.redis.store.OperationVersion;
 import io.balsa.redis.store.RequestEncoder;
 import io.balsa.redis.store.Result;
 import java.util.List;
@@ -104,7 +103,7 @@ final class TransactionCommands {
             return;
         }
         RequestEncoder request = call.request(Operation.EXECUTE);
-        if (version >= OperationVersion.of(Operation.EXECUTE_WHOLE)) {
+        if (version >= Operation.versionOf(Operation.EXECUTE_WHOLE)) {
             int longest = call.node.store().longestAnswer();
             request.begin(Operation.EXECUTE_WHOLE).putLong(Long.MAX_VALUE).putVarint(longest);
         }
@@ -116,7 +115,7 @@ final class TransactionCommands {
 
     /** What all members know. A node that has yet to hear of it asks first. */
     private static int knownVersion(Call call) {
-        if (call.node.roster().get().version() < OperationVersion.of(Operation.EXECUTE_WHOLE)) {
+        if (call.node.roster().get().version() < Operation.versionOf(Operation.EXECUTE_WHOLE)) {
             call.request(Operation.SIZE);
             call.ask();
         }

@@ -82,7 +82,7 @@ final class Bits {
     }
 
     void count() {
-        boolean inBits = (request.readByte() & NewerOperation.IN_BITS) != 0;
+        boolean inBits = (request.readByte() & Operation.IN_BITS) != 0;
         long first = request.readLong();
         long last = request.readLong();
         request.readBlob();

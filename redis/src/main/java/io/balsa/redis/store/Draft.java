@@ -120,7 +120,7 @@ public final class Draft {
 
     /** Writes what the requests did as one that does the same. */
     public void writeTo(RequestEncoder request) {
-        if (store.roster().version() >= OperationVersion.of(Operation.EXECUTE_WHOLE)) {
+        if (store.roster().version() >= Operation.versionOf(Operation.EXECUTE_WHOLE)) {
             request.begin(Operation.EXECUTE_WHOLE).putLong(recorded.beforeMs()).putVarint(0);
         } else {
             request.begin(Operation.EXECUTE);

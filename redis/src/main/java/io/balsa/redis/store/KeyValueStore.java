@@ -24,11 +24,8 @@ public final class KeyValueStore implements StateMachine {
     private final KeyTable table = new KeyTable();
     private final RequestReader request = new RequestReader();
     private final Answer answer;
-    private final Writes writes;
-    private final TimedWrites timedWrites;
+    private final Dispatcher dispatcher;
     private final Transactions transactions;
-    private final Reads reads;
-    private final NewerOperations newer;
     private final ExpiryTimer expiryTimer;
     private final Introductions introductions;
     private final KeyspaceCell published = new KeyspaceCell();
@@ -45,12 +42,8 @@ public final class KeyValueStore implements StateMachine {
         answer = new Answer(maxResultLength);
         occupancy = new Occupancy(maxResultLength);
         introductions = new Introductions(request, answer);
-        Collections collections = new Collections(table, request, answer, maxScan);
-        writes = new Writes(table, request, answer, introductions, collections);
+        dispatcher = new Dispatcher(table, request, answer, introductions, maxScan);
         transactions = new Transactions(table, request, answer, introductions, operation -> execute((byte) operation));
-        timedWrites = new TimedWrites(table, request, answer);
-        reads = new Reads(table, request, answer, maxScan, collections);
-        newer = new NewerOperations(table, request, answer, introductions);
         expiryTimer = new ExpiryTimer(table);
         published.set(0, 0, table.stateHash());
     }
@@ -96,26 +89,10 @@ public final class KeyValueStore implements StateMachine {
     }
 
     private void execute(byte operation) {
-        if (operation >= Operation.FIRST_READ) {
-            read(operation);
-        } else if (operation == Operation.TIME) {
-            answer.putInteger(table.nowMs());
-        } else if (operation == Operation.ROOM) {
+        if (operation == Operation.ROOM) {
             room();
-        } else if (NewerOperation.isWrite(operation)) {
-            newer.write(operation);
-        } else if (operation < Operation.FIRST_TIMED) {
-            writes.execute(operation);
-        } else if (!introductions.allKnow(Operation.EXPIRY_VERSION)) {
-            answer.put(Result.MALFORMED);
-        } else if (operation == Operation.TIME_LEFT) {
-            reads.expiry(table.nowMs());
-        } else if (operation == Operation.PUBLISH) {
-            table.events().publish(request, answer);
-        } else if (operation == Operation.NOTIFY) {
-            table.events().choose(request, answer);
         } else {
-            timedWrites.execute(operation);
+            dispatcher.execute(operation);
         }
     }
 
@@ -132,17 +109,7 @@ public final class KeyValueStore implements StateMachine {
     public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
         request.wrap(query, offset, length);
         answer.wrap(result);
-        read(request.readByte());
-    }
-
-    private void read(byte operation) {
-        if (operation >= NewerOperation.FIRST_READ) {
-            newer.read(operation);
-        } else if (operation != Operation.NOTIFIED) {
-            reads.execute(operation);
-        } else if (!answer.refusedUnless(request.isComplete())) {
-            answer.putInteger(table.events().classes());
-        }
+        dispatcher.read(request.readByte());
     }
 
     /** Maintained with every write, in time that depends on the bytes that it changes. */

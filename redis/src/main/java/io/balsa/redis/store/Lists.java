@@ -36,7 +36,7 @@ final class Lists {
         switch (operation) {
             case Operation.LIST_RANGE -> range();
             case Operation.LIST_GET -> get();
-            case NewerOperation.LIST_FIND -> find();
+            case Operation.LIST_FIND -> find();
             default -> answer.put(Result.MALFORMED);
         }
         target.release();

@@ -1,5 +1,7 @@
 package io.balsa.redis.store;
 
+import java.util.Arrays;
+
 /**
  * What a request asks for, and how it is encoded.
  *
@@ -20,7 +22,8 @@ package io.balsa.redis.store;
  * others may be commands or queries. {@link RequestEncoder} writes requests.
  *
  * <p>A node refuses a code that it does not know, and changes nothing. So an operation that changes state and came after the
- * first release has a version: all replicas refuse it until each member has said, with {@link #INTRODUCE}, that it knows it.
+ * first release has a version ({@link #versionOf}): all replicas refuse it until each member has said, with
+ * {@link #INTRODUCE}, that it knows it.
  */
 public final class Operation {
     /**
@@ -127,6 +130,26 @@ public final class Operation {
      */
     public static final byte EXECUTE_WHOLE = 0x28;
 
+    // Version 6: fractions, bits and stored combinations.
+
+    /** blob number, blob key: adds in decimal, and answers with the sum as text. */
+    public static final byte ADD_FRACTION = 0x30;
+    /** blob number, blob key, blob field. */
+    public static final byte HASH_ADD_FRACTION = 0x31;
+    /** i64 offset, varint longest value allowed, blob key, blob bytes to put there. Answers with the length. */
+    public static final byte OVERWRITE = 0x32;
+    /** i64 offset in bits, u8 bit, varint longest value allowed, blob key. Answers with the old bit. */
+    public static final byte SET_BIT = 0x33;
+    /**
+     * u8 operation ({@link #SET_UNION}, {@link #SET_INTERSECTION} or {@link #SET_DIFFERENCE}), varint most bytes
+     * of members, blob destination, list(blob key). Answers with the number of members.
+     */
+    public static final byte SET_STORE = 0x34;
+    /** varint most bytes of members, blob destination, then as {@link #SORTED_COMBINE}. Answers with the number of members. */
+    public static final byte SORTED_STORE = 0x35;
+    /** varint most bytes of members, blob destination, then a range as {@link #SORTED_RANGE} has it. Answers as {@link #SORTED_STORE}. */
+    public static final byte SORTED_STORE_RANGE = 0x36;
+
     /**
      * varint node id, i64 bytes: so much that node can hold from now on. Answered with the bytes that are in use. Changes no key,
      * and nodes that do not know it refuse it without harm.
@@ -212,8 +235,36 @@ public final class Operation {
      */
     public static final byte SORTED_RANGE = 0x5b;
 
+    // Version 6: reads. The same seed draws the same members on every node.
+
+    /** i64 rank of the first match that counts, i64 matches (all when 0), i64 elements to look at (all when 0), blob key, blob element. */
+    public static final byte LIST_FIND = 0x68;
+    /**
+     * u8 code of a {@link ValueType}, u8 flags (0 or {@link #VALUES}), i64 seed, i64 count, blob key: so many different members; when
+     * negative, so many that may be equal.
+     */
+    public static final byte DRAW_MEMBERS = 0x69;
+    /** i64 seed. Answers with a key or nil. */
+    public static final byte DRAW_KEY = 0x6a;
+    /** u8 code of a {@link ValueType}, i64 most (all when 0), list(blob key). Answers with how many members all have. */
+    public static final byte COUNT_COMMON = 0x6b;
+    /**
+     * u8 operation as of {@link #SET_STORE}, u8 flags ({@link #LEAST}, {@link #GREATEST}, {@link #WITH_SCORES}), list(blob weight, blob
+     * key). A set's members have the score 1.
+     */
+    public static final byte SORTED_COMBINE = 0x6c;
+    /** u8 flags (0 or {@link #REVERSED}), blob key, blob member. Answers with a list of the i64 rank and the score, or nil. */
+    public static final byte SORTED_PLACE = 0x6d;
+    /** i64 offset in bits, blob key. */
+    public static final byte GET_BIT = 0x6e;
+    /** u8 flags (0 or {@link #IN_BITS}), i64 first, i64 last, blob key: how many bits of that range are set. */
+    public static final byte COUNT_BITS = 0x6f;
+
     /** Of the operations that this program knows. */
     public static final int VERSION = 8;
+
+    /** The version of a code that this release does not know: later than any. */
+    public static final int UNKNOWN_VERSION = Integer.MAX_VALUE;
 
     /** From this version on a transaction is refused as a whole when its answers do not fit. */
     static final int WHOLE_VERSION = 7;
@@ -229,9 +280,6 @@ public final class Operation {
 
     /** From this version on there are collections. */
     static final int COLLECTIONS_VERSION = 5;
-
-    /** From here to {@link #ROOM}: what compares, expires, or takes several steps at once. */
-    static final byte FIRST_TIMED = SET_IF;
 
     /** The least code of an operation that only reads. */
     public static final byte FIRST_READ = GET;
@@ -299,7 +347,40 @@ public final class Operation {
     /** Each member is followed by its score. */
     public static final int WITH_SCORES = 8;
 
+    /** The least score counts, not the sum. */
+    public static final int LEAST = 1;
+    /** The greatest score counts, not the sum. */
+    public static final int GREATEST = 2;
+    /** The range is one of bits, not of bytes. */
+    public static final int IN_BITS = 1;
+
+    private static final int[] VERSION_BY_CODE = new int[Byte.MAX_VALUE + 1];
+
+    static {
+        Arrays.fill(VERSION_BY_CODE, UNKNOWN_VERSION);
+        addedIn(1, SET, TIME);
+        addedIn(2, SET_MANY_IF_ABSENT, RENAME);
+        addedIn(COLLECTIONS_VERSION, HASH_SET, SORTED_REMOVE_RANGE);
+        addedIn(EXPIRY_VERSION, SET_IF, NOTIFY);
+        addedIn(WHOLE_VERSION, EXECUTE_WHOLE, EXECUTE_WHOLE);
+        addedIn(6, ADD_FRACTION, SORTED_STORE_RANGE);
+        addedIn(1, ROOM, GET_RANGE);
+        addedIn(TYPES_VERSION, TYPE, TYPE);
+        addedIn(COLLECTIONS_VERSION, SCAN_TYPE, SORTED_RANGE);
+        addedIn(EXPIRY_VERSION, EXPIRY, DIGEST);
+        addedIn(6, LIST_FIND, COUNT_BITS);
+    }
+
     private Operation() {}
+
+    private static void addedIn(int version, byte first, byte last) {
+        Arrays.fill(VERSION_BY_CODE, first, last + 1, version);
+    }
+
+    /** The version that added an operation, or {@link #UNKNOWN_VERSION}. */
+    public static int versionOf(byte operation) {
+        return operation < 0 ? UNKNOWN_VERSION : VERSION_BY_CODE[operation];
+    }
 
     /** Whether an operation changes a collection, and perhaps makes a new one. */
     public static boolean changesCollection(byte operation) {
@@ -313,10 +394,7 @@ public final class Operation {
 
     /** Whether replicas may answer differently: places in the table, where holes are, and limits of a node have a say. */
     static boolean isAnsweredDifferently(byte operation) {
-        return operation == SCAN
-                || operation == SCAN_TYPE
-                || operation == SCAN_MEMBERS
-                || operation == NewerOperation.DRAW_KEY;
+        return operation == SCAN || operation == SCAN_TYPE || operation == SCAN_MEMBERS || operation == DRAW_KEY;
     }
 
     /** Whether all that an operation reads and changes are the keys that it names, so that a {@link Draft} can carry it out. */
@@ -381,7 +459,9 @@ public final class Operation {
             case HASH_SET, HASH_DELETE, HASH_ADD, HASH_LENGTH, COUNT_MEMBERS -> true;
             case LIST_PUSH, LIST_SET, LIST_REMOVE, LIST_TRIM, LIST_INSERT, SET_ADD, SET_REMOVE, SET_MOVE -> true;
             case SORTED_ADD, SORTED_REMOVE, SORTED_REMOVE_RANGE, SORTED_RANK, SORTED_COUNT -> true;
-            default -> NewerOperation.isShortlyAnswered(operation);
+            case OVERWRITE, SET_BIT, GET_BIT, COUNT_BITS -> true;
+            case SET_STORE, SORTED_STORE, SORTED_STORE_RANGE, COUNT_COMMON -> true;
+            default -> false;
         };
     }
 }

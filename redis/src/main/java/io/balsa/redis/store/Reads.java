@@ -2,22 +2,20 @@ package io.balsa.redis.store;
 
 import org.jspecify.annotations.Nullable;
 
-/** The operations that only read. They run as queries, and as commands when a read must keep its place among writes. */
+/** The operations that read keys and strings. They run as queries, and as commands when a read must keep its place among writes. */
 final class Reads {
     private final KeyTable table;
     private final RequestReader request;
     private final Answer answer;
     private final int maxScan;
-    private final Collections collections;
     private final Glob glob = new Glob();
 
     /** @param maxScan most slots that one SCAN looks at: it runs on the loop */
-    Reads(KeyTable table, RequestReader request, Answer answer, int maxScan, Collections collections) {
+    Reads(KeyTable table, RequestReader request, Answer answer, int maxScan) {
         this.table = table;
         this.request = request;
         this.answer = answer;
         this.maxScan = maxScan;
-        this.collections = collections;
     }
 
     void execute(byte operation) {
@@ -35,7 +33,7 @@ final class Reads {
             case Operation.EXPIRY -> expiry(0);
             case Operation.CHANGED -> changed();
             case Operation.DIGEST -> digest();
-            default -> collections.read(operation);
+            default -> answer.put(Result.MALFORMED);
         }
     }
 

@@ -26,7 +26,7 @@ final class SetAlgebra {
         }
     }
 
-    /** {@link NewerOperation#COUNT_COMMON}. */
+    /** {@link Operation#COUNT_COMMON}. */
     void countCommon() {
         boolean isScored = request.readByte() == ValueType.SORTED_SET.code();
         long most = request.readLong();
@@ -38,7 +38,7 @@ final class SetAlgebra {
         }
     }
 
-    /** {@link NewerOperation#SET_STORE}. */
+    /** {@link Operation#SET_STORE}. */
     void store() {
         byte operation = request.readByte();
         int longest = request.readVarint();

@@ -146,10 +146,10 @@ final class SortedAlgebra {
     }
 
     private static double joined(double one, double other, int flags) {
-        if ((flags & NewerOperation.LEAST) != 0) {
+        if ((flags & Operation.LEAST) != 0) {
             return Math.min(one, other);
         }
-        return (flags & NewerOperation.GREATEST) != 0 ? Math.max(one, other) : orZero(one + other);
+        return (flags & Operation.GREATEST) != 0 ? Math.max(one, other) : orZero(one + other);
     }
 
     /** Infinity less infinity, and infinity times nothing, count as 0 in Redis too. */

@@ -34,7 +34,7 @@ final class SortedSets {
             case Operation.SORTED_RANK -> rank();
             case Operation.SORTED_COUNT -> count();
             case Operation.SORTED_RANGE -> range();
-            case NewerOperation.SORTED_PLACE -> place();
+            case Operation.SORTED_PLACE -> place();
             default -> answer.put(Result.MALFORMED);
         }
         target.release();

@@ -36,7 +36,7 @@ final class Transactions {
 
     /** {@link Operation#EXECUTE}: an answer that does not fit is lost, and what the request did is not. */
     void execute(ResultWriter result) {
-        if (isRefused(OperationVersion.UNKNOWN, Long.MAX_VALUE)) {
+        if (isRefused(Operation.UNKNOWN_VERSION, Long.MAX_VALUE)) {
             return;
         }
         answers.begin(count);
@@ -121,7 +121,7 @@ final class Transactions {
         for (int i = 0; i < count && !whole.isMalformed(); i++) {
             whole.readBlob();
             byte operation = whole.blobLength() == 0 ? Operation.EXECUTE : buffer.getByte(whole.blobOffset());
-            if (!Operation.isPartOfMany(operation) || OperationVersion.of(operation) > version) {
+            if (!Operation.isPartOfMany(operation) || Operation.versionOf(operation) > version) {
                 answer.put(Result.MALFORMED);
                 return true;
             }

@@ -4,21 +4,19 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The operations that change state. Each reads its operands whole before it changes anything. */
+/** The operations that change keys and strings. Each reads its operands whole before it changes anything. */
 final class Writes {
     private final KeyTable table;
     private final RequestReader request;
     private final Answer answer;
     private final Introductions introductions;
-    private final Collections collections;
     private final UnsafeBuffer digits = new UnsafeBuffer(new byte[Decimal.MAX_LENGTH]);
 
-    Writes(KeyTable table, RequestReader request, Answer answer, Introductions introductions, Collections collections) {
+    Writes(KeyTable table, RequestReader request, Answer answer, Introductions introductions) {
         this.table = table;
         this.request = request;
         this.answer = answer;
         this.introductions = introductions;
-        this.collections = collections;
     }
 
     void execute(byte operation) {
@@ -31,35 +29,15 @@ final class Writes {
             case Operation.APPEND -> append();
             case Operation.CLEAR -> clear();
             case Operation.INTRODUCE -> introduce();
-            case Operation.SET_MANY_IF_ABSENT, Operation.RENAME -> executeSecond(operation);
-            default -> changeCollection(operation);
-        }
-    }
-
-    private void introduce() {
-        introductions.introduce();
-        table.reachVersion(introductions.roster().version());
-    }
-
-    /** The operations of version 2. */
-    private void executeSecond(byte operation) {
-        if (!introductions.allKnow(2)) {
-            answer.put(Result.MALFORMED);
-            return;
-        }
-        switch (operation) {
             case Operation.SET_MANY_IF_ABSENT -> setManyIfAbsent();
             case Operation.RENAME -> rename();
             default -> answer.put(Result.MALFORMED);
         }
     }
 
-    private void changeCollection(byte operation) {
-        if (introductions.allKnow(Operation.COLLECTIONS_VERSION)) {
-            collections.write(operation);
-        } else {
-            answer.put(Result.MALFORMED);
-        }
+    private void introduce() {
+        introductions.introduce();
+        table.reachVersion(introductions.roster().version());
     }
 
     private void set() {

@@ -61,8 +61,8 @@ class CostsTest {
         store.set("k", "v".repeat(LONG));
         List<Runnable> changes = List.of(
                 () -> store.append("k", "more", 2 * LONG),
-                () -> store.apply(NewerOperation.SET_BIT, 4000L, (byte) 1, 2 * LONG, "k"),
-                () -> store.apply(NewerOperation.OVERWRITE, 1001L, 2 * LONG, "k", "other bytes"),
+                () -> store.apply(Operation.SET_BIT, 4000L, (byte) 1, 2 * LONG, "k"),
+                () -> store.apply(Operation.OVERWRITE, 1001L, 2 * LONG, "k", "other bytes"),
                 () -> store.expire("k", 0, Operation.AFTER, 1_000_000),
                 () -> List.of(store.rename("k", "l", 0), store.rename("l", "k", 0))
                         .forEach(answer -> assertThat(answer).isEqualTo("OK")));
@@ -87,8 +87,8 @@ class CostsTest {
                 case 0 -> store.set(key, part.repeat(random.nextInt(20)));
                 case 1 -> store.rename(key, "k" + random.nextInt(3), 0);
                 case 2, 3, 4 -> store.append(key, part, LONG);
-                case 5, 6, 7 -> store.apply(NewerOperation.OVERWRITE, random.nextLong(600), LONG, key, part);
-                default -> store.apply(NewerOperation.SET_BIT, random.nextLong(5000), (byte) (i % 2), LONG, key);
+                case 5, 6, 7 -> store.apply(Operation.OVERWRITE, random.nextLong(600), LONG, key, part);
+                default -> store.apply(Operation.SET_BIT, random.nextLong(5000), (byte) (i % 2), LONG, key);
             }
             if (i % 10 == 0) {
                 assertThat(store.store.stateHash())

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the conversations with a real Redis cannot show of the operations of version 6: limits, versions and replicas. */
-class NewerOperationsTest {
+class Version6OperationsTest {
     private static final byte NONE = 0;
     private static final int ENOUGH = 1 << 12;
 
@@ -24,11 +24,11 @@ class NewerOperationsTest {
     }
 
     private String overwrite(String key, long offset, int longest, String bytes) {
-        return store.apply(NewerOperation.OVERWRITE, offset, longest, key, bytes);
+        return store.apply(Operation.OVERWRITE, offset, longest, key, bytes);
     }
 
     private String unite(int longest, String destination, String one, String other) {
-        return store.apply(NewerOperation.SET_STORE, Operation.SET_UNION, longest, destination, 2, one, other);
+        return store.apply(Operation.SET_STORE, Operation.SET_UNION, longest, destination, 2, one, other);
     }
 
     @Test
@@ -36,12 +36,12 @@ class NewerOperationsTest {
         StoreDriver mixed = new StoreDriver(1024);
         mixed.introduce(1, Operation.VERSION, 1, 2);
         mixed.introduce(2, 5, 1, 2);
-        for (byte code = NewerOperation.FIRST_WRITE; code <= NewerOperation.LAST_WRITE; code++) {
+        for (byte code = Operation.ADD_FRACTION; code <= Operation.SORTED_STORE_RANGE; code++) {
             assertThat(mixed.apply(code, "1", "k")).isEqualTo("malformed");
         }
         assertThat(mixed.store.keyspace().keys()).isZero();
         mixed.introduce(2, Operation.VERSION, 1, 2);
-        assertThat(mixed.apply(NewerOperation.ADD_FRACTION, "1", "k")).isEqualTo("1");
+        assertThat(mixed.apply(Operation.ADD_FRACTION, "1", "k")).isEqualTo("1");
     }
 
     @ParameterizedTest
@@ -55,7 +55,7 @@ class NewerOperationsTest {
     })
     void fractionsAreAddedInDecimal(String value, String delta, String sum) {
         store.set("k", value);
-        assertThat(store.apply(NewerOperation.ADD_FRACTION, delta, "k")).isEqualTo(sum);
+        assertThat(store.apply(Operation.ADD_FRACTION, delta, "k")).isEqualTo(sum);
         assertThat(store.get("k")).isEqualTo(sum);
     }
 
@@ -63,8 +63,8 @@ class NewerOperationsTest {
     void aSumThatIsTooGreatChangesNothing() {
         String most = "9".repeat(309);
         store.set("k", most);
-        assertThat(store.apply(NewerOperation.ADD_FRACTION, "1", "k")).isEqualTo("not finite");
-        assertThat(store.apply(NewerOperation.ADD_FRACTION, "1e400000000", "k")).isEqualTo("not a fraction");
+        assertThat(store.apply(Operation.ADD_FRACTION, "1", "k")).isEqualTo("not finite");
+        assertThat(store.apply(Operation.ADD_FRACTION, "1e400000000", "k")).isEqualTo("not a fraction");
         assertThat(store.get("k")).isEqualTo(most);
     }
 
@@ -75,8 +75,7 @@ class NewerOperationsTest {
         assertThat(overwrite("k", 5, ENOUGH, "x")).isEqualTo("(6)");
         assertThat(store.get("k")).isEqualTo("a\0\0\0\0x");
         store.set("k", "a");
-        assertThat(store.apply(NewerOperation.SET_BIT, 39L, (byte) 1, ENOUGH, "k"))
-                .isEqualTo("(0)");
+        assertThat(store.apply(Operation.SET_BIT, 39L, (byte) 1, ENOUGH, "k")).isEqualTo("(0)");
         assertThat(store.get("k")).isEqualTo("a\0\0\0\1");
     }
 
@@ -85,7 +84,7 @@ class NewerOperationsTest {
         assertThat(overwrite("k", 8, 10, "xy")).isEqualTo("(10)");
         assertThat(overwrite("k", 9, 10, "xy")).isEqualTo("too long");
         assertThat(overwrite("k", Long.MAX_VALUE, 10, "xy")).isEqualTo("too long");
-        assertThat(store.apply(NewerOperation.SET_BIT, 80L, (byte) 1, 10, "k")).isEqualTo("too long");
+        assertThat(store.apply(Operation.SET_BIT, 80L, (byte) 1, 10, "k")).isEqualTo("too long");
         assertThat(store.query(Operation.LENGTH, "k")).isEqualTo("(10)");
     }
 
@@ -118,7 +117,7 @@ class NewerOperationsTest {
         store.set("k", "abc");
         StateSnapshot snapshot = store.store.snapshot();
         overwrite("k", 1, ENOUGH, "x");
-        store.apply(NewerOperation.SET_BIT, 0L, (byte) 1, ENOUGH, "k");
+        store.apply(Operation.SET_BIT, 0L, (byte) 1, ENOUGH, "k");
         ByteArrayOutputStream state = new ByteArrayOutputStream();
         snapshot.writeTo(state);
         StoreDriver other = new StoreDriver(1 << 16);
@@ -132,26 +131,24 @@ class NewerOperationsTest {
             store.apply(Operation.SORTED_ADD, NONE, "z", 1, (double) i, "m" + i);
         }
         byte type = (byte) ValueType.SORTED_SET.code();
-        String drawn = store.query(NewerOperation.DRAW_MEMBERS, type, NONE, 7L, 5L, "z");
+        String drawn = store.query(Operation.DRAW_MEMBERS, type, NONE, 7L, 5L, "z");
         assertThat(drawn.split(", ")).hasSize(5).doesNotHaveDuplicates();
-        assertThat(store.query(NewerOperation.DRAW_MEMBERS, type, NONE, 7L, 5L, "z"))
-                .isEqualTo(drawn);
-        assertThat(store.query(NewerOperation.DRAW_MEMBERS, type, NONE, 8L, 5L, "z"))
-                .isNotEqualTo(drawn);
-        assertThat(store.query(NewerOperation.DRAW_MEMBERS, type, NONE, 7L, -400L, "z")
+        assertThat(store.query(Operation.DRAW_MEMBERS, type, NONE, 7L, 5L, "z")).isEqualTo(drawn);
+        assertThat(store.query(Operation.DRAW_MEMBERS, type, NONE, 8L, 5L, "z")).isNotEqualTo(drawn);
+        assertThat(store.query(Operation.DRAW_MEMBERS, type, NONE, 7L, -400L, "z")
                         .split(", "))
                 .hasSize(400);
     }
 
     @Test
     void anyKeyIsDrawnThatIsThere() {
-        assertThat(store.query(NewerOperation.DRAW_KEY, 1L)).isEqualTo("nil");
+        assertThat(store.query(Operation.DRAW_KEY, 1L)).isEqualTo("nil");
         store.set("a", "");
         store.set("b", "");
         store.set("c", "");
         store.delete("b");
         assertThat(LongStream.range(0, 50)
-                        .mapToObj(seed -> store.query(NewerOperation.DRAW_KEY, seed))
+                        .mapToObj(seed -> store.query(Operation.DRAW_KEY, seed))
                         .distinct())
                 .containsExactlyInAnyOrder("a", "c");
     }
