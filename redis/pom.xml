@@ -17,12 +17,18 @@
   <properties>
     <balsa.module.name>io.balsa.redis</balsa.module.name>
     <balsa.unchecked>KeyValueStoreTest</balsa.unchecked>
+    <hash4j.version>0.31.0</hash4j.version>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-engine</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.dynatrace.hash4j</groupId>
+      <artifactId>hash4j</artifactId>
+      <version>${hash4j.version}</version>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>

@@ -10,9 +10,9 @@ final class Comparison {
     /** The value is another one, or there is none. */
     static final int NOT_EQUAL = 2;
 
-    /** The {@link Digest} of the value is this one. */
+    /** The {@link Entry#digest} of the value is this one. */
     static final int SAME_DIGEST = 3;
-    /** The {@link Digest} of the value is another one, or there is no value. */
+    /** The {@link Entry#digest} of the value is another one, or there is no value. */
     static final int OTHER_DIGEST = 4;
 
     private final RequestReader request;
@@ -52,7 +52,7 @@ final class Comparison {
     }
 
     private boolean hasDigest(Entry entry) {
-        byte[] digest = Digest.text(entry.value, entry.valueLength);
+        byte[] digest = entry.digest();
         boolean isSame = length == digest.length;
         for (int i = 0; i < digest.length && isSame; i++) {
             isSame = Character.toLowerCase(request.buffer().getByte(offset + i)) == digest[i];

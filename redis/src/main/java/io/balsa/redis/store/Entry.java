@@ -1,5 +1,8 @@
 package io.balsa.redis.store;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import com.dynatrace.hash4j.hashing.Hashing;
+import java.util.HexFormat;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -111,6 +114,12 @@ final class Entry {
             }
         }
         return true;
+    }
+
+    /** The 64-bit XXH3 hash of a string value as 16 hexadecimal characters, as the Redis command DIGEST returns it. */
+    byte[] digest() {
+        long digest = Hashing.xxh3_64().hashBytesToLong(value, 0, valueLength);
+        return HexFormat.of().toHexDigits(digest).getBytes(US_ASCII);
     }
 
     boolean hasValue(DirectBuffer buffer, int offset, int length) {

@@ -115,7 +115,7 @@ final class Reads {
         }
         Entry entry = findBlob();
         if (!answer.refusedUnless(entry, ValueType.STRING)) {
-            answer.putBytesOrNil(entry == null ? null : Digest.text(entry.value, entry.valueLength));
+            answer.putBytesOrNil(entry == null ? null : entry.digest());
         }
     }
 
