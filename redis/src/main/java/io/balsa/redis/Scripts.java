@@ -4,7 +4,6 @@ import io.balsa.redis.script.Budget;
 import io.balsa.redis.script.Script;
 import io.balsa.redis.script.ScriptCapacity;
 import io.balsa.redis.script.ScriptException;
-import io.balsa.redis.script.ScriptLimits;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -28,8 +27,7 @@ final class Scripts {
     private static final long OVERHEAD = 1024;
     private static final int TURNS = 256;
 
-    private final long maxBytes;
-    private final ScriptLimits limits;
+    private final ScriptConfig config;
     private final ScriptCapacity capacity;
     private final LinkedHashMap<String, Script> bySha = new LinkedHashMap<>(16, 0.75f, true);
     private final Set<AtomicBoolean> running = ConcurrentHashMap.newKeySet();
@@ -38,8 +36,7 @@ final class Scripts {
 
     Scripts(ScriptConfig config) {
         Runtime runtime = Runtime.getRuntime();
-        this.maxBytes = config.cacheBytes();
-        this.limits = new ScriptLimits(config.timeoutNs(), config.memoryBytes());
+        this.config = config;
         this.capacity = new ScriptCapacity(
                 config.totalMemoryBytes() == 0 ? runtime.maxMemory() / 10 : config.totalMemoryBytes(),
                 config.processors() == 0 ? Math.max(1, runtime.availableProcessors() / 2) : config.processors());
@@ -48,7 +45,7 @@ final class Scripts {
 
     /** For one run, from now on. The caller closes it. */
     Budget budget(BooleanSupplier isKilled) {
-        return new Budget(limits, capacity, isKilled);
+        return new Budget(config.timeoutNs(), config.memoryBytes(), capacity, isKilled);
     }
 
     /** Who takes it is alone with a key among those on this node that take it too. */
@@ -82,7 +79,7 @@ final class Scripts {
             bytes += cost(script);
         }
         Iterator<Script> oldest = bySha.values().iterator();
-        while (bytes > maxBytes && bySha.size() > 1) {
+        while (bytes > config.cacheBytes() && bySha.size() > 1) {
             bytes -= cost(oldest.next());
             oldest.remove();
         }

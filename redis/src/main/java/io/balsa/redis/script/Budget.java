@@ -28,7 +28,8 @@ public final class Budget implements AutoCloseable {
 
     private static final long MIN_HEADROOM = 32 << 10;
 
-    private final ScriptLimits limits;
+    private final long timeoutNs;
+    private final long memoryBytes;
     private final ScriptCapacity capacity;
     private final BooleanSupplier isKilled;
     private long startNs = System.nanoTime();
@@ -46,9 +47,14 @@ public final class Budget implements AutoCloseable {
     private int censuses;
     private @Nullable HeapObject root;
 
-    /** @param isKilled whether the run has to end; polled */
-    public Budget(ScriptLimits limits, ScriptCapacity capacity, BooleanSupplier isKilled) {
-        this.limits = limits;
+    /**
+     * @param timeoutNs   how long the run may take
+     * @param memoryBytes what it may hold at a time: strings, tables, its reply and its writes
+     * @param isKilled    whether the run has to end; polled
+     */
+    public Budget(long timeoutNs, long memoryBytes, ScriptCapacity capacity, BooleanSupplier isKilled) {
+        this.timeoutNs = timeoutNs;
+        this.memoryBytes = memoryBytes;
         this.capacity = capacity;
         this.isKilled = isKilled;
     }
@@ -56,9 +62,7 @@ public final class Budget implements AutoCloseable {
     /** For the tables that all runs share. */
     static Budget unlimited() {
         return new Budget(
-                new ScriptLimits(Long.MAX_VALUE, Long.MAX_VALUE),
-                new ScriptCapacity(Long.MAX_VALUE, Integer.MAX_VALUE),
-                () -> false);
+                Long.MAX_VALUE, Long.MAX_VALUE, new ScriptCapacity(Long.MAX_VALUE, Integer.MAX_VALUE), () -> false);
     }
 
     static int stringLength(long length) {
@@ -111,9 +115,9 @@ public final class Budget implements AutoCloseable {
             throw new Stopped("it was ended with SCRIPT KILL");
         }
         long nowNs = System.nanoTime();
-        if (nowNs - startNs > limits.timeNs()) {
+        if (nowNs - startNs > timeoutNs) {
             throw new Stopped(
-                    "it takes longer than balsa.server.script-timeout allows (" + limits.timeNs() / 1_000_000 + " ms)");
+                    "it takes longer than balsa.server.script-timeout allows (" + timeoutNs / 1_000_000 + " ms)");
         }
         return nowNs;
     }
@@ -215,13 +219,13 @@ public final class Budget implements AutoCloseable {
 
     private void makeRoom(long bytes) {
         long live = reservedBytes == 0 ? usedBytes : measure();
-        if (bytes > limits.memoryBytes() - live) {
+        if (bytes > memoryBytes - live) {
             throw new Stopped("its strings, tables, reply and writes take more than balsa.server.script-memory allows ("
-                    + limits.memoryBytes() + " bytes)");
+                    + memoryBytes + " bytes)");
         }
         long needed = live + bytes;
         // Headroom in proportion keeps the cost of censuses proportional to the allocations.
-        long headroom = Math.min(limits.memoryBytes() - needed, needed / 2 + MIN_HEADROOM);
+        long headroom = Math.min(memoryBytes - needed, needed / 2 + MIN_HEADROOM);
         while (!reserve(needed + headroom)) {
             if (headroom == 0) {
                 throw nodeIsFull();

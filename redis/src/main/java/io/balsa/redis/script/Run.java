@@ -2,7 +2,6 @@ package io.balsa.redis.script;
 
 import io.balsa.redis.resp.ReplyWriter;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /** Runs scripts on the thread that calls it. */
 public final class Run {
@@ -17,11 +16,6 @@ public final class Run {
     public Run(Budget budget, Commands commands) {
         this.budget = budget;
         this.commands = commands;
-    }
-
-    /** A run that shares nothing with others. @param isKilled whether it has to end; polled */
-    public Run(ScriptLimits limits, Commands commands, BooleanSupplier isKilled) {
-        this(new Budget(limits, new ScriptCapacity(Long.MAX_VALUE, 1), isKilled), commands);
     }
 
     /**

@@ -1,9 +1,10 @@
 package io.balsa.redis.store;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import com.dynatrace.hash4j.hashing.Hashing;
-import java.util.HexFormat;
 import java.util.Arrays;
+import java.util.HexFormat;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -21,7 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What counts against the time and memory of one script, and of all together. */
 class BudgetTest {
     private static final int MEMORY = 4 << 20;
-    private static final ScriptLimits LIMITS = new ScriptLimits(Long.MAX_VALUE, MEMORY);
     private static final byte[] OK = "+OK\r\n".getBytes(ISO_8859_1);
 
     private final ScriptCapacity capacity = new ScriptCapacity(MEMORY + MEMORY / 4, 1);
@@ -37,7 +36,7 @@ class BudgetTest {
             onCommand.run();
             return OK;
         };
-        try (Budget budget = new Budget(LIMITS, capacity, isKilled)) {
+        try (Budget budget = new Budget(Long.MAX_VALUE, MEMORY, capacity, isKilled)) {
             new Run(budget, commands).execute(Script.compile(script.getBytes(ISO_8859_1)), List.of(), List.of(), out);
             return new String(out.toByteArray(), ISO_8859_1).strip();
         } catch (ScriptException e) {
@@ -152,7 +151,7 @@ class BudgetTest {
         List<String> meanwhile = new ArrayList<>();
         String growing = "local t = {} for i = 1, 1e6 do t[i] = ('x'):rep(1e4) redis.call('wait') end";
         Runnable small = () -> meanwhile.add(run("return #('x'):rep(5e4)"));
-        try (Budget other = new Budget(LIMITS, capacity, () -> false)) {
+        try (Budget other = new Budget(Long.MAX_VALUE, MEMORY, capacity, () -> false)) {
             other.holdCopies(MEMORY);
             assertThat(run(growing, small, () -> false)).contains("balsa.server.script-memory-total");
         }
@@ -174,7 +173,7 @@ class BudgetTest {
 
     @Test
     void compilingCanBeEnded() {
-        try (Budget budget = new Budget(LIMITS, capacity, () -> true)) {
+        try (Budget budget = new Budget(Long.MAX_VALUE, MEMORY, capacity, () -> true)) {
             assertThatThrownBy(() -> Script.compile("f() ".repeat(1000).getBytes(ISO_8859_1), budget))
                     .hasMessageContaining("SCRIPT KILL");
         }

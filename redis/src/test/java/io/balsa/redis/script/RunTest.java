@@ -15,15 +15,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The language, its libraries and its limits, without a store. */
 class RunTest {
     private static final int MEMORY = 8 << 20;
-    private static final ScriptLimits PATIENT = new ScriptLimits(60_000_000_000L, MEMORY);
-    private static final ScriptLimits HASTY = new ScriptLimits(300_000_000, MEMORY);
+    private static final long LONG_TIMEOUT_NS = 60_000_000_000L;
+    private static final long SHORT_TIMEOUT_NS = 300_000_000;
 
     /** What a script returns as text, or its error. */
     private static String run(String text, String... arguments) {
-        return run(PATIENT, text, arguments);
+        return run(LONG_TIMEOUT_NS, text, arguments);
     }
 
-    private static String run(ScriptLimits limits, String text, String... arguments) {
+    private static String run(long timeoutNs, String text, String... arguments) {
         Commands echo = (words, version) -> {
             ReplyWriter reply = new ReplyWriter().version(version).array(words.size());
             words.forEach(word -> reply.bulk(word, 0, word.length));
@@ -34,7 +34,7 @@ class RunTest {
                 .map(word -> word.getBytes(ISO_8859_1))
                 .toList();
         try {
-            new Run(limits, echo, () -> false)
+            new Run(new Budget(timeoutNs, MEMORY, new ScriptCapacity(Long.MAX_VALUE, 1), () -> false), echo)
                     .execute(Script.compile(text.getBytes(ISO_8859_1)), List.of(), words, out);
         } catch (ScriptException e) {
             return "-" + e.getMessage();
@@ -113,7 +113,9 @@ class RunTest {
                         + " end",
             })
     void endsWhatTakesTooLong(String script) {
-        assertThat(run(HASTY, script)).contains("balsa.server.script-timeout").contains("nothing was written");
+        assertThat(run(SHORT_TIMEOUT_NS, script))
+                .contains("balsa.server.script-timeout")
+                .contains("nothing was written");
     }
 
     @ParameterizedTest
@@ -153,7 +155,8 @@ class RunTest {
 
     @Test
     void canBeKilled() {
-        Run run = new Run(new ScriptLimits(Long.MAX_VALUE / 2, 1 << 20), (words, version) -> new byte[0], () -> true);
+        Budget killed = new Budget(Long.MAX_VALUE / 2, 1 << 20, new ScriptCapacity(Long.MAX_VALUE, 1), () -> true);
+        Run run = new Run(killed, (words, version) -> new byte[0]);
         assertThatThrownBy(() -> run.execute(
                         Script.compile("while true do end".getBytes(ISO_8859_1)),
                         List.of(),
