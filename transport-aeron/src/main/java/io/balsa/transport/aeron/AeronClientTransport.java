@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@link ClientTransport} over Aeron UDP. Every link listens at a fresh port, whose number is in the session id the client
- * publishes with, so that the node knows where to answer; see {@code ClientLinks} for why. A link that breaks is begun anew
+ * publishes with, so that the node knows where to answer; see {@code AeronTransport.ClientLink} for why. A link that breaks is begun anew
  * to the same address until {@link #connect} names another.
  */
 public final class AeronClientTransport implements ClientTransport {
@@ -68,8 +68,8 @@ public final class AeronClientTransport implements ClientTransport {
     public static AeronClientTransport open(AeronConfig config) {
         ErrorLog log = new ErrorLog("client");
         SocketBuffers buffers = SocketBuffers.probe(config.udp(), log);
-        DriverPlace place = new DriverPlace("client", config, DriverSpace.ofClient(config.links()), log);
-        DriverStarter starter = new DriverStarter(config, buffers, place, MAX_SESSIONS, log);
+        DriverStarter starter =
+                new DriverStarter("client", config, buffers, DriverSpace.ofClient(config.links()), MAX_SESSIONS, log);
         Media media = Media.open(starter, config, log);
         log.opened();
         return new AeronClientTransport(config, media, new Channels(config, buffers), log);

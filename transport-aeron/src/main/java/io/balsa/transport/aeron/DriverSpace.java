@@ -3,18 +3,22 @@ package io.balsa.transport.aeron;
 import io.aeron.CncFileDescriptor;
 import io.aeron.driver.Configuration;
 import io.aeron.logbuffer.LogBufferDescriptor;
+import io.balsa.spi.TransportException;
 import io.balsa.transport.aeron.AeronConfig.LinkConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 
 /**
- * Room that a driver of our own takes where its directory is, in bytes.
+ * The space that a driver in this process needs, in bytes, and the choice of a directory that has it.
  *
  * @param counterBytes  for the values of Aeron's counters, of which every link has some; their names take four times as much
  * @param driverBytes   for the driver itself
- * @param neededBytes   for the links too that there must be
- * @param expectedBytes for those too that there usually are
+ * @param neededBytes   including the links that must exist
+ * @param expectedBytes including the links that usually exist
  */
 record DriverSpace(int counterBytes, long driverBytes, long neededBytes, long expectedBytes) {
-    /** Clients of a node that are reckoned with, if so many are allowed. */
+    /** Clients that a node expects, if it allows that many. */
     private static final int EXPECTED_CLIENTS = 32;
 
     /** Of a link's two directions, and as many once more: the counters of a link that ended are not used again at once. */
@@ -22,6 +26,8 @@ record DriverSpace(int counterBytes, long driverBytes, long neededBytes, long ex
 
     private static final int COUNTER_BYTES = 128;
     private static final int PAGE_BYTES = 4096;
+    private static final int MIB = 1 << 20;
+    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
     /** Of a node with so many members in its cluster, itself included. */
     static DriverSpace ofNode(int members, int maxClients, LinkConfig links) {
@@ -62,5 +68,78 @@ record DriverSpace(int counterBytes, long driverBytes, long neededBytes, long ex
     /** Of both directions. */
     private static long linkBytes(int termLength) {
         return 2 * LogBufferDescriptor.computeLogLength(termLength, PAGE_BYTES);
+    }
+
+    /**
+     * Deletes what dead processes left, and creates the driver's directory: where the configuration says, or else in memory if it fits there,
+     * or else on a disk.
+     *
+     * @param owner names the node or client, the same at every start
+     * @throws TransportException when there is no room
+     */
+    DriverDirectory createDirectory(String owner, AeronConfig.DriverConfig config, ErrorLog log) {
+        String configured = config.directory();
+        if (!configured.isBlank()) {
+            return createDirectory(List.of(Path.of(configured)), owner, config.sparse(), log);
+        }
+        Path onDisk = Path.of(System.getProperty("java.io.tmpdir"));
+        return createDirectory(
+                SHARED_MEMORY.toFile().isDirectory() ? List.of(SHARED_MEMORY, onDisk) : List.of(onDisk),
+                owner,
+                config.sparse(),
+                log);
+    }
+
+    /** @param parents the best first */
+    DriverDirectory createDirectory(List<Path> parents, String owner, boolean sparse, ErrorLog log) {
+        parents.forEach(parent -> DriverDirectory.deleteStale(parent, owner));
+        Path best = parents.getFirst();
+        Path chosen = parents.stream()
+                .filter(parent -> freeBytes(parent) >= expectedBytes())
+                .findFirst()
+                .orElseGet(() -> roomiest(parents));
+        // Links with holes in their buffers may get by with less.
+        long needed = sparse ? driverBytes() : neededBytes();
+        if (freeBytes(chosen) < needed) {
+            throw new TransportException(shortage(owner, chosen, needed));
+        }
+        if (!chosen.equals(best)) {
+            log.info(
+                    shortage(owner, best, expectedBytes()) + ". Until then they are in " + chosen + ", perhaps slower");
+        }
+        try {
+            return DriverDirectory.create(chosen, owner);
+        } catch (IOException e) {
+            throw new TransportException("cannot make a directory for the media driver in " + chosen + ": " + e, e);
+        }
+    }
+
+    private static Path roomiest(List<Path> parents) {
+        return parents.stream()
+                .max((a, b) -> Long.compare(freeBytes(a), freeBytes(b)))
+                .orElseThrow();
+    }
+
+    /** 0 where nothing can be written. */
+    private static long freeBytes(Path parent) {
+        Path existing = parent.toAbsolutePath();
+        while (existing.getParent() != null && !existing.toFile().exists()) {
+            existing = existing.getParent();
+        }
+        return existing.toFile().canWrite() ? existing.toFile().getUsableSpace() : 0;
+    }
+
+    private static String shortage(String owner, Path parent, long bytes) {
+        return "the buffers of " + owner + "'s links need " + Math.ceilDiv(bytes, MIB) + " MiB, and " + parent + " has "
+                + freeBytes(parent) / MIB + " MiB free: " + remedy(parent.toString());
+    }
+
+    /** What to do where a directory has no room. */
+    static String remedy(String directory) {
+        String more = directory.startsWith(SHARED_MEMORY.toString())
+                ? "give the container more (docker run --shm-size=256m)"
+                : "make room there";
+        return more + ", set balsa.transport.driver.directory to a place with room, or lower"
+                + " balsa.transport.links.term-length and links.client-term-length";
     }
 }

@@ -19,10 +19,11 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 /**
  * Starts the media driver of a configuration, as often as it is needed.
  *
- * @param place       for the directory of a driver of our own
+ * @param owner       names the node or client, the same at every start
  * @param maxSessions most senders on one stream: a stranger must not fill the memory
  */
-record DriverStarter(AeronConfig config, SocketBuffers buffers, DriverPlace place, int maxSessions, ErrorLog log)
+record DriverStarter(
+        String owner, AeronConfig config, SocketBuffers buffers, DriverSpace space, int maxSessions, ErrorLog log)
         implements Supplier<Driver> {
     /** Longer than any pause. */
     static final long NEVER_NS = TimeUnit.DAYS.toNanos(365);
@@ -35,12 +36,14 @@ record DriverStarter(AeronConfig config, SocketBuffers buffers, DriverPlace plac
     @Override
     public Driver get() {
         long timeoutMs = TimeUnit.NANOSECONDS.toMillis(config.driver().openTimeoutNs());
-        Pacing pacing = new Pacing();
+
         return switch (config.driver().mode()) {
-            case EMBEDDED ->
-                own(pacing, (context, directory) -> new TurnedDriver(context, config, directory, pacing, log));
+            case EMBEDDED -> own((context, directory) -> new TurnedDriver(context, config, directory, log));
             case DEDICATED ->
-                own(pacing, (context, directory) -> ThreadedDriver.inThisProcess(context, timeoutMs, directory));
+                own((context, directory) -> {
+                    EndpointFactory.install(context, config.udp().congestionControl(), null);
+                    return ThreadedDriver.inThisProcess(context, timeoutMs, directory);
+                });
             case EXTERNAL -> {
                 String running = config.driver().directory();
                 checkRunning(new File(running));
@@ -49,13 +52,11 @@ record DriverStarter(AeronConfig config, SocketBuffers buffers, DriverPlace plac
         };
     }
 
-    private Driver own(Pacing pacing, BiFunction<MediaDriver.Context, DriverDirectory, Driver> starter) {
-        DriverDirectory directory = place.directory();
+    private Driver own(BiFunction<MediaDriver.Context, DriverDirectory, Driver> starter) {
+        DriverDirectory directory = space.createDirectory(owner, config.driver(), log);
         try {
             Reservations reservations = Reservations.in(directory.path(), log);
-            MediaDriver.Context context = context(directory, reservations);
-            pacing.install(context, config.udp().congestionControl());
-            Driver driver = starter.apply(context, directory);
+            Driver driver = starter.apply(context(directory, reservations), directory);
             if (!config.driver().sparse()) {
                 reserveLossReport(driver, directory, reservations);
             }
@@ -74,7 +75,7 @@ record DriverStarter(AeronConfig config, SocketBuffers buffers, DriverPlace plac
             driver.close();
             throw new TransportException(
                     "no room for the media driver in " + directory.driver() + ": "
-                            + DriverPlace.remedy(directory.driver()),
+                            + DriverSpace.remedy(directory.driver()),
                     e);
         }
     }
@@ -113,7 +114,7 @@ record DriverStarter(AeronConfig config, SocketBuffers buffers, DriverPlace plac
                 .publicationConnectionTimeoutNs(links.livenessNs())
                 .streamSessionLimit(maxSessions)
                 .termBufferSparseFile(config.driver().sparse())
-                .counterValuesBufferLength(place.space().counterBytes())
+                .counterValuesBufferLength(space.counterBytes())
                 // Room is looked for before the start.
                 .lowStorageWarningThreshold(0)
                 .mtuLength(config.udp().longestMtu())

@@ -5,14 +5,19 @@ import io.aeron.AeronCounters;
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
 import io.aeron.exceptions.AeronException;
+import io.aeron.logbuffer.BufferClaim;
+import io.aeron.logbuffer.FrameDescriptor;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One way out: an exclusive publication to one address, made again whenever it fails. Loop thread only.
+ * An exclusive publication to one address, created again whenever it fails. Loop thread only. Nothing here blocks: a publication is requested,
+ * and picked up in a later turn.
  *
- * <p>Nothing here waits. A publication is asked for, looked for in later turns, and looked after once it is there.
+ * <p>Aeron sends at most an eighth of a term as one message. A longer frame is copied, accepted as a whole, and sent in fragments over as many
+ * turns as that takes. Until then no other frame is accepted. This keeps terms small although a rare command is long.
  */
 final class Outbound {
     /** Aeron asks to try again when a buffer rotates; more often in a row means something else. */
@@ -28,7 +33,7 @@ final class Outbound {
     private final Backoff backoff;
     private final ErrorLog log;
     private final int maxFrameLength;
-    private final LongFrame longFrame;
+    private final BufferClaim claim = new BufferClaim();
     private @Nullable String channel;
     private @Nullable ExclusivePublication publication;
     private long askedFor = NOT_ASKED;
@@ -36,13 +41,16 @@ final class Outbound {
     private int sentCounter;
     private boolean queued;
 
+    private @Nullable UnsafeBuffer longFrame;
+    private int longLength;
+    private int longSent;
+
     Outbound(Media media, int streamId, AeronConfig.LinkConfig links, ErrorLog log) {
         this.media = media;
         this.streamId = streamId;
         this.backoff = new Backoff(links);
         this.log = log;
         this.maxFrameLength = links.maxFrameLength();
-        this.longFrame = new LongFrame(links.maxFrameLength());
     }
 
     /** Where to send from now on. Drops the present publication when that is elsewhere. */
@@ -54,7 +62,7 @@ final class Outbound {
         }
     }
 
-    /** Makes what is missing. Called whenever the client had its turn. */
+    /** Creates the publication if it is missing. Called after each turn of Aeron's client. */
     void maintain(long nowNs) {
         Aeron aeron = media.aeron();
         if (aeron == null || aeron.isClosed() || channel == null) {
@@ -109,7 +117,7 @@ final class Outbound {
         return hasRoom;
     }
 
-    /** @return false when there was no room or no way; nothing was sent */
+    /** @return false when there is no room or no connection; nothing was sent */
     boolean send(DirectBuffer frame, int offset, int length) {
         checkLength(length);
         ExclusivePublication to = ready();
@@ -117,8 +125,8 @@ final class Outbound {
             return false;
         }
         if (length > to.maxMessageLength()) {
-            longFrame.begin(frame, offset, length, frame, offset, 0);
-            return continueLong(to);
+            copyLongFrame(frame, offset, length, frame, offset, 0);
+            return startLongFrame(to);
         }
         int tries = 0;
         long position;
@@ -136,8 +144,8 @@ final class Outbound {
             return false;
         }
         if (headLength + bodyLength > to.maxMessageLength()) {
-            longFrame.begin(head, headOffset, headLength, body, bodyOffset, bodyLength);
-            return continueLong(to);
+            copyLongFrame(head, headOffset, headLength, body, bodyOffset, bodyLength);
+            return startLongFrame(to);
         }
         int tries = 0;
         long position;
@@ -156,7 +164,7 @@ final class Outbound {
 
     private @Nullable ExclusivePublication ready() {
         ExclusivePublication to = publication;
-        return to == null || longFrame.isUnderWay() || !to.isConnected() ? null : to;
+        return to == null || hasLongFrame() || !to.isConnected() ? null : to;
     }
 
     private boolean accepted(long position) {
@@ -173,10 +181,68 @@ final class Outbound {
         return false;
     }
 
-    private boolean continueLong(ExclusivePublication to) {
-        longFrame.proceed(to);
+    private void copyLongFrame(
+            DirectBuffer head, int headOffset, int headLength, DirectBuffer body, int bodyOffset, int bodyLength) {
+        int length = headLength + bodyLength;
+        UnsafeBuffer copy = longFrame;
+        if (copy == null || copy.capacity() < length) {
+            // Grows on demand: a node may have a thousand clients, each with its own copy.
+            copy = new UnsafeBuffer(new byte[(int) Math.min(maxFrameLength, 2L * length)]);
+            longFrame = copy;
+        }
+        copy.putBytes(0, head, headOffset, headLength);
+        copy.putBytes(headLength, body, bodyOffset, bodyLength);
+        longLength = length;
+        longSent = 0;
+    }
+
+    private boolean startLongFrame(ExclusivePublication to) {
+        sendFragments(to);
         queue();
         return true;
+    }
+
+    /** Publishes as much of the long frame as there is room for. */
+    private void sendFragments(ExclusivePublication to) {
+        UnsafeBuffer source = longFrame;
+        while (source != null && hasLongFrame()) {
+            int length = Math.min(to.maxPayloadLength(), longLength - longSent);
+            long position = to.tryClaim(length, claim);
+            if (position == Publication.ADMIN_ACTION) {
+                continue; // The term has rotated; this happens once in a term.
+            }
+            if (position < 0) {
+                return;
+            }
+            fillClaim(source, length);
+            longSent += length;
+        }
+    }
+
+    /** A claim that is neither committed nor aborted blocks the publication forever. */
+    private void fillClaim(UnsafeBuffer source, int length) {
+        int first = longSent == 0 ? FrameDescriptor.BEGIN_FRAG_FLAG : 0;
+        int last = longSent + length == longLength ? FrameDescriptor.END_FRAG_FLAG : 0;
+        boolean isFilled = false;
+        try {
+            claim.flags((byte) (first | last)).putBytes(source, longSent, length);
+            isFilled = true;
+        } finally {
+            if (isFilled) {
+                claim.commit();
+            } else {
+                claim.abort();
+            }
+        }
+    }
+
+    private boolean hasLongFrame() {
+        return longSent < longLength;
+    }
+
+    private void dropLongFrame() {
+        longLength = 0;
+        longSent = 0;
     }
 
     private void queue() {
@@ -195,21 +261,21 @@ final class Outbound {
     private boolean hasUnsent() {
         ExclusivePublication to = publication;
         if (to == null || life != media.life() || !to.isConnected()) {
-            longFrame.drop();
+            dropLongFrame();
             return false;
         }
-        if (longFrame.isUnderWay()) {
-            longFrame.proceed(to);
+        if (hasLongFrame()) {
+            sendFragments(to);
             media.hurry();
         }
         Aeron aeron = media.aeron();
-        return longFrame.isUnderWay()
+        return hasLongFrame()
                 || aeron != null
                         && sentCounter != CountersReader.NULL_COUNTER_ID
                         && aeron.countersReader().getCounterValue(sentCounter) < to.position();
     }
 
-    /** The queue is gone. */
+    /** The driver was released, and its queue of unsent publications with it. */
     void dequeued() {
         queued = false;
     }
@@ -239,6 +305,6 @@ final class Outbound {
     private void forget() {
         publication = null;
         askedFor = NOT_ASKED;
-        longFrame.drop();
+        dropLongFrame();
     }
 }

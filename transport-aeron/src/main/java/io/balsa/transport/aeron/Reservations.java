@@ -121,7 +121,7 @@ final class Reservations {
             }
         } catch (IOException e) {
             log.caution("no room for all of " + path + " (" + e.getMessage()
-                    + "), and the JVM may end when that file is used: " + DriverPlace.remedy(path.toString()));
+                    + "), and the JVM may end when that file is used: " + DriverSpace.remedy(path.toString()));
         } finally {
             pendingBytes.addAndGet(-length);
         }

@@ -53,12 +53,12 @@ final class TurnedDriver implements Driver {
     private boolean wasSilent;
 
     /** @param directory closed with the driver */
-    TurnedDriver(
-            MediaDriver.Context context, AeronConfig config, DriverDirectory directory, Pacing pacing, ErrorLog log) {
+    TurnedDriver(MediaDriver.Context context, AeronConfig config, DriverDirectory directory, ErrorLog log) {
         this.directory = directory;
         conductEveryNs = config.driver().conductEveryNs();
         receivesPerPoll = config.driver().receivesPerPoll();
-        driver = launch(context, pacing);
+        EndpointFactory.install(context, config.udp().congestionControl(), sockets);
+        driver = launch(context);
         conductor = start("driver-conductor", log);
         sender = start("sender", log);
         receiver = start("receiver", log);
@@ -66,17 +66,13 @@ final class TurnedDriver implements Driver {
         all = new SteadyInvoker(log, turn);
     }
 
-    private MediaDriver launch(MediaDriver.Context context, Pacing pacing) {
+    private MediaDriver launch(MediaDriver.Context context) {
         ThreadFactory handOver = this::handOver;
         try {
             return MediaDriver.launch(context.threadingMode(ThreadingMode.DEDICATED)
                     .conductorThreadFactory(handOver)
                     .senderThreadFactory(handOver)
                     .receiverThreadFactory(handOver)
-                    .receiveChannelEndpointSupplier((channel, dispatcher, status, of) ->
-                            new LeanReceiveEndpoint(channel, dispatcher, status, of, pacing.windows(), sockets))
-                    .sendChannelEndpointSupplier((channel, status, of) ->
-                            new AwaitedSendEndpoint(channel, status, of, pacing.linger(), sockets))
                     .nanoClock(clock)
                     // The client stops and starts with the driver: neither may give the other up.
                     .clientLivenessTimeoutNs(DriverStarter.NEVER_NS)

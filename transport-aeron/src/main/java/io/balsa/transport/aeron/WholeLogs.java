@@ -121,7 +121,7 @@ final class WholeLogs implements LogFactory {
             }
             throw new StorageSpaceException(
                     "no room for the buffers of one more link in " + context.aeronDirectoryName()
-                            + ", so it has to wait: " + DriverPlace.remedy(context.aeronDirectoryName()));
+                            + ", so it has to wait: " + DriverSpace.remedy(context.aeronDirectoryName()));
         }
     }
 

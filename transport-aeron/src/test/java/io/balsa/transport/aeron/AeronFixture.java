@@ -59,8 +59,7 @@ final class AeronFixture implements TransportFixture {
 
     @Override
     public Transport open(int nodeId) {
-        Transport transport = AeronTransport.open(
-                AeronTransport.Cluster.of(new NodeIdentity("test", 0, nodeId), membership, MAX_CLIENTS), config);
+        Transport transport = AeronTransport.open(new NodeIdentity("test", 0, nodeId), membership, MAX_CLIENTS, config);
         opened.add(transport);
         return transport;
     }

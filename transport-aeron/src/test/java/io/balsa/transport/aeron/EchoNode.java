@@ -26,8 +26,7 @@ final class EchoNode implements TransportHandler {
         Thread.ofVirtual().start(EchoNode::exitWithParent);
         Membership members = Membership.of(List.of(new Member(1, args[0], 1), new Member(2, args[1], 1)));
         Transport transport = AeronTransport.open(
-                AeronTransport.Cluster.of(new NodeIdentity("test", 0, 2), members, 1),
-                Configs.with(AeronConfig.DriverMode.EMBEDDED, args[2]));
+                new NodeIdentity("test", 0, 2), members, 1, Configs.with(AeronConfig.DriverMode.EMBEDDED, args[2]));
         transport.connect(members);
         EchoNode node = new EchoNode(transport);
         while (true) {

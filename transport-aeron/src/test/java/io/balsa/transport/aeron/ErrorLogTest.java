@@ -83,7 +83,7 @@ class ErrorLogTest {
                     + fixture.membership().voters().getFirst().address();
             long asMember = aeron.asyncAddExclusivePublication(channel, Channels.PEER_STREAM);
             // The upper half of the session id is the port that the node answers to.
-            for (int i = 0; i < ClientLinks.UNREACHED_BEFORE_WARNING; i++) {
+            for (int i = 0; i < AeronTransport.UNREACHED_BEFORE_WARNING; i++) {
                 aeron.asyncAddExclusivePublication(
                         channel + "|session-id=" + ((deaf.getLocalPort() << 16) | i), Channels.CLIENT_STREAM);
             }

@@ -68,8 +68,7 @@ class LeftOverTest {
 
     private Transport open(int maxClients) {
         AeronConfig config = Configs.with(DriverMode.EMBEDDED, parent.toString());
-        return AeronTransport.open(
-                AeronTransport.Cluster.of(new NodeIdentity("test", 0, 1), MEMBERS, maxClients), config);
+        return AeronTransport.open(new NodeIdentity("test", 0, 1), MEMBERS, maxClients, config);
     }
 
     private int images() {

@@ -156,8 +156,7 @@ class LifetimeTest {
 
     private static void open(String address, AeronConfig config) {
         Membership alone = Membership.of(List.of(new Member(1, address, 1)));
-        AeronTransport.open(AeronTransport.Cluster.of(new NodeIdentity("test", 0, 1), alone, 1), config)
-                .close();
+        AeronTransport.open(new NodeIdentity("test", 0, 1), alone, 1, config).close();
     }
 
     /** Virtual threads have carriers, which come and go by themselves. */

@@ -78,8 +78,7 @@ class MovedHostTest {
     }
 
     private static Transport open(Membership members, int id) {
-        return AeronTransport.open(
-                AeronTransport.Cluster.of(new NodeIdentity("test", 0, id), members, 1), Configs.fast());
+        return AeronTransport.open(new NodeIdentity("test", 0, id), members, 1, Configs.fast());
     }
 
     @Test

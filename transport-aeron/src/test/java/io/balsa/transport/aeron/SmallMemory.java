@@ -52,8 +52,9 @@ final class SmallMemory {
     private static void whatDoesNotFitGoesElsewhere(Path directory, Path roomy) {
         AeronConfig config = config(directory, 4 * 1024 * 1024);
         DriverSpace space = DriverSpace.ofNode(3, 1, config.links());
-        DriverPlace place = new DriverPlace("test", config, space, new ErrorLog("test"));
-        try (DriverDirectory chosen = place.directoryIn(List.of(directory, roomy))) {
+
+        try (DriverDirectory chosen = space.createDirectory(
+                List.of(directory, roomy), "test", config.driver().sparse(), new ErrorLog("test"))) {
             assertThat(chosen.driver()).startsWith(roomy + "/balsa-test-");
         }
     }

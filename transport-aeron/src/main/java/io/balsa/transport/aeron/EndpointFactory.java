@@ -9,12 +9,30 @@ import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link CongestionWindow} of every stream that a driver of our own receives, so that its socket can find it. Any thread. */
-final class CongestionWindows {
+/** Creates the sockets of a driver in this process, and holds what they share: the {@link CongestionWindow} of every stream. Any thread. */
+final class EndpointFactory {
     private final Map<UdpChannel, Long2ObjectHashMap<CongestionWindow>> bySocket = new IdentityHashMap<>();
 
-    /** Has the driver make a window for each stream. Without this there are none, and Aeron's fixed window and delays apply. */
-    void install(MediaDriver.Context context) {
+    private EndpointFactory() {}
+
+    /**
+     * @param controlsCongestion if false, Aeron's fixed window and NAK delays apply
+     * @param sockets            of the embedded driver; null for a dedicated driver
+     */
+    static void install(MediaDriver.Context context, boolean controlsCongestion, @Nullable Sockets sockets) {
+        EndpointFactory factory = new EndpointFactory();
+        SendEndpoint.Linger linger = new SendEndpoint.Linger();
+        context.retransmitUnicastLingerGenerator(linger)
+                .sendChannelEndpointSupplier(
+                        (channel, status, of) -> new SendEndpoint(channel, status, of, linger, sockets))
+                .receiveChannelEndpointSupplier((channel, dispatcher, status, of) ->
+                        new ReceiveEndpoint(channel, dispatcher, status, of, factory, sockets));
+        if (controlsCongestion) {
+            factory.installWindows(context);
+        }
+    }
+
+    private void installWindows(MediaDriver.Context context) {
         context.congestControlSupplier((_, channel, streamId, sessionId, termLength, mtu, _, _, _, _, _) -> {
             int configured = channel.receiverWindowLength() != 0
                     ? channel.receiverWindowLength()
@@ -30,7 +48,7 @@ final class CongestionWindows {
         });
     }
 
-    synchronized @Nullable CongestionWindow find(UdpChannel socket, int sessionId, int streamId) {
+    synchronized @Nullable CongestionWindow findWindow(UdpChannel socket, int sessionId, int streamId) {
         Long2ObjectHashMap<CongestionWindow> windows = bySocket.get(socket);
         return windows == null ? null : windows.get(Hashing.compoundKey(sessionId, streamId));
     }

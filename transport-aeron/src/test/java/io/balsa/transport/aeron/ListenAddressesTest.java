@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Where a node listens. Nothing is opened here, and nothing sent. */
-class DoorsTest {
+class ListenAddressesTest {
     private static final InetSocketAddress LEAVES_FROM = new InetSocketAddress("192.0.2.1", 41_000);
 
     @TempDir
@@ -64,7 +64,7 @@ class DoorsTest {
     private static List<String> doors(String bindAddress, String own, String other) {
         Member self = new Member(1, own, 1);
         Membership members = Membership.of(List.of(self, new Member(2, other, 1)));
-        return new Doors(self, members, new ErrorLog("test"), to -> LEAVES_FROM)
+        return new ListenAddresses(self, members, new ErrorLog("test"), to -> LEAVES_FROM)
                 .find(bindAddress).stream()
                         .map(at -> at.getAddress().getHostAddress() + ":" + at.getPort())
                         .toList();

@@ -11,27 +11,27 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Where a node listens: at its own address, or where the configuration says.
+ * Finds the addresses at which a node listens: its member address, or the configured bind address.
  *
- * <p>Some machines call themselves by a loopback address: Debian writes {@code 127.0.1.1} and the machine's name into
- * {@code /etc/hosts}. Members elsewhere find the real address under the same name, so such a node listens there too.
+ * <p>On some machines the host name resolves to a loopback address; Debian writes {@code 127.0.1.1} into {@code /etc/hosts}. Other members
+ * resolve the same name to the real address, so such a node listens there too.
  */
-final class Doors {
+final class ListenAddresses {
     private final Member self;
     private final Membership members;
     private final ErrorLog log;
-    private final UnaryOperator<InetSocketAddress> wayTo;
+    private final UnaryOperator<InetSocketAddress> localAddressFor;
 
-    Doors(Member self, Membership members, ErrorLog log) {
-        this(self, members, log, Doors::wayTo);
+    ListenAddresses(Member self, Membership members, ErrorLog log) {
+        this(self, members, log, ListenAddresses::localAddressFor);
     }
 
-    /** @param wayTo the address of this machine that packets to another leave from, with any port */
-    Doors(Member self, Membership members, ErrorLog log, UnaryOperator<InetSocketAddress> wayTo) {
+    /** @param localAddressFor the address of this machine that packets to another leave from, with any port */
+    ListenAddresses(Member self, Membership members, ErrorLog log, UnaryOperator<InetSocketAddress> localAddressFor) {
         this.self = self;
         this.members = members;
         this.log = log;
-        this.wayTo = wayTo;
+        this.localAddressFor = localAddressFor;
     }
 
     /**
@@ -48,8 +48,8 @@ final class Doors {
             return List.of(new HostAddress(host + ":" + own.port(), log).resolveNow());
         }
         InetSocketAddress here = own.resolveNow();
-        List<InetSocketAddress> elsewhere = isOnlyHere(here) ? elsewhere() : List.of();
-        if (elsewhere.isEmpty()) {
+        List<InetSocketAddress> remoteMembers = isLocalOnly(here) ? remoteMembers() : List.of();
+        if (remoteMembers.isEmpty()) {
             return List.of(here);
         }
         String what = "the address of this node, " + self.address() + ", is "
@@ -59,34 +59,34 @@ final class Doors {
             log.caution(what + remedy);
             return List.of(here);
         }
-        InetSocketAddress outside =
-                new InetSocketAddress(wayTo.apply(elsewhere.getFirst()).getAddress(), own.port());
+        InetSocketAddress outside = new InetSocketAddress(
+                localAddressFor.apply(remoteMembers.getFirst()).getAddress(), own.port());
         log.caution(what + "; it listens at " + outside.getAddress().getHostAddress() + " too" + remedy);
         return List.of(here, outside);
     }
 
-    /** Whoever calls such an address calls the own machine. */
-    private static boolean isOnlyHere(InetSocketAddress address) {
+    /** Other machines cannot reach such an address. */
+    private static boolean isLocalOnly(InetSocketAddress address) {
         return address.getAddress().isLoopbackAddress() || address.getAddress().isAnyLocalAddress();
     }
 
-    private List<InetSocketAddress> elsewhere() {
+    private List<InetSocketAddress> remoteMembers() {
         List<InetSocketAddress> found = new ArrayList<>();
         for (Member member : members.all()) {
             try {
                 InetSocketAddress address = new HostAddress(member.address(), log).resolveNow();
-                if (member.id() != self.id() && !isOnlyHere(address)) {
+                if (member.id() != self.id() && !isLocalOnly(address)) {
                     found.add(address);
                 }
             } catch (TransportException e) {
-                // Looked up again later, and until then no help here.
+                // The link to that member looks it up again later.
             }
         }
         return found;
     }
 
     /** Sends nothing: a datagram socket only notes where it is connected to. */
-    private static InetSocketAddress wayTo(InetSocketAddress other) {
+    private static InetSocketAddress localAddressFor(InetSocketAddress other) {
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(other);
             return (InetSocketAddress) socket.getLocalSocketAddress();

@@ -12,12 +12,13 @@ import java.nio.ByteBuffer;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A sending socket that ignores NAKs for data that it retransmitted less than a round trip ago: they left before that data could arrive. It
  * measures the round trip only while NAKs come. Sender thread only.
  */
-class PacedSendEndpoint extends SendChannelEndpoint {
+final class SendEndpoint extends SendChannelEndpoint {
     private static final long PROBE_INTERVAL_NS = 20_000_000;
     /** The shortest round trip is the one without a queue. It is forgotten after so long, because the route may have changed. */
     private static final long SHORTEST_LASTS_NS = 10_000_000_000L;
@@ -26,6 +27,7 @@ class PacedSendEndpoint extends SendChannelEndpoint {
     private final RttMeasurementFlyweight probe = new RttMeasurementFlyweight(probeBytes);
     private final RoundTrips roundTrips = new RoundTrips();
     private final Linger linger;
+    private final @Nullable Sockets sockets;
     private final NanoClock clock;
     private long shortestNs = RoundTrips.INITIAL_NS;
     private long shortestAtNs;
@@ -41,10 +43,16 @@ class PacedSendEndpoint extends SendChannelEndpoint {
         }
     }
 
-    PacedSendEndpoint(
-            UdpChannel udpChannel, AtomicCounter statusIndicator, MediaDriver.Context context, Linger linger) {
+    /** @param sockets of the embedded driver, whose loop also waits for status messages on this socket; null for a dedicated driver */
+    SendEndpoint(
+            UdpChannel udpChannel,
+            AtomicCounter statusIndicator,
+            MediaDriver.Context context,
+            Linger linger,
+            @Nullable Sockets sockets) {
         super(udpChannel, statusIndicator, context);
         this.linger = linger;
+        this.sockets = sockets;
         clock = context.senderCachedNanoClock();
         probedAtNs = clock.nanoTime() - PROBE_INTERVAL_NS;
         shortestAtNs = clock.nanoTime() - SHORTEST_LASTS_NS;
@@ -55,7 +63,7 @@ class PacedSendEndpoint extends SendChannelEndpoint {
     }
 
     @Override
-    public final void onNakMessage(NakFlyweight nak, UnsafeBuffer buffer, int length, InetSocketAddress source) {
+    public void onNakMessage(NakFlyweight nak, UnsafeBuffer buffer, int length, InetSocketAddress source) {
         long nowNs = clock.nanoTime();
         if (nowNs - probedAtNs >= PROBE_INTERVAL_NS) {
             // Before the retransmission, so that it does not wait behind that.
@@ -68,7 +76,7 @@ class PacedSendEndpoint extends SendChannelEndpoint {
     }
 
     @Override
-    public final void onRttMeasurement(
+    public void onRttMeasurement(
             RttMeasurementFlyweight message, UnsafeBuffer buffer, int length, InetSocketAddress source) {
         if ((message.flags() & RttMeasurementFlyweight.REPLY_FLAG) != 0) {
             super.onRttMeasurement(message, buffer, length, source);
@@ -79,6 +87,22 @@ class PacedSendEndpoint extends SendChannelEndpoint {
         if (roundTrips.shorterNs() <= shortestNs || nowNs - shortestAtNs >= SHORTEST_LASTS_NS) {
             shortestNs = roundTrips.shorterNs();
             shortestAtNs = nowNs;
+        }
+    }
+
+    @Override
+    public void openDatagramChannel(AtomicCounter status) {
+        super.openDatagramChannel(status);
+        if (sockets != null) {
+            sockets.add(sendDatagramChannel);
+        }
+    }
+
+    @Override
+    public void close() {
+        super.close();
+        if (sockets != null) {
+            sockets.dropClosed();
         }
     }
 }

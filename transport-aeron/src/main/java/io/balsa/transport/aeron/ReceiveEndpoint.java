@@ -1,0 +1,80 @@
+package io.balsa.transport.aeron;
+
+import io.aeron.driver.DataPacketDispatcher;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.media.ImageConnection;
+import io.aeron.driver.media.ReceiveChannelEndpoint;
+import io.aeron.driver.media.UdpChannel;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.status.AtomicCounter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A listening socket whose NAKs are timed and sized by each stream's {@link CongestionWindow}. Aeron's own delays are the same for all streams of
+ * a driver, and its NAKs ask for a whole gap at once. With the embedded driver it also receives without allocating, see {@link DirectReceive}.
+ */
+final class ReceiveEndpoint extends ReceiveChannelEndpoint {
+    private final EndpointFactory factory;
+    private final @Nullable Sockets sockets;
+    private final NanoClock clock;
+    private final LateBinding direct = new LateBinding(
+            work -> Thread.ofPlatform().daemon().name("balsa-receive").start(work));
+
+    /** @param sockets of the embedded driver; null for a dedicated driver */
+    ReceiveEndpoint(
+            UdpChannel udpChannel,
+            DataPacketDispatcher dispatcher,
+            AtomicCounter statusIndicator,
+            MediaDriver.Context context,
+            EndpointFactory factory,
+            @Nullable Sockets sockets) {
+        super(udpChannel, dispatcher, statusIndicator, context);
+        this.factory = factory;
+        this.sockets = sockets;
+        this.clock = context.receiverCachedNanoClock();
+    }
+
+    @Override
+    public void sendNakMessage(
+            ImageConnection[] senders, int sessionId, int streamId, int termId, int termOffset, int gapLength) {
+        CongestionWindow window = factory.findWindow(subscriptionUdpChannel(), sessionId, streamId);
+        int length = window == null ? gapLength : window.onGap(clock.nanoTime(), termOffset, gapLength);
+        if (length > 0) {
+            super.sendNakMessage(senders, sessionId, streamId, termId, termOffset, length);
+        }
+    }
+
+    @Override
+    public @Nullable InetSocketAddress receive(ByteBuffer buffer) {
+        if (sockets == null) {
+            return super.receive(buffer);
+        }
+        DirectReceive bound = direct.of(receiveDatagramChannel);
+        if (bound != null) {
+            return bound.receive(buffer);
+        }
+        InetSocketAddress sender = super.receive(buffer);
+        if (sender != null) {
+            direct.count();
+        }
+        return sender;
+    }
+
+    @Override
+    public void openDatagramChannel(AtomicCounter status) {
+        super.openDatagramChannel(status);
+        if (sockets != null) {
+            sockets.add(receiveDatagramChannel);
+        }
+    }
+
+    @Override
+    public void close() {
+        super.close();
+        if (sockets != null) {
+            sockets.dropClosed();
+        }
+    }
+}
