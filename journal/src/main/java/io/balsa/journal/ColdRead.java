@@ -19,7 +19,7 @@ final class ColdRead {
     private final long toIndex;
     private final int maxBytes;
     private final UnsafeBuffer frames = new UnsafeBuffer(new byte[0]);
-    private final EntriesRecordDecoder entries = new EntriesRecordDecoder();
+
     private final EntryFrame frame = new EntryFrame();
     private int length;
     private long firstIndex;
@@ -28,20 +28,17 @@ final class ColdRead {
     private @Nullable JournalException failure;
 
     /** Plans it; {@code mark} of the index leads to {@code fromIndex}. */
-    ColdRead(EntryIndex index, int mark, Request request) {
-        this.token = request.token();
+    ColdRead(EntryIndex index, int mark, long token, long fromIndex, long toIndex, int maxBytes) {
+        this.token = token;
         this.segment = index.segmentOf(mark);
         this.salt = index.saltOf(segment);
         this.startOffset = index.offsetOf(mark);
-        this.fromIndex = request.fromIndex();
-        this.toIndex = Math.min(request.toIndex(), index.lastIndexFrom(mark));
-        this.maxBytes = request.maxBytes();
+        this.fromIndex = fromIndex;
+        this.toIndex = Math.min(toIndex, index.lastIndexFrom(mark));
+        this.maxBytes = maxBytes;
         this.firstIndex = fromIndex;
         this.nextIndex = fromIndex;
     }
-
-    /** What the loop asked for. */
-    record Request(long token, long fromIndex, long toIndex, int maxBytes) {}
 
     long segment() {
         return segment;
@@ -70,7 +67,7 @@ final class ColdRead {
     private void collect(RecordView record) {
         int block = EntriesRecordDecoder.BLOCK_LENGTH;
         DirectBuffer buffer = record.buffer();
-        entries.wrap(buffer, record.bodyOffset(), block, EntriesRecordDecoder.SCHEMA_VERSION);
+        EntriesRecordDecoder entries = record.entries();
         long last = entries.lastIndex();
         if (last < nextIndex || entries.firstIndex() > nextIndex) {
             return;

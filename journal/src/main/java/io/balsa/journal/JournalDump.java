@@ -4,7 +4,6 @@ import io.balsa.codec.RecordType;
 import io.balsa.journal.chronicle.ChronicleRecordStore;
 import io.balsa.journal.chronicle.NewDirectory;
 import io.balsa.journal.errors.FileErrors;
-import io.balsa.journal.snapshot.SnapshotCheck;
 import io.balsa.journal.snapshot.SnapshotFiles;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.NodeIdentity;
@@ -34,7 +33,6 @@ public final class JournalDump {
     private final RecordStore store;
     private final Appendable out;
     private final @Nullable Path directory;
-    private final RecordText text = new RecordText();
 
     /** @param directory with the snapshots and notes that are to be checked too; null for the log alone */
     private JournalDump(RecordStore store, Appendable out, @Nullable Path directory) {
@@ -184,7 +182,7 @@ public final class JournalDump {
                                     || SegmentStart.read(record).segment() == segment
                             : record.position() == position && record.previous() == chain)) {
                 if (withRecords || records == 0) {
-                    line("  " + text.describe(record));
+                    line("  " + describe(record));
                 }
                 records++;
                 end = record.end();
@@ -197,6 +195,29 @@ public final class JournalDump {
                             ? ""
                             : ", then no intact record at offset " + offset));
         }
+    }
+
+    private static String describe(RecordView record) {
+        return "offset " + record.offset() + " position " + record.position() + " durable " + record.durable() + " "
+                + (record.isKnownFormat() ? describeBody(record) : "of an unknown format");
+    }
+
+    private static String describeBody(RecordView record) {
+        return switch (record.type()) {
+            case SEGMENT -> SegmentStart.describe(record);
+            case ENTRIES ->
+                "entries " + record.entries().firstIndex() + " to "
+                        + record.entries().lastIndex() + ", " + record.bodyLength() + " bytes";
+            case TRUNCATE ->
+                "truncated from " + record.truncate().fromIndex() + " in term "
+                        + record.truncate().term();
+            case VOTE ->
+                "term " + record.vote().term() + " vote " + record.vote().votedFor();
+            case PURGE ->
+                "purged before " + record.purge().index() + ", segments below "
+                        + record.purge().lowestSegment();
+            default -> "of an unknown type";
+        };
     }
 
     private static Recovery recover(RecordStore store, IdentityNote note, @Nullable SnapshotHead newest) {
@@ -215,7 +236,7 @@ public final class JournalDump {
     private @Nullable SnapshotHead printSnapshots(Path data) throws IOException {
         List<String> lines = new ArrayList<>();
         try {
-            return SnapshotCheck.newestIntact(data, lines::add);
+            return SnapshotFiles.newestIntact(data, lines::add);
         } catch (IOException unreadable) {
             throw new JournalException(FileErrors.describe(unreadable), unreadable);
         } finally {

@@ -2,8 +2,6 @@ package io.balsa.journal;
 
 import io.balsa.codec.EntriesRecordDecoder;
 import io.balsa.codec.EntryType;
-import io.balsa.codec.TruncateRecordDecoder;
-import io.balsa.codec.VoteRecordDecoder;
 import io.balsa.spi.CommandBatch;
 import io.balsa.spi.CommandNumber;
 import io.balsa.spi.EntryFrame;
@@ -63,9 +61,7 @@ public final class JournalHistory {
 
     private static final class Teller implements StreamWalk.Visitor {
         private final Listener listener;
-        private final EntriesRecordDecoder entries = new EntriesRecordDecoder();
-        private final TruncateRecordDecoder truncate = new TruncateRecordDecoder();
-        private final VoteRecordDecoder vote = new VoteRecordDecoder();
+
         private final EntryFrame entry = new EntryFrame();
         private final CommandBatch commands = new CommandBatch();
         private final EntryFrame.Writer writer = new EntryFrame.Writer();
@@ -87,22 +83,8 @@ public final class JournalHistory {
         public @Nullable String apply(RecordView record) {
             switch (record.type()) {
                 case ENTRIES -> tellEntries(record);
-                case TRUNCATE -> {
-                    truncate.wrap(
-                            record.buffer(),
-                            record.bodyOffset(),
-                            TruncateRecordDecoder.BLOCK_LENGTH,
-                            TruncateRecordDecoder.SCHEMA_VERSION);
-                    listener.onTruncate(truncate.fromIndex());
-                }
-                case VOTE -> {
-                    vote.wrap(
-                            record.buffer(),
-                            record.bodyOffset(),
-                            VoteRecordDecoder.BLOCK_LENGTH,
-                            VoteRecordDecoder.SCHEMA_VERSION);
-                    listener.onVote(vote.term(), vote.votedFor());
-                }
+                case TRUNCATE -> listener.onTruncate(record.truncate().fromIndex());
+                case VOTE -> listener.onVote(record.vote().term(), record.vote().votedFor());
                 default -> {
                     // A purge changes nothing that happened.
                 }
@@ -111,9 +93,8 @@ public final class JournalHistory {
         }
 
         private void tellEntries(RecordView record) {
-            int block = EntriesRecordDecoder.BLOCK_LENGTH;
-            entries.wrap(record.buffer(), record.bodyOffset(), block, EntriesRecordDecoder.SCHEMA_VERSION);
-            int offset = record.bodyOffset() + block;
+            EntriesRecordDecoder entries = record.entries();
+            int offset = record.bodyOffset() + EntriesRecordDecoder.BLOCK_LENGTH;
             for (long index = entries.firstIndex(); index <= entries.lastIndex(); ) {
                 entry.wrap(record.buffer(), offset);
                 index += entry.indexCount();

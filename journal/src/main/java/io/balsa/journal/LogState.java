@@ -141,9 +141,22 @@ final class LogState {
         }
     }
 
-    /** The term that was forgotten; 0 for none. */
-    long forgottenTerm() {
-        return forgottenTerm;
+    /** A warning if the journal holds a term that no cluster reaches by elections, or if replay forgot one; otherwise null. */
+    @Nullable
+    String impossibleTermWarning() {
+        if (forgottenTerm != 0) {
+            return "term " + forgottenTerm + " of the journal cannot be, and this node did not vote in it;"
+                    + " it goes back to term " + term;
+        }
+        if (Plausible.isTerm(term, 0)) {
+            return null;
+        }
+        return "the journal is in term " + term
+                + ", which no cluster reaches by elections, and this node voted"
+                + " in it or has entries of it. It hears only nodes in terms like that, and after term "
+                + Long.MAX_VALUE
+                + " there is no leader any more. While there is one, copy the data into a new cluster through"
+                + " clients; where there is none, put back copies of the directories of all nodes from before";
     }
 
     /** Forgets what only purged entries needed. */

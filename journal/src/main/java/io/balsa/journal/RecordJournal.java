@@ -1,6 +1,11 @@
 package io.balsa.journal;
 
 import io.balsa.codec.EntriesRecordEncoder;
+import io.balsa.codec.PurgeRecordEncoder;
+import io.balsa.codec.RecordType;
+import io.balsa.codec.TruncateRecordEncoder;
+import io.balsa.codec.VoteRecordEncoder;
+import io.balsa.journal.errors.FileErrors;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
@@ -10,42 +15,57 @@ import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The journal as a record log over whatever {@link RecordStore}. Everything but the helpers' work is on the loop thread.
+ * The journal as a log of chained records in a {@link RecordStore}: one record for each write, and a new segment when one is full. Loop thread;
+ * syncs, cold reads and deletions run on {@link JournalThreads}.
  *
  * @hidden Internal, not part of the API.
  */
 public final class RecordJournal implements Journal {
     private static final System.Logger LOG = System.getLogger(RecordJournal.class.getName());
 
-    /** Pages that a failed sync left may be given up while they are read; what comes from the disk then is the same each time. */
-    private static final int MOST_LOOKS = 8;
+    /** The kernel may drop pages of a failed sync while recovery reads them. Recovery then starts over, and reads what is on the disk. */
+    private static final int MAX_RECOVERY_ATTEMPTS = 8;
 
-    private static final int AROUND_FRAMES = RecordView.OVERHEAD + EntriesRecordEncoder.BLOCK_LENGTH;
+    private static final int ENTRIES_OVERHEAD = RecordView.OVERHEAD + EntriesRecordEncoder.BLOCK_LENGTH;
 
-    /** Longer batches become several records: whoever reads some entries checks the whole record around them. */
+    /** Longer batches become several records: a read of any entry verifies the whole record around it. */
     private static final int USUAL_FRAMES_LENGTH = 256 * 1024;
 
     private final RecordStore store;
+    private final NodeIdentity identity;
     private final JournalConfig config;
     private final JournalThreads threads;
     private final LogState state;
     private final EntryIndex index;
-    private final RecordLog log;
+    private final Salt salt;
+    private final RecordWriter writer;
     private final GroupCommit commit;
     private final ColdReads reads;
     private final Purge purge;
     private final KeptNotes notes;
-    private final @Nullable SnapshotStore snapshots;
+
     private final Recovered recovered;
     private final EntryFrame frame = new EntryFrame();
+    private final EntriesRecordEncoder entriesRecord = new EntriesRecordEncoder();
+    private final TruncateRecordEncoder truncateRecord = new TruncateRecordEncoder();
+    private final VoteRecordEncoder voteRecord = new VoteRecordEncoder();
+    private final PurgeRecordEncoder purgeRecord = new PurgeRecordEncoder();
+    private final long incarnation;
     private final int maxFramesLength;
     private final boolean pageCache;
+    private @Nullable SnapshotStore snapshots;
+    private boolean areSnapshotsOpen;
+    private long segment;
+    private long nextSegment;
+    private long lowestSegment;
     private long reported;
     private boolean closed;
 
@@ -55,7 +75,7 @@ public final class RecordJournal implements Journal {
     }
 
     /**
-     * Recovers what the store holds and begins a new life in it; the incarnation is durable on return.
+     * Recovers what the store holds and starts a new incarnation in it, which is durable on return.
      *
      * @param threads   started here, stopped by {@link #close}
      * @param snapshots opens those that lie beside the log, once the store is known to be this node's and sound; null for none.
@@ -69,37 +89,41 @@ public final class RecordJournal implements Journal {
             JournalThreads threads,
             Supplier<? extends @Nullable SnapshotStore> snapshots) {
         this.store = store;
+        this.identity = identity;
         this.config = config;
         this.threads = threads;
         this.pageCache = config.durability() == Durability.PAGE_CACHE;
         this.maxFramesLength = maxEntryLength(config);
         IdentityNote note = IdentityNote.own(store, identity);
-        LateSnapshots beside = new LateSnapshots(snapshots);
-        Recovery recovery = recover(note, beside);
-        this.snapshots = beside.store();
+        Recovery recovery = recover(note, () -> lastSnapshotIndex(snapshots));
+        openSnapshots(snapshots);
         this.state = recovery.state();
-        ImpossibleTerm.tell(state, store);
+        warnOfImpossibleTerm();
         this.index = recovery.index();
-        long incarnation = Math.max(note.incarnation(), recovery.incarnation()) + 1;
-        this.log = new RecordLog(store, identity, recovery, new RecordLog.Life(incarnation, pageCache));
-        beginLife(new IdentityNote(identity, incarnation));
-        this.recovered = state.recovered(incarnation, log.position());
-        this.commit = new GroupCommit(store, log.position());
+        this.incarnation = Math.max(note.incarnation(), recovery.incarnation()) + 1;
+        this.segment = recovery.lastSegment();
+        this.nextSegment = recovery.nextSegment();
+        // An open that was cut short may have used up lower numbers.
+        this.lowestSegment = segment == 0 ? nextSegment : recovery.lowestSegment();
+        this.salt = recovery.salt().isNone() ? Salt.from(store.newSalt()) : recovery.salt();
+        this.writer =
+                new RecordWriter(store, salt, recovery.position(), segment == 0 ? seedOf(identity) : recovery.chain());
+        startIncarnation();
+        this.recovered = state.recovered(incarnation, writer.position());
+        this.commit = new GroupCommit(store, writer.position());
         store.listen(commit);
-        commit.segmentBegins(log.segment());
-        if (!pageCache) {
-            log.durable(commit::durable);
-        }
+        commit.segmentBegins(segment);
+
         this.reads = new ColdReads(store, threads);
         this.purge = new Purge(store, threads, commit::segmentEnds);
         this.notes = new KeptNotes(store, threads, commit::fail);
-        this.reported = log.position();
+        this.reported = writer.position();
         threads.start(commit);
     }
 
-    private Recovery recover(IdentityNote note, LateSnapshots beside) {
-        for (int looks = 0; looks < MOST_LOOKS; looks++) {
-            Recovery recovery = new Recovery(store, note.identity(), config.indexEntries(), beside::lastIndex);
+    private Recovery recover(IdentityNote note, LongSupplier lastSnapshotIndex) {
+        for (int attempt = 0; attempt < MAX_RECOVERY_ATTEMPTS; attempt++) {
+            Recovery recovery = new Recovery(store, note.identity(), config.indexEntries(), lastSnapshotIndex);
             recovery.run(note.incarnation());
             if (recovery.settle(!pageCache)) {
                 return recovery;
@@ -108,17 +132,47 @@ public final class RecordJournal implements Journal {
         throw Refusal.because("the journal is not the same each time that it is read; check the disk under it");
     }
 
-    /** Most bytes of frames in one record. */
-    static int maxEntryLength(JournalConfig config) {
-        return config.maxRecordLength() - AROUND_FRAMES;
+    /** Opens them once. Recovery asks for them early only if old segments are missing. */
+    private void openSnapshots(Supplier<? extends @Nullable SnapshotStore> opener) {
+        if (!areSnapshotsOpen) {
+            snapshots = opener.get();
+            areSnapshotsOpen = true;
+        }
     }
 
-    private void beginLife(IdentityNote note) {
+    private long lastSnapshotIndex(Supplier<? extends @Nullable SnapshotStore> opener) {
+        openSnapshots(opener);
+        List<SnapshotHead> heads = snapshots == null ? List.of() : snapshots.list();
+        return heads.isEmpty() ? 0 : heads.getFirst().index();
+    }
+
+    private void warnOfImpossibleTerm() {
+        String warning = state.impossibleTermWarning();
+        if (warning != null) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "{0}: {1}",
+                    store.nameOf(store.segments().getLast()),
+                    warning);
+        }
+    }
+
+    /** The checksum that the first record is chained to. */
+    private static int seedOf(NodeIdentity identity) {
+        return Long.hashCode(identity.clusterId()) * 31 + identity.groupId() * 31 + identity.nodeId();
+    }
+
+    /** Most bytes of frames in one record. */
+    static int maxEntryLength(JournalConfig config) {
+        return config.maxRecordLength() - ENTRIES_OVERHEAD;
+    }
+
+    private void startIncarnation() {
         try {
-            log.roll();
-            store.force(log.segment());
-            note.save(store);
-            store.mark(log.position());
+            beginSegment(segment, writer.position());
+            store.force(segment);
+            new IdentityNote(identity, incarnation).save(store);
+            store.mark(writer.position());
         } catch (IOException failure) {
             throw new JournalException("the journal could not begin a new life: " + failure.getMessage(), failure);
         }
@@ -152,7 +206,9 @@ public final class RecordJournal implements Journal {
 
     @Override
     public boolean isReady(int length) {
-        return commit.failure() != null || closed || store.isReady(Math.min(length, maxFramesLength) + AROUND_FRAMES);
+        return commit.failure() != null
+                || closed
+                || store.isReady(Math.min(length, maxFramesLength) + ENTRIES_OVERHEAD);
     }
 
     /** What becomes one record: a second one may need the next file, which was not asked for. */
@@ -167,12 +223,17 @@ public final class RecordJournal implements Journal {
         if (wrong != null) {
             throw new IllegalArgumentException(wrong);
         }
-        return written(log.entries(frames, offset, length, firstIndex, lastIndex));
+        int block = EntriesRecordEncoder.BLOCK_LENGTH;
+        int body = writer.begin(block, length);
+        entriesRecord.wrap(writer.buffer(), body).firstIndex(firstIndex).lastIndex(lastIndex);
+        writer.buffer().putBytes(body + block, frames, offset, length);
+        index.added(firstIndex, writer.offset(), length);
+        return seal(RecordType.ENTRIES);
     }
 
     /** Cuts a run that is too long for one record where entries begin. */
     private long appendInParts(DirectBuffer frames, int offset, int length) {
-        long position = log.position();
+        long position = writer.position();
         int end = offset + length;
         for (int from = offset; from < end; ) {
             int to = from;
@@ -206,11 +267,20 @@ public final class RecordJournal implements Journal {
                     "truncation from index " + fromIndex + ", the journal begins at " + state.firstIndex());
         }
         if (fromIndex > state.lastIndex()) {
-            return log.position();
+            return writer.position();
         }
         try {
             makeRoom(Long.BYTES * 3);
-            return written(log.truncate(fromIndex));
+            int body = writer.begin(TruncateRecordEncoder.BLOCK_LENGTH);
+            long termBefore = state.termAt(fromIndex - 1);
+            truncateRecord
+                    .wrap(writer.buffer(), body)
+                    .fromIndex(fromIndex)
+                    .term(state.term())
+                    .termBefore(termBefore);
+            state.truncateFrom(fromIndex, termBefore);
+            index.truncatedFrom(fromIndex);
+            return seal(RecordType.TRUNCATE);
         } catch (RuntimeException | InternalError cause) {
             throw failed(cause);
         }
@@ -224,19 +294,44 @@ public final class RecordJournal implements Journal {
         }
         try {
             makeRoom(Long.BYTES * 2);
-            return written(log.vote(term, votedFor));
+            int body = writer.begin(VoteRecordEncoder.BLOCK_LENGTH);
+            voteRecord.wrap(writer.buffer(), body).term(term).votedFor(votedFor);
+            state.vote(term, votedFor);
+            return seal(RecordType.VOTE);
         } catch (RuntimeException | InternalError cause) {
             throw failed(cause);
         }
     }
 
+    /** Begins the next segment unless this one has room for a record with a body of that length. */
     private void makeRoom(int bodyLength) {
-        if (log.rollUnlessFits(bodyLength)) {
-            commit.segmentBegins(log.segment());
+        if (!writer.fits(bodyLength)) {
+            beginSegment(segment, durable());
+            commit.segmentBegins(segment);
         }
     }
 
-    private long written(long position) {
+    private void beginSegment(long previousSegment, long durable) {
+        store.begin(nextSegment);
+        new SegmentStart(nextSegment, previousSegment, lowestSegment, incarnation, pageCache)
+                .write(writer, identity, state, durable);
+        segment = nextSegment++;
+        index.segmentBegins(segment, salt, state.lastIndex() + 1);
+    }
+
+    /** Completes the record whose body is in place, and returns the position after it. */
+    private long seal(RecordType type) {
+        writer.seal(type, durable());
+        return markWritten();
+    }
+
+    private long durable() {
+        return pageCache ? writer.position() : commit.durable();
+    }
+
+    /** With page-cache durability whatever is written counts as durable. Returns the position. */
+    private long markWritten() {
+        long position = writer.position();
         if (pageCache) {
             try {
                 store.mark(position);
@@ -251,7 +346,7 @@ public final class RecordJournal implements Journal {
     public void flush() {
         requireUsable();
         if (!pageCache) {
-            commit.request(log.position());
+            commit.request(writer.position());
             threads.wake();
         }
     }
@@ -260,7 +355,7 @@ public final class RecordJournal implements Journal {
     public int poll(JournalEvents events) {
         requireUsable();
         int count = 0;
-        long durable = pageCache ? log.position() : commit.durable();
+        long durable = durable();
         if (durable > reported) {
             reported = durable;
             events.onDurable(durable);
@@ -316,8 +411,7 @@ public final class RecordJournal implements Journal {
             throw new IllegalArgumentException("read of " + fromIndex + " to " + toIndex + ", the journal holds "
                     + state.firstIndex() + " to " + state.lastIndex());
         }
-        reads.start(
-                new ColdRead(index, index.find(fromIndex), new ColdRead.Request(token, fromIndex, toIndex, maxBytes)));
+        reads.start(new ColdRead(index, index.find(fromIndex), token, fromIndex, toIndex, maxBytes));
     }
 
     @Override
@@ -334,10 +428,14 @@ public final class RecordJournal implements Journal {
         }
         try {
             long[] held = index.segments();
-            long position = log.startAfter(head);
-            commit.segmentBegins(log.segment());
-            purge.after(written(position), held, log.segment());
-            return position;
+            state.startAfter(head);
+            // The new segment needs none of those before it.
+            lowestSegment = nextSegment;
+            beginSegment(SegmentStart.NONE, durable());
+            index.purgeBelow(segment);
+            commit.segmentBegins(segment);
+            purge.after(markWritten(), held, segment);
+            return writer.position();
         } catch (RuntimeException | InternalError cause) {
             throw failed(cause);
         }
@@ -352,13 +450,18 @@ public final class RecordJournal implements Journal {
     public void purgeBefore(long beforeIndex) {
         requireUsable();
         long lowest = index.lowestSegmentFor(Math.min(beforeIndex, state.lastIndex() + 1));
-        if (lowest <= log.lowestSegment()) {
+        if (lowest <= lowestSegment) {
             return;
         }
         try {
             makeRoom(Long.BYTES * 2);
             long[] held = index.segments();
-            purge.after(written(log.purge(beforeIndex, lowest)), held, lowest);
+            int body = writer.begin(PurgeRecordEncoder.BLOCK_LENGTH);
+            purgeRecord.wrap(writer.buffer(), body).index(beforeIndex).lowestSegment(lowest);
+            lowestSegment = lowest;
+            index.purgeBelow(lowest);
+            state.purgeBefore(index.firstIndexFrom(lowest));
+            purge.after(seal(RecordType.PURGE), held, lowest);
         } catch (RuntimeException | InternalError cause) {
             throw failed(cause);
         }
@@ -366,7 +469,7 @@ public final class RecordJournal implements Journal {
     }
 
     private JournalException failed(Throwable cause) {
-        return commit.failedWrite(store.nameOf(log.segment()), cause);
+        return commit.failedWrite(store.nameOf(segment), cause);
     }
 
     private void requireUsable() {
@@ -385,12 +488,46 @@ public final class RecordJournal implements Journal {
             return;
         }
         boolean isKnownToFail = commit.failure() != null;
-        commit.request(log.position());
+        commit.request(writer.position());
         closed = true;
-        BoundedClose.run(threads, snapshots, store, config.closeNs());
+        closeWithin(config.closeNs());
         JournalException failure = commit.failure();
         if (!isKnownToFail && failure != null) {
             throw new JournalException("the journal failed while it was closed: " + failure.getMessage(), failure);
+        }
+    }
+
+    /** Stops the threads and closes the snapshots, then the store. If the disk hangs for longer than that, another thread finishes the job. */
+    private void closeWithin(long timeoutNs) {
+        long deadline = System.nanoTime() + timeoutNs;
+        // Closing a file blocks while another thread syncs it.
+        Thread ending = Thread.ofPlatform()
+                .daemon()
+                .name("balsa-journal-close-snapshots")
+                .start(this::closeSnapshots);
+        boolean haveThreadsEnded = threads.stop(timeoutNs);
+        if (Joining.within(ending, deadline - System.nanoTime()) && haveThreadsEnded) {
+            store.close();
+            return;
+        }
+        LOG.log(
+                System.Logger.Level.ERROR,
+                "the journal still syncs, reads or deletes, or a snapshot is still synced; their directory stays locked"
+                        + " until that ends");
+        Thread.ofPlatform().daemon().name("balsa-journal-close").start(() -> {
+            threads.stop(Long.MAX_VALUE);
+            Joining.within(ending, Long.MAX_VALUE);
+            store.close();
+        });
+    }
+
+    private void closeSnapshots() {
+        try {
+            if (snapshots != null) {
+                snapshots.close();
+            }
+        } catch (IOException | RuntimeException failure) {
+            LOG.log(System.Logger.Level.WARNING, "a snapshot was not closed: " + FileErrors.describe(failure));
         }
     }
 }

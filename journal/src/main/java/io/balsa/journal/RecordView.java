@@ -1,7 +1,11 @@
 package io.balsa.journal;
 
+import io.balsa.codec.EntriesRecordDecoder;
+import io.balsa.codec.PurgeRecordDecoder;
 import io.balsa.codec.RecordHeaderDecoder;
 import io.balsa.codec.RecordType;
+import io.balsa.codec.TruncateRecordDecoder;
+import io.balsa.codec.VoteRecordDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -34,6 +38,10 @@ final class RecordView {
     private static final int LONG = 1 << 20;
 
     private final RecordHeaderDecoder header = new RecordHeaderDecoder();
+    private final EntriesRecordDecoder entries = new EntriesRecordDecoder();
+    private final TruncateRecordDecoder truncate = new TruncateRecordDecoder();
+    private final VoteRecordDecoder vote = new VoteRecordDecoder();
+    private final PurgeRecordDecoder purge = new PurgeRecordDecoder();
     private final RecordChecksum checksum = new RecordChecksum();
     private DirectBuffer buffer = new UnsafeBuffer(0, 0);
     private Salt salt = Salt.NONE;
@@ -201,5 +209,24 @@ final class RecordView {
     /** Position of the stream after this record. */
     long endPosition() {
         return position + length;
+    }
+
+    /** The body of a record of that type; valid as long as {@link #buffer()} is. The same holds for the next three. */
+    EntriesRecordDecoder entries() {
+        return entries.wrap(
+                buffer, bodyOffset(), EntriesRecordDecoder.BLOCK_LENGTH, EntriesRecordDecoder.SCHEMA_VERSION);
+    }
+
+    TruncateRecordDecoder truncate() {
+        return truncate.wrap(
+                buffer, bodyOffset(), TruncateRecordDecoder.BLOCK_LENGTH, TruncateRecordDecoder.SCHEMA_VERSION);
+    }
+
+    VoteRecordDecoder vote() {
+        return vote.wrap(buffer, bodyOffset(), VoteRecordDecoder.BLOCK_LENGTH, VoteRecordDecoder.SCHEMA_VERSION);
+    }
+
+    PurgeRecordDecoder purge() {
+        return purge.wrap(buffer, bodyOffset(), PurgeRecordDecoder.BLOCK_LENGTH, PurgeRecordDecoder.SCHEMA_VERSION);
     }
 }

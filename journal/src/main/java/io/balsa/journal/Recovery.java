@@ -1,26 +1,32 @@
 package io.balsa.journal;
 
+import io.balsa.codec.EntriesRecordDecoder;
+import io.balsa.codec.TruncateRecordDecoder;
+import io.balsa.codec.VoteRecordDecoder;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.NodeIdentity;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a store from its oldest segment to where the stream ends, and decides what that end is: a clean one, a torn tail,
- * which is dropped, or damage, which is refused. See docs/crash-safety.md. One thread, once.
+ * Replays a store into a {@link LogState} and an {@link EntryIndex} up to where the stream ends, and decides what that end is: a clean one,
+ * a torn tail, which is dropped, or damage, which is refused. See docs/crash-safety.md. One thread, once.
  */
-final class Recovery {
+final class Recovery implements StreamWalk.Visitor {
     private final RecordStore store;
     private final LogState state = new LogState();
     private final EntryIndex index;
-    private final RecordReplay replay;
+
     private final StreamWalk walk;
     private final TailCheck tail = new TailCheck();
     private final List<Long> segments;
     private final LongSupplier snapshots;
     private int intact;
+    /** Segments from this one on must exist, according to the records that were replayed. */
+    private long requiredSegment;
 
     Recovery(RecordStore store, NodeIdentity identity, int indexEntries) {
         this(store, identity, indexEntries, () -> 0);
@@ -31,8 +37,8 @@ final class Recovery {
         this.store = store;
         this.snapshots = snapshots;
         this.index = new EntryIndex(indexEntries);
-        this.replay = new RecordReplay(state, index);
-        this.walk = new StreamWalk(store, identity, replay);
+
+        this.walk = new StreamWalk(store, identity, this);
         this.segments = store.segments();
     }
 
@@ -58,11 +64,66 @@ final class Recovery {
         }
     }
 
+    @Override
+    public void start(RecordView record, SegmentStart start, boolean isBeginning) {
+        index.segmentBegins(start.segment(), record.salt(), SegmentStart.nextIndex(record));
+        if (isBeginning) {
+            SegmentStart.restore(record, state);
+            index.purgeBelow(start.segment());
+        }
+        requiredSegment = Math.max(requiredSegment, start.lowestSegment());
+    }
+
+    @Override
+    public @Nullable String apply(RecordView record) {
+        return switch (record.type()) {
+            case ENTRIES -> applyEntries(record);
+            case TRUNCATE -> applyTruncate(record);
+            case VOTE -> applyVote(record);
+            case PURGE -> applyPurge(record);
+            default -> "a record of type " + record.type() + " does not belong here";
+        };
+    }
+
+    private @Nullable String applyEntries(RecordView record) {
+        int block = EntriesRecordDecoder.BLOCK_LENGTH;
+        EntriesRecordDecoder entries = record.entries();
+        long first = entries.firstIndex();
+        String wrong = state.add(
+                record.buffer(), record.bodyOffset() + block, record.bodyLength() - block, first, entries.lastIndex());
+        if (wrong == null) {
+            index.added(first, record.offset(), record.length());
+        }
+        return wrong;
+    }
+
+    private @Nullable String applyTruncate(RecordView record) {
+        TruncateRecordDecoder truncate = record.truncate();
+        state.truncateFrom(truncate.fromIndex(), truncate.termBefore());
+        index.truncatedFrom(truncate.fromIndex());
+        return null;
+    }
+
+    private @Nullable String applyVote(RecordView record) {
+        VoteRecordDecoder vote = record.vote();
+        if (vote.term() < state.term()) {
+            return "term " + vote.term() + " follows term " + state.term();
+        }
+        state.replayVote(vote.term(), vote.votedFor());
+        return null;
+    }
+
+    private @Nullable String applyPurge(RecordView record) {
+
+        requiredSegment = Math.max(requiredSegment, record.purge().lowestSegment());
+        return null;
+    }
+
     private void requireNothingLost(boolean livedBefore) throws IOException {
         if (livedBefore && segments.isEmpty()) {
             throw Refusal.because("the journal has lost all its segments");
         }
-        if (intact > 0 && segments.getFirst() > replay.lowestSegment() && !isPurgeThatWasLost()) {
+        if (intact > 0 && segments.getFirst() > requiredSegment && !isPurgeThatWasLost()) {
             throw Refusal.because("the journal has lost every segment before " + store.nameOf(segments.getFirst()));
         }
         long durable = durableEvidence();
@@ -172,7 +233,7 @@ final class Recovery {
     }
 
     private void purge() throws IOException {
-        long lowest = replay.lowestSegment();
+        long lowest = requiredSegment;
         if (intact == 0 || segments.getFirst() >= lowest) {
             return;
         }
@@ -186,7 +247,7 @@ final class Recovery {
 
     /** The first index once {@link #settle} has ended a purge that an earlier life began. */
     long firstIndexWhenSettled() {
-        long lowest = replay.lowestSegment();
+        long lowest = requiredSegment;
         return intact == 0 || segments.getFirst() >= lowest ? state.firstIndex() : index.firstIndexFrom(lowest);
     }
 
@@ -223,7 +284,7 @@ final class Recovery {
 
     /** Lowest segment that must be there. */
     long lowestSegment() {
-        return intact == 0 ? replay.lowestSegment() : Math.max(replay.lowestSegment(), segments.getFirst());
+        return intact == 0 ? requiredSegment : Math.max(requiredSegment, segments.getFirst());
     }
 
     /** A number that no segment has, nor had. */

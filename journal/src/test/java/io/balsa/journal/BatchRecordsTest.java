@@ -68,7 +68,7 @@ class BatchRecordsTest {
             for (int mask : new int[] {1 << at % 8, 0xff}) {
                 content[at] ^= (byte) mask;
                 assertThrows(JournalException.class, () -> new Recovery(store, Directories.IDENTITY, 16).run(1));
-                ColdRead cold = new ColdRead(sound.index(), 0, new ColdRead.Request(1, 1, 9, Integer.MAX_VALUE));
+                ColdRead cold = new ColdRead(sound.index(), 0, 1, 1, 9, Integer.MAX_VALUE);
                 assertThrows(JournalException.class, () -> cold.run(store.read(1)));
                 content[at] ^= (byte) mask;
             }

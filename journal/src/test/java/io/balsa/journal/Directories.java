@@ -77,8 +77,8 @@ final class Directories {
     private static List<String> payloads(RecordStore store, EntryIndex index, Recovered recovered) {
         Payloads payloads = new Payloads();
         for (long next = recovered.firstIndex(); next <= recovered.lastIndex(); next = payloads.last + 1) {
-            ColdRead.Request request = new ColdRead.Request(1, next, recovered.lastIndex(), Integer.MAX_VALUE);
-            ColdRead read = new ColdRead(index, index.find(next), request);
+
+            ColdRead read = new ColdRead(index, index.find(next), 1, next, recovered.lastIndex(), Integer.MAX_VALUE);
             try (SegmentBytes bytes = store.read(read.segment())) {
                 read.run(bytes);
             } catch (IOException failure) {

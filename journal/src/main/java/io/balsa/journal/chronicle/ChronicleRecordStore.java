@@ -14,6 +14,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.concurrent.ConcurrentHashMap;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -57,7 +58,7 @@ public final class ChronicleRecordStore implements RecordStore {
      * @throws JournalException when it is in use or cannot be used
      */
     public static ChronicleRecordStore open(JournalConfig config) {
-        return open(config, FaultySync.fromProperty());
+        return open(config, installedForceFile());
     }
 
     /** As {@link #open(JournalConfig)}, with another way to make files durable. */
@@ -71,7 +72,7 @@ public final class ChronicleRecordStore implements RecordStore {
      * @param nodeId decides how long the first segment is, so that they come to their next files one after the other
      */
     public static ChronicleRecordStore open(JournalConfig config, int nodeId) {
-        return open(config, FaultySync.fromProperty(), nodeId);
+        return open(config, installedForceFile(), nodeId);
     }
 
     private static ChronicleRecordStore open(JournalConfig config, ForceFile forceFile, int nodeId) {
@@ -85,6 +86,13 @@ public final class ChronicleRecordStore implements RecordStore {
                             + ")",
                     failure);
         }
+    }
+
+    /** Tests of whole processes provide a failing one as a service. */
+    private static ForceFile installedForceFile() {
+        return ServiceLoader.load(ForceFile.class, ForceFile.class.getClassLoader())
+                .findFirst()
+                .orElse(ForceFile.DATA);
     }
 
     /** Starts to load Chronicle Queue's classes on another thread. */

@@ -34,7 +34,7 @@ public final class BackupFile implements Closeable {
      * @throws IOException when it cannot be read, or is damaged; the message names it
      */
     public static BackupFile open(Path path) throws IOException {
-        SnapshotCheck.requireIntact(path);
+        SnapshotFiles.requireIntact(path);
         SnapshotInUse file = new SnapshotInUse(path, () -> {});
         try {
             return new BackupFile(file);
@@ -88,7 +88,7 @@ public final class BackupFile implements Closeable {
     /** Whether a copy failed because of its source. Only then is another snapshot worth trying. */
     private static boolean isUnusable(Path snapshot, Consumer<String> warnings) {
         try {
-            SnapshotCheck.requireIntact(snapshot);
+            SnapshotFiles.requireIntact(snapshot);
             return false;
         } catch (IOException failure) {
             warnings.accept(
@@ -111,7 +111,7 @@ public final class BackupFile implements Closeable {
         Path unfinished = target.resolveSibling(target.getFileName() + UNFINISHED);
         try {
             Files.copy(snapshot, unfinished, StandardCopyOption.REPLACE_EXISTING);
-            SnapshotHead head = SnapshotCheck.requireIntact(unfinished);
+            SnapshotHead head = SnapshotFiles.requireIntact(unfinished);
             try (FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
                 channel.force(true);
             }

@@ -27,7 +27,7 @@ final class BlockReader {
             throw damage("it does not begin as a snapshot does");
         }
         if (SnapshotFormat.version(block) != SnapshotFormat.VERSION) {
-            throw new UnknownFormat(file, "format version " + SnapshotFormat.version(block));
+            throw unknownFormat("format version " + SnapshotFormat.version(block));
         }
         previous = SnapshotFormat.preambleChecksum(block);
         offset = SnapshotFormat.PREAMBLE_LENGTH;
@@ -64,6 +64,13 @@ final class BlockReader {
         return read;
     }
 
+    /** Reads and checks all remaining blocks. */
+    void readToEnd() throws IOException {
+        while (next() != SnapshotFormat.END) {
+            continue;
+        }
+    }
+
     /** Of the last block; valid until the next. */
     ByteBuffer content() {
         int length = SnapshotFormat.contentLength(block);
@@ -73,10 +80,10 @@ final class BlockReader {
     /** Reads the first block. */
     SnapshotHead head() throws IOException {
         next();
-        if (!HeadContent.isLongEnough(content())) {
+        if (!SnapshotFormat.holdsHead(content())) {
             throw damage("its head is too short");
         }
-        return HeadContent.read(content());
+        return SnapshotFormat.readHead(content());
     }
 
     private void requireWholeBlock() throws IOException {
@@ -97,7 +104,7 @@ final class BlockReader {
 
     private void requireKnown(int read) throws IOException {
         if (read < SnapshotFormat.HEAD || read > SnapshotFormat.END) {
-            throw new UnknownFormat(file, "content in section " + read);
+            throw unknownFormat("content in section " + read);
         }
     }
 
@@ -129,6 +136,12 @@ final class BlockReader {
         if (!isEnd) {
             throw new DamagedSnapshot(file, Math.max(start, 0), "its end is missing or changed");
         }
+    }
+
+    private IOException unknownFormat(String what) {
+        return new IOException("the snapshot " + file + " has " + what
+                + ", which this release of Balsa does not know (it reads format version " + SnapshotFormat.VERSION
+                + "); run the release that wrote it, or a later one");
     }
 
     private DamagedSnapshot damage(String what) {

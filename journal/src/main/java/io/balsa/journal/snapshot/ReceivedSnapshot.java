@@ -42,9 +42,7 @@ final class ReceivedSnapshot implements SnapshotStore.Receiving {
         BlockReader blocks = null;
         try (SnapshotInUse left = new SnapshotInUse(file, () -> {})) {
             blocks = left.blocks();
-            while (blocks.next() != SnapshotFormat.END) {
-                continue;
-            }
+            blocks.readToEnd();
             return blocks.offset();
         } catch (IOException endOfWhatIsWhole) {
             if (!(endOfWhatIsWhole instanceof DamagedSnapshot)) {
@@ -108,10 +106,7 @@ final class ReceivedSnapshot implements SnapshotStore.Receiving {
 
     private void requireIntact() throws IOException {
         try (SnapshotInUse received = new SnapshotInUse(file.path(), () -> {})) {
-            BlockReader blocks = received.blocksAfter(head);
-            while (blocks.next() != SnapshotFormat.END) {
-                continue;
-            }
+            received.blocksAfter(head).readToEnd();
         }
     }
 

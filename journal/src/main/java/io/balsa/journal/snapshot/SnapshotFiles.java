@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The snapshots of a node, in the folder {@code snapshots} of its data directory. {@link SnapshotFormat} describes the files. */
@@ -20,7 +21,7 @@ public final class SnapshotFiles implements SnapshotStore {
     private final KeptSnapshots kept;
     private final ReentrantLock writing = new ReentrantLock();
     private final ReentrantLock receiving = new ReentrantLock();
-    private @Nullable WrittenSnapshot written;
+    private @Nullable SnapshotWriter written;
     private @Nullable ReceivedSnapshot received;
     private volatile boolean isClosed;
 
@@ -68,10 +69,41 @@ public final class SnapshotFiles implements SnapshotStore {
             try {
                 return headOf(file);
             } catch (DamagedSnapshot damage) {
-                // The node takes the one before. SnapshotCheck reports the damage.
+                // The node takes the one before. newestIntact reports the damage.
             }
         }
         return null;
+    }
+
+    /**
+     * Checks all snapshots of a data directory.
+     *
+     * @param report is given a line for each file, newest first
+     * @return the newest one that is intact, which is the one that a node would restore; null for none
+     * @throws IOException when a file cannot be read or is of a later release, which keeps a node from starting
+     */
+    public static @Nullable SnapshotHead newestIntact(Path directory, Consumer<String> report) throws IOException {
+        SnapshotHead newest = null;
+        for (Path file : new Folder(directory.resolve(FOLDER)).files(SnapshotName.WHOLE)) {
+            try {
+                SnapshotHead head = requireIntact(file);
+                report.accept(file + ": intact, up to index " + head.index() + " of term " + head.term());
+                newest = newest == null ? head : newest;
+            } catch (DamagedSnapshot damage) {
+                report.accept("WARNING: " + damage.getMessage());
+            }
+        }
+        return newest;
+    }
+
+    /** @throws DamagedSnapshot when a block is missing or changed */
+    static SnapshotHead requireIntact(Path file) throws IOException {
+        try (SnapshotInUse opened = new SnapshotInUse(file, () -> {})) {
+            BlockReader blocks = opened.blocks();
+            SnapshotHead head = blocks.head();
+            blocks.readToEnd();
+            return head;
+        }
     }
 
     private void load() throws IOException {
@@ -120,7 +152,7 @@ public final class SnapshotFiles implements SnapshotStore {
                 written.close();
             }
             folder.create();
-            written = new WrittenSnapshot(folder, head, this::addWritten);
+            written = new SnapshotWriter(folder, head, this::addWritten);
             return written;
         } finally {
             writing.unlock();

@@ -1,5 +1,6 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.spi.SnapshotHead;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
@@ -49,6 +50,7 @@ final class SnapshotFormat {
     private static final int LENGTH_AT = 4;
     private static final int SECTION_AT = 8;
     private static final int PREAMBLE_CHECKED = 12;
+    private static final int HEAD_NUMBERS = 5 * Long.BYTES;
 
     private SnapshotFormat() {}
 
@@ -120,5 +122,38 @@ final class SnapshotFormat {
         CRC32C crc = new CRC32C();
         crc.update(bytes.array(), 0, length);
         return (int) crc.getValue();
+    }
+
+    /** Puts the head where the content of a block belongs. @return its length */
+    static int putHead(SnapshotHead head, ByteBuffer block) {
+        int length = HEAD_NUMBERS + head.configuration().length;
+        if (length > MAX_CONTENT) {
+            throw new IllegalArgumentException("a configuration of " + head.configuration().length
+                    + " bytes does not fit into the head of a snapshot");
+        }
+        block.clear()
+                .position(BLOCK_HEADER)
+                .putLong(head.index())
+                .putLong(head.term())
+                .putLong(head.clusterTimeMs())
+                .putLong(head.configurationIndex())
+                .putLong(head.id())
+                .put(head.configuration());
+        return length;
+    }
+
+    static boolean holdsHead(ByteBuffer content) {
+        return content.remaining() >= HEAD_NUMBERS;
+    }
+
+    static SnapshotHead readHead(ByteBuffer content) {
+        long index = content.getLong();
+        long term = content.getLong();
+        long clusterTimeMs = content.getLong();
+        long configurationIndex = content.getLong();
+        long id = content.getLong();
+        byte[] configuration = new byte[content.remaining()];
+        content.get(configuration);
+        return new SnapshotHead(index, term, clusterTimeMs, configurationIndex, configuration, id);
     }
 }

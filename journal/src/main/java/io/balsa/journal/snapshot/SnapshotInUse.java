@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** An open file of a snapshot, to be sent as it is or read block by block. It stays on the disk until this is closed. */
@@ -31,7 +32,7 @@ final class SnapshotInUse implements SnapshotStore.Sending {
     /** Reads the preamble and the head, which must say the same as another in every field. */
     BlockReader blocksAfter(SnapshotHead expected) throws IOException {
         BlockReader blocks = blocks();
-        if (!HeadContent.areEqual(blocks.head(), expected)) {
+        if (!areEqual(blocks.head(), expected)) {
             throw new DamagedSnapshot(file, SnapshotFormat.PREAMBLE_LENGTH, "its head is that of another snapshot");
         }
         return blocks;
@@ -72,5 +73,13 @@ final class SnapshotInUse implements SnapshotStore.Sending {
                 onClose.run();
             }
         }
+    }
+
+    /** Whether two heads say the same in every field. */
+    private static boolean areEqual(SnapshotHead one, SnapshotHead other) {
+        return one.isSame(other)
+                && one.clusterTimeMs() == other.clusterTimeMs()
+                && one.configurationIndex() == other.configurationIndex()
+                && Arrays.equals(one.configuration(), other.configuration());
     }
 }

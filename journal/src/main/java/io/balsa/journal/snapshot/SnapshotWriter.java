@@ -1,0 +1,148 @@
+package io.balsa.journal.snapshot;
+
+import io.balsa.spi.SnapshotHead;
+import io.balsa.spi.SnapshotStore;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+
+/**
+ * Writes a snapshot block by block. Until it is complete the file has a name that the next start
+ * deletes. One thread; any thread may close it.
+ */
+final class SnapshotWriter implements SnapshotStore.Writing {
+    private final Folder folder;
+    private final SnapshotHead head;
+    private final BiConsumer<SnapshotHead, Path> onWhole;
+    private final GrowingFile file;
+    private final ByteBuffer block = SnapshotFormat.buffer();
+    private final OutputStream state = new StateOutput();
+    private final AtomicBoolean isEnded = new AtomicBoolean();
+    private int previous;
+    private long blocks;
+
+    /** @param onWhole called with the file once it is durable */
+    SnapshotWriter(Folder folder, SnapshotHead head, BiConsumer<SnapshotHead, Path> onWhole) throws IOException {
+        this.folder = folder;
+        this.head = head;
+        this.onWhole = onWhole;
+        this.file = new GrowingFile(folder, SnapshotName.of(head) + SnapshotName.WRITTEN, 0);
+        try {
+            previous = SnapshotFormat.putPreamble(block, SnapshotFormat.VERSION);
+            file.write(block.clear().limit(SnapshotFormat.PREAMBLE_LENGTH));
+            writeBlock(SnapshotFormat.HEAD, SnapshotFormat.putHead(head, block));
+            beginBlock();
+        } catch (IOException | RuntimeException failure) {
+            close();
+            throw failure;
+        }
+    }
+
+    @Override
+    public OutputStream state() {
+        return state;
+    }
+
+    @Override
+    public void keepSessions(byte[] sessions) throws IOException {
+        writeSection(SnapshotFormat.SESSIONS, sessions);
+    }
+
+    @Override
+    public void keepTimers(byte[] timers) throws IOException {
+        writeSection(SnapshotFormat.TIMERS, timers);
+    }
+
+    @Override
+    public void finish() throws IOException {
+        if (isEnded.getAndSet(true)) {
+            throw new IOException("the snapshot " + file.path() + " was finished or given up before");
+        }
+        Path whole = folder.file(SnapshotName.of(head) + SnapshotName.WHOLE);
+        try {
+            writeEnd();
+            file.close();
+            folder.rename(file.path(), whole);
+        } catch (IOException failure) {
+            giveUp();
+            throw failure;
+        }
+        onWhole.accept(head, whole);
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (!isEnded.getAndSet(true)) {
+            giveUp();
+        }
+    }
+
+    private void giveUp() throws IOException {
+        file.close();
+        folder.delete(file.path());
+    }
+
+    private void beginBlock() {
+        block.clear().position(SnapshotFormat.BLOCK_HEADER);
+    }
+
+    private void writeBlock(int section, int length) throws IOException {
+        previous = SnapshotFormat.putHeader(block, section, length, previous);
+        file.write(block.clear().limit(SnapshotFormat.BLOCK_HEADER + length));
+        blocks++;
+    }
+
+    private void writeState() throws IOException {
+        int length = block.position() - SnapshotFormat.BLOCK_HEADER;
+        if (length > 0) {
+            writeBlock(SnapshotFormat.STATE, length);
+            beginBlock();
+        }
+    }
+
+    /** Writes what belongs into a section behind the state. No more state may follow. */
+    private void writeSection(int section, byte[] content) throws IOException {
+        writeState();
+        for (int at = 0; at < content.length; at += SnapshotFormat.MAX_CONTENT) {
+            int length = Math.min(SnapshotFormat.MAX_CONTENT, content.length - at);
+            beginBlock();
+            block.put(content, at, length);
+            writeBlock(section, length);
+        }
+        beginBlock();
+    }
+
+    /** Writes what is left of the state, and the end; durable on return. */
+    private void writeEnd() throws IOException {
+        writeState();
+        block.putLong(blocks).putLong(file.length() + SnapshotFormat.END_LENGTH).putInt(previous);
+        writeBlock(SnapshotFormat.END, SnapshotFormat.END_LENGTH - SnapshotFormat.BLOCK_HEADER);
+        file.sync();
+    }
+
+    /** Closing it does nothing, because a state machine may do that before the snapshot is finished. */
+    private final class StateOutput extends OutputStream {
+        @Override
+        public void write(int oneByte) throws IOException {
+            write(new byte[] {(byte) oneByte}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int count) throws IOException {
+            Objects.checkFromIndexSize(offset, count, bytes.length);
+            int at = offset;
+            while (at < offset + count) {
+                int part = Math.min(block.remaining(), offset + count - at);
+                block.put(bytes, at, part);
+                at += part;
+                if (!block.hasRemaining()) {
+                    writeState();
+                }
+            }
+        }
+    }
+}
