@@ -11,6 +11,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -85,6 +86,58 @@ class HolesTest {
             assertThat(bytes.afterHole(100)).isEqualTo(100);
             assertThat(bytes.afterHole(2 * MIB)).isEqualTo(4 * MIB);
             assertThat(bytes.afterHole(10 * MIB)).isEqualTo(bytes.length());
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void theSearchForLaterRecordsReadsLittleOfASparseFile() throws IOException {
+        leaveHole(4 * MIB);
+
+        try (ChronicleRecordStore store = ChronicleRecordStore.open(config);
+                CountedBytes bytes = new CountedBytes(store.read(1))) {
+            assertThat(new TailCheck().durableIn(bytes, Salt.NONE)).isGreaterThan(4 * MIB);
+            assertThat(bytes.loaded).as("of 80 MiB").isLessThan(8 * MIB);
+        }
+    }
+
+    private static final class CountedBytes implements SegmentBytes {
+        private final SegmentBytes file;
+        long loaded;
+
+        CountedBytes(SegmentBytes file) {
+            this.file = file;
+        }
+
+        @Override
+        public DirectBuffer buffer() {
+            return file.buffer();
+        }
+
+        @Override
+        public int length() {
+            return file.length();
+        }
+
+        @Override
+        public int load(int offset, int length) {
+            loaded += length;
+            return file.load(offset, length);
+        }
+
+        @Override
+        public int recordAt(int from) {
+            return file.recordAt(from);
+        }
+
+        @Override
+        public int afterHole(int offset) {
+            return file.afterHole(offset);
+        }
+
+        @Override
+        public void close() {
+            file.close();
         }
     }
 }
