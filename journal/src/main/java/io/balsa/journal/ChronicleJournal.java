@@ -9,7 +9,10 @@ import io.balsa.spi.Journal;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.NodeIdentity;
 
-/** The journal of a node on disk, over Chronicle Queue. */
+/**
+ * Opens a node's write-ahead log on disk, built on Chronicle Queue. Pass {@code ChronicleJournal::open} to
+ * {@code RaftNode.Builder.journal}.
+ */
 public final class ChronicleJournal {
     private ChronicleJournal() {}
 
@@ -31,7 +34,11 @@ public final class ChronicleJournal {
         ChronicleRecordStore.preload();
     }
 
-    /** Whether the values fit together, before anything is opened. @throws JournalException as {@link #open} does */
+    /**
+     * Validates the configuration without opening anything.
+     *
+     * @throws JournalException as {@link #open} does
+     */
     public static void check(BalsaConfig config) {
         JournalConfig journal = config.section(JournalConfig.class);
         int longest = EntryFrame.frameLength(config.limits().maxCommandLength());
@@ -44,8 +51,8 @@ public final class ChronicleJournal {
     }
 
     /**
-     * Opens the journal in a directory, recovers what it holds, and begins a new life in it. Any thread; from then on the
-     * journal belongs to the node's loop.
+     * Opens the journal in a directory, recovers its content, and starts a new incarnation. Any thread may call this; afterwards only the
+     * node's event loop uses the journal.
      *
      * @throws JournalException when the directory is in use, belongs to another node, is damaged, was not restored to its end, or has no
      *     room; the message names the directory

@@ -4,7 +4,7 @@ package io.balsa.journal;
 public enum Durability {
     /** After a successful sync of the file covers it; survives a power cut. */
     FSYNC("fsync"),
-    /** Once the operating system has it; survives the end of the process, not a power cut. */
+    /** Once it is in the operating system's page cache; survives a process crash, but not a power cut. */
     PAGE_CACHE("page-cache");
 
     private final String label;
@@ -13,7 +13,7 @@ public enum Durability {
         this.label = label;
     }
 
-    /** As users write and read it. */
+    /** The name in configuration files and in output. */
     public String label() {
         return label;
     }

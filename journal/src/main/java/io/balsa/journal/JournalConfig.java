@@ -4,21 +4,21 @@ import io.balsa.config.Rules;
 import java.nio.file.Path;
 
 /**
- * {@code balsa.journal}: where the journal lives and what it may use.
+ * {@code balsa.journal}: the journal's directory, durability and disk usage.
  *
- * @param directory       of this node alone; created when missing
- * @param durability      when a write counts as durable
- * @param writeMode       how records get into the page cache
- * @param segmentSize     bytes of one file, after which the next begins; whole files are purged
+ * @param directory used by this node only; created if missing
+ * @param durability when a write counts as durable
+ * @param writeMode how records get into the page cache
+ * @param segmentSize bytes of one segment file; compaction deletes whole segments
  * @param maxRecordLength bytes of one record; longer batches become several records; at most a quarter of a segment
- * @param prepareAhead    bytes that are allocated ahead of the writes, where that is done
- * @param prepareBelow    bytes that a sync covers on average from which on space is allocated when it is written, not ahead
- * @param prepareLimit    most bytes of disk that files made ahead of the present one take; one is made in any case
- * @param poolSize        most bytes of disk that purged files take, which are kept to be written again; 0 for none
- * @param indexEntries    most entries of the in-memory index that cold reads start from; when full it becomes coarser
- * @param stallNs         most that one write waits for space to be allocated
- * @param closeNs         most that close waits for its syncs and snapshots, and then for its files; they end by themselves after that
- * @param lockNs          most that open waits for another process to release the directory
+ * @param prepareAhead bytes preallocated ahead of the writes, while preallocation is on
+ * @param prepareBelow space is preallocated only while a sync covers fewer bytes than this on average
+ * @param prepareLimit maximum bytes of segment files created in advance; one is always created
+ * @param poolSize maximum bytes of purged files kept for reuse; 0 for none
+ * @param indexEntries maximum entries of the in-memory index for reads from disk; when full it becomes coarser
+ * @param stallNs how long one write may wait for space to be allocated
+ * @param closeNs how long close waits for syncs and snapshots, and then for its files; after that they finish in the background
+ * @param lockNs how long open waits for another process to release the directory
  */
 public record JournalConfig(
         Path directory,
@@ -34,12 +34,12 @@ public record JournalConfig(
         long stallNs,
         long closeNs,
         long lockNs) {
-    /** Least bytes of a segment. */
+    /** The minimum segment size, in bytes. */
     public static final int MIN_SEGMENT_SIZE = 256 * 1024;
-    /** Most bytes of a segment. */
+    /** The maximum segment size, in bytes. */
     public static final int MAX_SEGMENT_SIZE = 1 << 30;
 
-    /** Least length of the longest record, bytes. */
+    /** The minimum of {@code maxRecordLength}, in bytes. */
     public static final int MIN_RECORD_LENGTH = 4 * 1024;
 
     private static final int KIB = 1 << 10;
@@ -48,7 +48,7 @@ public record JournalConfig(
     private static final long USUAL_PREPARE_LIMIT = 1L << 30;
     private static final long USUAL_POOL_SIZE = 1L << 29;
 
-    /** @throws IllegalArgumentException when the values do not fit together; the message has a line for each reason */
+    /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
     public JournalConfig {
         new Rules("balsa.journal")
                 .require(
@@ -73,7 +73,7 @@ public record JournalConfig(
                 .enforce();
     }
 
-    /** With the usual limit of disk space taken ahead. */
+    /** With the default {@code prepareLimit}. */
     public JournalConfig(
             Path directory,
             Durability durability,
@@ -101,7 +101,7 @@ public record JournalConfig(
                 lockNs);
     }
 
-    /** With the usual size of the pool. */
+    /** With the default {@code poolSize}. */
     public JournalConfig(
             Path directory,
             Durability durability,
@@ -136,12 +136,12 @@ public record JournalConfig(
         return builder(directory).build();
     }
 
-    /** Begins with the defaults of {@code reference.conf}, in that directory. */
+    /** A builder with the defaults of {@code reference.conf}, for that directory. */
     public static Builder builder(Path directory) {
         return new Builder(directory);
     }
 
-    /** The same, to say what differs. */
+    /** A builder with these values. */
     public Builder toBuilder() {
         return new Builder(directory)
                 .durability(durability)
@@ -158,22 +158,22 @@ public record JournalConfig(
                 .lockNs(lockNs);
     }
 
-    /** The same in another directory. */
+    /** A copy with another directory. */
     public JournalConfig in(Path other) {
         return toBuilder().directory(other).build();
     }
 
-    /** The same with another durability. */
+    /** A copy with another durability. */
     public JournalConfig withDurability(Durability other) {
         return toBuilder().durability(other).build();
     }
 
-    /** The same with another way to write. */
+    /** A copy with another write mode. */
     public JournalConfig withWriteMode(WriteMode other) {
         return toBuilder().writeMode(other).build();
     }
 
-    /** The same with other sizes, in bytes. */
+    /** A copy with other sizes, in bytes. */
     public JournalConfig withSizes(int segment, int maxRecord, int ahead) {
         return toBuilder()
                 .segmentSize(segment)
@@ -182,22 +182,22 @@ public record JournalConfig(
                 .build();
     }
 
-    /** The same with another limit, in bytes, of the disk space that files made ahead take. */
+    /** A copy with another {@code prepareLimit}, in bytes. */
     public JournalConfig withPrepareLimit(long bytes) {
         return toBuilder().prepareLimit(bytes).build();
     }
 
-    /** The same with another limit, in bytes, of the disk space that files kept to be written again take. */
+    /** A copy with another {@code poolSize}, in bytes. */
     public JournalConfig withPoolSize(long bytes) {
         return toBuilder().poolSize(bytes).build();
     }
 
-    /** The same with another number of bytes of a sync from which on records allocate their space themselves. */
+    /** A copy with another {@code prepareBelow}, in bytes. */
     public JournalConfig withPrepareBelow(int bytes) {
         return toBuilder().prepareBelow(bytes).build();
     }
 
-    /** What differs from the defaults, or from a JournalConfig that is there. Each method sets the value of its name. */
+    /** Builds a {@link JournalConfig}. Each method sets the component of the same name. */
     public static final class Builder {
         private Path directory;
         private Durability durability = Durability.FSYNC;
@@ -282,7 +282,7 @@ public record JournalConfig(
             return this;
         }
 
-        /** @throws IllegalArgumentException when the values do not fit together; the message has a line for each reason */
+        /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
         public JournalConfig build() {
             return new JournalConfig(
                     directory,

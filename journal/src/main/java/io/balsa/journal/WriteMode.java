@@ -13,7 +13,7 @@ public enum WriteMode {
         this.label = label;
     }
 
-    /** As users write and read it. */
+    /** The name in configuration files and in output. */
     public String label() {
         return label;
     }

@@ -1,8 +1,7 @@
 /**
- * The record log: format, chain of checksums, truncation, recovery, group commit and cold reads, over the narrow port
- * {@link io.balsa.journal.RecordStore}. The log belongs to the node's loop; syncs run on a platform thread, cold reads on
- * virtual threads. Imports {@code io.balsa.spi}, {@code io.balsa.codec} and {@code io.balsa.config}; an embedder starts from
- * {@link io.balsa.journal.ChronicleJournal}.
+ * The write-ahead log on disk; start with {@link io.balsa.journal.ChronicleJournal}. Implements the record format, chained checksums,
+ * truncation, recovery, group commit and reads of old entries, on top of the internal interface {@code RecordStore}. Writes run on the
+ * node's event loop, syncs on a platform thread, and reads on virtual threads.
  */
 @NullMarked
 package io.balsa.journal;

@@ -1,6 +1,6 @@
 package io.balsa.simulator;
 
-/** A node ended of something that must never happen, whatever the faults: a bug of the engine. The message has the seed. */
+/** A node stopped because of a bug in the engine, which no injected fault excuses. The message has the seed. */
 public final class BrokenNodeException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -4,7 +4,7 @@ import io.balsa.api.ClusterOutcome;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Something about the cluster itself that was asked of a node: open until time has passed and the outcome is known. */
+/** An administrative request made on a simulated node. It is open until the simulation has advanced to its outcome. */
 public final class ClusterCall {
     private @Nullable ClusterOutcome outcome;
 
@@ -14,13 +14,13 @@ public final class ClusterCall {
         outcome = known;
     }
 
-    /** Whether nobody was told an outcome yet. */
+    /** Whether it has no outcome yet. */
     public boolean isOpen() {
         return outcome == null;
     }
 
     /**
-     * What whoever asked was told. {@link ClusterOutcome.Unknown} when the node died.
+     * The outcome; {@link ClusterOutcome.Unknown} if the node died.
      *
      * @throws NullPointerException while it is open
      */

@@ -1,21 +1,21 @@
 package io.balsa.simulator;
 
 /**
- * What is known of a message under way, read from its bytes. A value: it says what was so when it was asked for.
+ * A message in flight, decoded from its bytes. An immutable view, as of the time it was requested.
  *
- * @param id         unlike any other of the run; a duplicate has one of its own
- * @param from       node that sent it; negative for a remote client
- * @param to         node that it is for; negative for a remote client
- * @param type       what it is
- * @param term       it speaks in; of a pre-vote the term it would have; 0 for types that have none
+ * @param id unique within the run; a duplicate has its own
+ * @param from node that sent it; negative for a remote client
+ * @param to node that it is for; negative for a remote client
+ * @param type what it is
+ * @param term the message's term; for a pre-vote, the proposed term; 0 for types without one
  * @param firstIndex APPEND: of its first entry, or the index after {@code prevLogIndex} when it has none; SNAPSHOT_REQUEST and
- *                   SNAPSHOT_CHUNK: of the first byte, within the snapshot; else 0
- * @param lastIndex  APPEND: of its last entry, or {@code prevLogIndex}; APPEND_REPLY: what is acknowledged, or of a refusal
- *                   what was refused; requests for votes: last index of the sender's log; READ_INDEX_REPLY: the index;
- *                   SNAPSHOT_OFFER and SNAPSHOT_REQUEST: the last that the snapshot reflects
- * @param commit     APPEND: the leader's commit index; else 0
+ *     SNAPSHOT_CHUNK: of the first byte, within the snapshot; else 0
+ * @param lastIndex APPEND: of its last entry, or {@code prevLogIndex}; APPEND_REPLY: what is acknowledged, or of a refusal what was
+ *     refused; requests for votes: last index of the sender's log; READ_INDEX_REPLY: the index; SNAPSHOT_OFFER and SNAPSHOT_REQUEST: the
+ *     last that the snapshot reflects
+ * @param commit APPEND: the leader's commit index; else 0
  * @param isPositive replies: granted or accepted
- * @param isHeld     waits until it is let go
+ * @param isHeld whether it is held until the test releases it
  */
 public record InFlight(
         long id,

@@ -1,6 +1,6 @@
 package io.balsa.simulator;
 
-/** What a frame between members is. */
+/** The type of a frame between members. */
 public enum MessageType {
     PRE_VOTE_REQUEST,
     PRE_VOTE_REPLY,
@@ -22,6 +22,6 @@ public enum MessageType {
     SNAPSHOT_REQUEST,
     /** The bytes. */
     SNAPSHOT_CHUNK,
-    /** Whatever else, such as a client's greeting. */
+    /** Any other frame, such as a client's hello. */
     OTHER
 }

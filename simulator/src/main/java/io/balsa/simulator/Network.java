@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * What a test does to the network, as a whole, to a link or to a message. Every direction between two nodes is a link of its
- * own. A message that is held waits for as long as it takes, whatever becomes of its sender and its receiver meanwhile.
+ * Injects faults into the network, a link or a single message. Each direction between two nodes is a separate link. A held message waits
+ * indefinitely, whatever happens to its sender and receiver.
  */
 public final class Network {
     private final SimNetwork wires;
@@ -25,7 +25,7 @@ public final class Network {
 
     // Links.
 
-    /** The direction from one node to another, to be made worse. */
+    /** The link from one node to another, on which faults can be set. */
     public Link link(int from, int to) {
         return wires.link(from, to);
     }
@@ -72,24 +72,24 @@ public final class Network {
 
     // Messages.
 
-    /** Every message under way or held, in the order in which they were sent. */
+    /** Every message in flight or held, in the order of sending. */
     public List<InFlight> pending() {
         return pending(message -> true);
     }
 
-    /** Messages under way or held that pass a test, in the order in which they were sent. */
+    /** The messages in flight or held that match a predicate, in the order of sending. */
     public List<InFlight> pending(Predicate<InFlight> test) {
         return wires.pending().stream().map(reader::read).filter(test).toList();
     }
 
-    /** What a message says that an observer was shown. */
+    /** Decodes a message that an observer received. */
     public InFlight read(Message message) {
         return reader.read(message);
     }
 
     /**
-     * Holds every message under way, and every one sent from now on, that passes a test, until the rule ends. Those that it
-     * held stay held until they are let go.
+     * Holds every message that matches a predicate, in flight or sent later, until the rule is closed. Held messages stay held until they
+     * are released.
      */
     public HoldRule hold(Predicate<InFlight> test) {
         Predicate<Message> rule = message -> test.test(reader.read(message));
@@ -106,29 +106,29 @@ public final class Network {
             this.end = end;
         }
 
-        /** Nothing more is held by it. */
+        /** Stops holding further messages. */
         @Override
         public void close() {
             end.run();
         }
     }
 
-    /** Holds one message under way. */
+    /** Holds one message in flight. */
     public void hold(long id) {
         wires.keep(find(id));
     }
 
-    /** Lets a held message go: it takes as long as any other. */
+    /** Releases a held message, which then has the usual delay. */
     public void release(long id) {
         wires.release(find(id));
     }
 
-    /** Has a message arrive now, even over a link that is cut. */
+    /** Delivers a message now, even over a cut link. */
     public void deliver(long id) {
         wires.deliver(find(id));
     }
 
-    /** A message will never arrive. */
+    /** Drops a message. */
     public void drop(long id) {
         wires.drop(find(id));
     }

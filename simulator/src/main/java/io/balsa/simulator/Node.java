@@ -19,8 +19,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member over all its lives: what a test does to it, and what can be seen of it. What is seen of a node that is down is
- * what it had when it ended; of one that could not even start, nothing but zeros.
+ * One simulated member, across its restarts: the faults that a test can inject, and the state that it can inspect. A node that is down
+ * shows its last state, and one that never started shows zeros.
  */
 public final class Node {
     private final Simulation simulation;
@@ -52,7 +52,7 @@ public final class Node {
     }
 
     /**
-     * Begins a life, configured as in the last one.
+     * Starts the node with the same options as last time.
      *
      * @return false when its disk does not allow it; {@link #failure} says why
      * @throws IllegalStateException when it is up
@@ -61,7 +61,7 @@ public final class Node {
         return start(options);
     }
 
-    /** As {@link #start()}, configured differently from now on. Its state machine stays unless {@code other} names one. */
+    /** As {@link #start()}, with new options from now on. It keeps its state machine unless {@code other} sets one. */
     public boolean start(NodeOptions other) {
         if (isUp()) {
             throw new IllegalStateException(this + " is up");
@@ -82,13 +82,13 @@ public final class Node {
         powerCut(PageCache.BY_CHANCE);
     }
 
-    /** Cuts the power; what was written and not synced meets that fate. */
+    /** Cuts the power, with the given effect on data that was not synced. */
     public void powerCut(PageCache fate) {
         simulation.note("node %d loses power", id);
         host.losePower(fate);
     }
 
-    /** Ends the process in good order: callers are told what is known. Nothing when it is down. */
+    /** Shuts the node down cleanly; calls in flight end with the outcome known so far. Does nothing if it is down. */
     public void stop() {
         simulation.note("node %d is stopped", id);
         host.stop();
@@ -109,7 +109,7 @@ public final class Node {
         host.takeSnapshot();
     }
 
-    /** The process stands still for so long, as in a long collection of garbage. */
+    /** Pauses the process for the given time, like a long garbage collection. */
     public void pause(Duration duration) {
         simulation.note("node %d pauses", id);
         host.pause(duration.toNanos());
@@ -120,12 +120,12 @@ public final class Node {
         host.resume();
     }
 
-    /** Whether it stands still. */
+    /** Whether it is paused. */
     public boolean isPaused() {
         return host.isPaused();
     }
 
-    /** What ended the last life by itself, or kept this one from beginning; null when nothing did. */
+    /** The failure that stopped the node or kept it from starting; null if there was none. */
     public @Nullable RuntimeException failure() {
         return host.failure();
     }
@@ -168,7 +168,7 @@ public final class Node {
 
     // Its machine.
 
-    /** From now on its loop looks at its clock that often while nothing happens; more than nothing. */
+    /** Sets the tick interval of its idle event loop; must be positive. */
     public void tick(Duration every) {
         host.tick(every.toNanos());
     }
@@ -183,12 +183,12 @@ public final class Node {
         host.clock.jump(by.toNanos());
     }
 
-    /** Sets its wall clock to virtual time and so much more, or less when negative. */
+    /** Sets its wall clock to the virtual time plus an offset, which may be negative. */
     public void skewClock(Duration offset) {
         host.clock.skew(offset.toNanos());
     }
 
-    /** From now on both its clocks gain so many millionths, or lose them when negative; -999,999 at least. */
+    /** Makes both its clocks drift by the given parts per million; negative for slow, and at least -999,999. */
     public void driftClock(long ppm) {
         host.clock.drift(ppm);
     }
@@ -213,19 +213,19 @@ public final class Node {
         return host.clock.monotonicNs();
     }
 
-    /** What its whole snapshots stand for, newest first; the same list as long as nothing changes. */
+    /** The metadata of its complete snapshots, newest first; the same list until they change. */
     public List<SnapshotHead> snapshots() {
         return host.snapshots.list();
     }
 
-    /** How it is configured in this life, or was in the last. */
+    /** Its current options, or those of its last run. */
     public NodeOptions options() {
         return options;
     }
 
     /**
-     * What it would find after the worst crash that its durability is meant for, in each of so many lives that follow each
-     * other. Tried on a copy of its disk, without faults.
+     * What it would recover after the worst crash that its durability level covers, for each of the given number of consecutive restarts.
+     * Runs on a copy of its disk, without faults.
      *
      * @throws io.balsa.spi.JournalException when the disk would not allow it
      */
@@ -235,7 +235,7 @@ public final class Node {
 
     // What can be seen.
 
-    /** Its part; {@code FOLLOWER} before it ever started. */
+    /** Its role; {@code FOLLOWER} before it ever started. */
     public RoleName role() {
         Raft raft = raft();
         return raft == null ? RoleName.FOLLOWER : raft.role();
@@ -251,7 +251,7 @@ public final class Node {
         return raft == null ? 0 : raft.term();
     }
 
-    /** Whom it voted for in its term; 0 for nobody. */
+    /** The node it voted for in its term; 0 for none. */
     public int votedFor() {
         Raft raft = raft();
         return raft == null ? 0 : raft.votedFor();
@@ -313,7 +313,7 @@ public final class Node {
         return raft != null && raft.members().wasRemoved(id);
     }
 
-    /** Number of the life of its disk, from 1; 0 before it ever started. */
+    /** The incarnation of its data directory, from 1; 0 before it ever started. */
     public long incarnation() {
         Process process = host.process();
         return process == null ? 0 : process.recovered().incarnation();

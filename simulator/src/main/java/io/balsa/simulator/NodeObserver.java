@@ -6,14 +6,14 @@ import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 
 /**
- * Told what a node does while it does it, within a step; {@link StepObserver} comes after. Must change nothing. Positions
- * are those of {@link io.balsa.spi.Journal}. What a method throws comes out of whatever moved time.
+ * Observes the actions of nodes as they happen, within a step; {@link StepObserver} runs afterwards. Must not change anything. Positions
+ * are those of {@link io.balsa.spi.Journal}. An exception propagates from the call that advanced time.
  */
 public interface NodeObserver {
-    /** A life began, with what its disk held. */
+    /** The node started, with what it recovered from its disk. */
     default void onStart(Node node, Recovered recovered) {}
 
-    /** A life could not begin: its disk did not allow it. {@link Node#failure} says why. */
+    /** The node could not start because of its disk. {@link Node#failure} says why. */
     default void onRefused(Node node) {}
 
     /** A batch entry was written to the journal; {@link #onAppend} follows for each of its commands. The frame is valid only during the call. */
@@ -28,7 +28,7 @@ public interface NodeObserver {
     /** Entries from an index on were removed from the journal. */
     default void onTruncate(Node node, long fromIndex, long position) {}
 
-    /** The journal began anew behind a snapshot: every entry from before was removed. */
+    /** The log was restarted after a snapshot: every earlier entry was removed. */
     default void onBeginAfter(Node node, SnapshotHead head, long position) {}
 
     /** The state machine has the state of a snapshot that was taken after that index; commands go on behind it. */
@@ -54,9 +54,9 @@ public interface NodeObserver {
      */
     default void onMessage(Hearer hearer, long session, long number) {}
 
-    /** Its directory was emptied: what it promised and had is forgotten. */
+    /** Its data directory was wiped, with its vote and its log. */
     default void onWipe(Node node) {}
 
-    /** A life ended, in whatever way. */
+    /** The node stopped, for any reason. */
     default void onEnd(Node node) {}
 }

@@ -12,15 +12,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node is configured in one life. Immutable; each method that is named like a part returns a copy.
+ * The configuration of a simulated node. Immutable; each setter returns a copy.
  *
- * @param raft            times and windows
- * @param limits          of calls
- * @param durability      of the journal
+ * @param raft times and windows
+ * @param limits of calls
+ * @param durability of the journal
  * @param maxRecordLength bytes of one record of the journal, at least {@link JournalConfig#MIN_RECORD_LENGTH}
- * @param stateMachine    makes an empty one, at the beginning of each life
- * @param snapshots       when they are taken; null for a node that keeps none, and its whole log
- * @param sessions        how long they last, and their limits
+ * @param stateMachine creates an empty state machine at each start
+ * @param snapshots when they are taken; null for a node that keeps none, and its whole log
+ * @param sessions how long they last, and their limits
  */
 public record NodeOptions(
         RaftConfig raft,
@@ -87,7 +87,7 @@ public record NodeOptions(
         this(raft, limits, durability, maxRecordLength, stateMachine, snapshots, SessionConfig.DEFAULT);
     }
 
-    /** The same with other times and windows. */
+    /** A copy with other Raft settings. */
     public NodeOptions raft(RaftConfig other) {
         return new NodeOptions(other, limits, durability, maxRecordLength, stateMachine, snapshots, sessions);
     }

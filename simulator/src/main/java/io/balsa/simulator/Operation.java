@@ -6,9 +6,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a client, and what the client was told. It is <em>open</em> while the client waits; then it has an outcome, or it is
- * <em>lost</em>: its node died, or the client stopped waiting, and nothing will be told. A lost call may have happened, or may still
- * happen.
+ * One call of a client, and its outcome. It is <em>open</em> while the client waits. Then it has an outcome, or it is <em>lost</em>: its
+ * node died or the client stopped waiting, and no outcome will arrive. A lost call may have taken effect, or may still do so.
  */
 public final class Operation {
     /** What was asked for. */
@@ -96,15 +95,15 @@ public final class Operation {
     }
 
     /**
-     * What the client was told, but for the term, which is 0. Null while it is open, and for ever when it is lost: nobody was
-     * there to be told, which is not {@link Outcome.Unknown}, an answer. {@link #requireOutcome} throws instead.
+     * The outcome, with 0 as its term. Null while the call is open, and permanently once it is lost; that differs from
+     * {@link Outcome.Unknown}, which is a reply. {@link #requireOutcome} throws instead.
      */
     public @Nullable Outcome outcome() {
         return outcome;
     }
 
     /**
-     * What the client was told, as {@link #outcome}.
+     * The outcome, as from {@link #outcome}.
      *
      * @throws IllegalStateException while it is open, and when it is lost; the message says which, and what to do
      */
@@ -125,17 +124,17 @@ public final class Operation {
         return outcome == null && !isAbandoned;
     }
 
-    /** Whether the client will never be told, because its node died or it stopped waiting. */
+    /** Whether no outcome will arrive, because the node died or the client stopped waiting. */
     public boolean isLost() {
         return outcome == null && isAbandoned;
     }
 
-    /** Whether the client was told that it was applied. */
+    /** Whether its outcome is {@code Applied}. */
     public boolean isApplied() {
         return outcome instanceof Outcome.Applied;
     }
 
-    /** Whether nobody can say if it happened or will: open, lost, or answered so. */
+    /** Whether its effect is unknown: it is open, lost, or ended as {@code Unknown}. */
     public boolean isUnknown() {
         return outcome == null || outcome instanceof Outcome.Unknown;
     }

@@ -3,13 +3,13 @@ package io.balsa.simulator;
 import java.time.Duration;
 
 /**
- * Nanoseconds to draw from, both ends included.
+ * An inclusive range of nanoseconds, from which random durations are drawn.
  *
  * @param minNs 0 or more
  * @param maxNs {@code minNs} or more
  */
 public record Range(long minNs, long maxNs) {
-    /** @throws IllegalArgumentException when nothing lies between */
+    /** @throws IllegalArgumentException if the range is negative or empty */
     public Range {
         if (minNs < 0 || maxNs < minNs) {
             throw new IllegalArgumentException("nothing lies between " + minNs + " and " + maxNs + " ns");

@@ -66,7 +66,7 @@ public final class Registers implements StateMachine {
         this(0);
     }
 
-    /** {@code filling}: so many bytes more are in each snapshot. */
+    /** Pads each snapshot with {@code filling} bytes. */
     public Registers(int filling) {
         this.filling = filling;
     }
@@ -77,7 +77,7 @@ public final class Registers implements StateMachine {
     }
 
     /**
-     * The same with as many bytes.
+     * The same, with the given length in bytes.
      *
      * @throws IllegalArgumentException when the register or the value does not fit
      */
@@ -85,12 +85,12 @@ public final class Registers implements StateMachine {
         return length < LONG_LENGTH ? shortCommand(length, WRITE, key, value) : command(length, WRITE, key, value);
     }
 
-    /** The command that writes a value where another is; answered with what was there before, whichever. */
+    /** The command that writes a value if the register holds the expected one. Always answered with the previous value. */
     public static byte[] compareAndSet(long key, long expected, long value) {
         return compareAndSet(key, expected, value, LONG_LENGTH);
     }
 
-    /** The same with as many bytes, at least {@link #LONG_LENGTH}. */
+    /** The same, with the given length of at least {@link #LONG_LENGTH} bytes. */
     public static byte[] compareAndSet(long key, long expected, long value, int length) {
         byte[] command = command(length, COMPARE_AND_SET, key, value);
         new UnsafeBuffer(command).putLong(EXPECTED, expected, ByteOrder.LITTLE_ENDIAN);
@@ -107,7 +107,11 @@ public final class Registers implements StateMachine {
         return read(key, Long.BYTES);
     }
 
-    /** The same with as many bytes. @throws IllegalArgumentException when the register does not fit */
+    /**
+     * The same, with the given length in bytes.
+     *
+     * @throws IllegalArgumentException when the register does not fit
+     */
     public static byte[] read(long key, int length) {
         byte[] query = new byte[length];
         if (length >= Long.BYTES) {
@@ -123,7 +127,7 @@ public final class Registers implements StateMachine {
         return operation(command) == WRITE ? valueOf(command) : 0;
     }
 
-    /** The value that a command writes, if only where another is that it expects; 0 when it writes nothing. */
+    /** The value that a command writes if its expectation holds; 0 if it writes nothing. */
     public static long writtenIfExpected(Command command) {
         int operation = operation(command);
         return operation == WRITE || operation == COMPARE_AND_SET ? valueOf(command) : 0;

@@ -10,8 +10,8 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Somebody who submits commands and queries, and remembers every one of them: in a node's process, or remote, over the network
- * to whichever node leads. When the process dies, what was open is lost, and stays unknown for ever.
+ * A simulated client, which submits commands and queries and records each one. It runs in a node's process, or remotely, connected to the
+ * leader over the network. When its process dies, its open calls are lost and stay unknown.
  */
 public final class SimClient implements OutcomeHandler {
     /** A handler is not told the term. */
@@ -56,7 +56,7 @@ public final class SimClient implements OutcomeHandler {
         return this;
     }
 
-    /** Submits a command with the next sequence number. A node that is down or full, or takes none so long, refuses at once. */
+    /** Submits a command with the next sequence number. A node refuses it at once if it is down or full, or if the command is too long. */
     public Operation propose(byte[] command) {
         return propose(lastSequence + 1, command);
     }
@@ -70,8 +70,8 @@ public final class SimClient implements OutcomeHandler {
     }
 
     /**
-     * Submits a command with a sequence number of the author's choice, which stands in stories and in {@link Operation#sequence}
-     * and nowhere else: a session numbers its commands by itself.
+     * Submits a command with the given sequence number, which appears only in traces and in {@link Operation#sequence}: a session numbers
+     * its commands itself.
      */
     public Operation propose(long sequence, byte[] command) {
         lastSequence = Math.max(lastSequence, sequence);
@@ -107,8 +107,8 @@ public final class SimClient implements OutcomeHandler {
 
     /**
      * What the state machine sent to this client's process by {@link io.balsa.api.Effects#send}, oldest first. Clients in one node share a
-     * session, and so their messages. As in production, a process that is down or cut off misses some. Empty with {@link
-     * SimulationOptions#bare} options, and after {@link Hearing#begin}.
+     * session, and so their messages. As in production, a process that is down or cut off misses some. Empty with
+     * {@link SimulationOptions#bare} options, and while the simulator checks message delivery itself.
      */
     public List<byte[]> messages() {
         return caller.inbox().messages();

@@ -66,7 +66,7 @@ public final class Simulation implements AutoCloseable {
         this(seed, SimulationOptions.of(3));
     }
 
-    /** A cluster as told; all its nodes start now. */
+    /** A cluster with the given options; all its nodes start now. */
     public Simulation(long seed, SimulationOptions options) {
         this.seed = seed;
         this.chance = new Chance(seed);
@@ -89,8 +89,8 @@ public final class Simulation implements AutoCloseable {
     }
 
     /**
-     * Starts a node on a new machine, with an empty directory. It knows nobody, and waits until the cluster takes it in: {@link
-     * Node#changeMembers} of a member does that.
+     * Starts a node on a new machine, with an empty directory. It knows no members, and waits to be added by {@link Node#changeMembers} on
+     * a member.
      *
      * @throws IllegalArgumentException when there is or was a node of that id
      */
@@ -104,8 +104,9 @@ public final class Simulation implements AutoCloseable {
     }
 
     /**
-     * From now on commands are sent again after any failure, and take effect once, as real ones are. That is the default for a
-     * state machine of your own. With {@link SimulationOptions#bare} options they are sent once until this is called, and some end as unknown.
+     * Enables sessions: from now on commands are retried after any failure and take effect once, as in production. That is the default for
+     * a state machine of your own. With {@link SimulationOptions#bare} options, commands are sent once until this is called, and some end
+     * as unknown.
      */
     public void useSessions() {
         hasSessions = true;
@@ -126,7 +127,7 @@ public final class Simulation implements AutoCloseable {
     // Time.
 
     /**
-     * The next thing happens, whatever it is.
+     * Runs the next event.
      *
      * @return false when nothing is going to happen
      * @throws BrokenNodeException when a node broke one of its own invariants
@@ -152,12 +153,12 @@ public final class Simulation implements AutoCloseable {
         wires.endStep();
     }
 
-    /** So much time passes. */
+    /** Advances virtual time by a duration. */
     public void advance(Duration duration) {
         advanceTo(time.nowNs() + duration.toNanos());
     }
 
-    /** Everything happens that is due up to a moment. */
+    /** Runs every event that is due up to a point in time. */
     public void advanceTo(long timeNs) {
         while (time.nextTimeNs() <= timeNs) {
             step();
@@ -175,7 +176,7 @@ public final class Simulation implements AutoCloseable {
         until(what, PATIENCE, condition);
     }
 
-    /** As {@link #until(String, BooleanSupplier)}, with a patience of the author's choice. */
+    /** As {@link #until(String, BooleanSupplier)}, with a timeout. */
     public void until(String what, Duration patience, BooleanSupplier condition) {
         long deadlineNs = time.nowNs() + patience.toNanos();
         while (!condition.getAsBoolean()) {
@@ -191,12 +192,12 @@ public final class Simulation implements AutoCloseable {
         return operation;
     }
 
-    /** Has something done at a moment to come, as a step of its own. */
+    /** Schedules an action for a future time, as a separate step. */
     public void at(long timeNs, Runnable action) {
         time.schedule(new Script(action), timeNs);
     }
 
-    /** As {@link #at}, so much later. */
+    /** As {@link #at}, after a delay. */
     public void in(Duration delay, Runnable action) {
         at(time.nowNs() + delay.toNanos(), action);
     }
@@ -239,14 +240,14 @@ public final class Simulation implements AutoCloseable {
         return network;
     }
 
-    /** Somebody new in a node's process. */
+    /** A new client in a node's process. */
     public SimClient client(int nodeId) {
         SimClient client = new SimClient(this, clients.size() + 1L, node(nodeId).caller());
         clients.add(client);
         return client;
     }
 
-    /** Somebody new in a process without a node, who finds the leader over the network; its links are named by its negative id. */
+    /** A new remote client, which finds the leader over the network. Its links are named by its negative id. */
     public SimClient remoteClient() {
         int id = clients.size() + 1;
         SimClient client = new SimClient(this, id, new RemoteProcess(this, -id, time, chance.branch(REMOTE + id)));
@@ -259,12 +260,12 @@ public final class Simulation implements AutoCloseable {
         return List.copyOf(clients);
     }
 
-    /** Calls somebody after each step, from now on. */
+    /** Adds an observer that is called after each step. */
     public void observe(StepObserver observer) {
         observers.add(observer);
     }
 
-    /** Tells somebody what nodes do, from now on. */
+    /** Adds an observer of the nodes' actions. */
     public void observe(NodeObserver observer) {
         observers.add(observer);
     }
@@ -312,7 +313,7 @@ public final class Simulation implements AutoCloseable {
         return hash.value();
     }
 
-    /** Lines for people, from now on: what nodes become, what clients ask and learn, every message and what came of it. */
+    /** Starts a readable trace: role changes, calls and their outcomes, and every message and its fate. */
     public void tell(Consumer<String> listener) {
         tell(listener, true);
     }
@@ -323,7 +324,7 @@ public final class Simulation implements AutoCloseable {
         story.tell(listener);
     }
 
-    /** Adds a line of the author's own to what is told; it is made only when somebody listens. */
+    /** Adds a line to the trace. It is built only if tracing is on. */
     public void tell(Supplier<String> line) {
         if (story.isTold()) {
             story.line(line.get());

@@ -9,17 +9,17 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * What is simulated. Immutable; each method that is named like a part returns a copy, and their order does not matter.
+ * What is simulated. Immutable; each setter returns a copy, and their order does not matter.
  *
- * <p>A state machine of your own runs as in production, with snapshots, sessions and messages, unless the options are {@link #bare}. Options
- * that name no state machine are for experiments with the protocol: they replicate {@link Registers}, and run as bare ones do.
+ * <p>A state machine of your own runs as in production, with snapshots, sessions and messages, unless the options are {@link #bare}.
+ * Options that name no state machine are for experiments with the protocol: they replicate {@link Registers}, and run as bare ones do.
  *
- * @param members      the initial configuration; a node is made for each member
- * @param node         how every node is configured, until it is started with something else
- * @param timing       how long things take while nothing is wrong
+ * @param members the initial configuration; a node is made for each member
+ * @param node how every node is configured, until it is started with something else
+ * @param timing how long things take while nothing is wrong
  * @param segmentBytes of one file on a simulated disk; at least twice the longest record
- * @param cluster      its name, which is in every data directory and in every frame
- * @param isBare       see {@link #bare}
+ * @param cluster its name, which is in every data directory and in every frame
+ * @param isBare see {@link #bare}
  */
 public record SimulationOptions(
         Membership members, NodeOptions node, Timing timing, int segmentBytes, String cluster, boolean isBare) {

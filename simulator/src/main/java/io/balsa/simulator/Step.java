@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened in one step, and since the step before, when the author of a test interfered. Reused: valid, as are its
- * lists and messages, only during the call that received it.
+ * What happened in one step, including the test's own actions since the previous step. Reused: it, its lists and its messages are valid
+ * only during the call that received it.
  */
 public final class Step implements Wire {
     private final List<Message> sent = new ArrayList<>();

@@ -1,6 +1,6 @@
 package io.balsa.simulator;
 
-/** Looks at a simulation after each of its steps. What it throws ends the step, and comes out of whatever moved time. */
+/** Observes a simulation after each step. An exception ends the step, and propagates from the call that advanced time. */
 @FunctionalInterface
 public interface StepObserver {
     /**
@@ -11,7 +11,7 @@ public interface StepObserver {
      */
     void afterStep(Simulation simulation, Step step);
 
-    /** Whether it is not told of {@linkplain Step#isQuiet quiet} steps, which most are. Asked once; must not change. */
+    /** Whether it skips {@linkplain Step#isQuiet quiet} steps, which are the majority. Read once; must not change. */
     default boolean skipsQuietSteps() {
         return false;
     }

@@ -9,7 +9,7 @@ import io.balsa.simulator.machine.SimStore;
 import java.time.Duration;
 import java.util.List;
 
-/** What a test does to a node's disk, whether the node is up or down. */
+/** Injects faults into a node's disk, whether the node is up or down. */
 public final class Storage {
     private final EventQueue time;
     private final Host host;
@@ -62,7 +62,7 @@ public final class Storage {
         return new Backup(store.copy());
     }
 
-    /** Puts a backup in place of what is there, whosever it is. Its node must be down. */
+    /** Replaces the disk's content with a backup of any disk. Its node must be down. */
     public void restore(Backup backup) {
         store.replaceBy(backup.content);
     }
@@ -93,7 +93,7 @@ public final class Storage {
         pace.snapshot(delay.minNs(), delay.maxNs());
     }
 
-    /** Nothing ends for so long: syncs and reads under way take until then. */
+    /** Stalls the disk for the given time: no sync or read completes until then. */
     public void stall(Duration duration) {
         pace.stallUntil(time.nowNs() + duration.toNanos());
     }
@@ -110,7 +110,7 @@ public final class Storage {
 
     // What goes wrong.
 
-    /** The next operation of that kind fails, once. */
+    /** The next operation of that kind fails, once. {@code DiskFaults.Operation} lists the kinds. */
     public void failNext(DiskFaults.Operation operation) {
         faults.fail(operation, 0);
     }
@@ -130,7 +130,7 @@ public final class Storage {
         faults.failedSync(fate);
     }
 
-    /** There is no room: every write fails until {@link #empty}. */
+    /** Fills the disk: every write fails until {@link #empty}. */
     public void fill() {
         faults.full(true);
     }
@@ -150,7 +150,11 @@ public final class Storage {
         faults.misdirectSector();
     }
 
-    /** Changes one bit of what was ever written, wherever chance wants. @return where, for people */
+    /**
+     * Flips one random bit of the written data.
+     *
+     * @return a readable description of where
+     */
     public String corrupt() {
         return store.corrupt();
     }
@@ -169,7 +173,7 @@ public final class Storage {
         store.deleteNote(name);
     }
 
-    /** Whether the file {@code members} tells in which life that member was heard. */
+    /** Whether the file {@code members} records an incarnation of that member. */
     public boolean remembers(int member) {
         return store.hasNoted("members", "member " + member + "=");
     }
@@ -216,12 +220,12 @@ public final class Storage {
         return store.content(segment);
     }
 
-    /** Whether the disk ever broke its word: bits changed, or a sync that succeeded lost something. */
+    /** Whether the disk was ever silently corrupted: bits changed, or a successful sync lost data. */
     public boolean isDamaged() {
         return store.isDamaged() || snapshots.isDamaged();
     }
 
-    /** Whether operations fail on it, or are going to, or nothing ends. */
+    /** Whether operations fail or are set to fail, or the disk is stalled. */
     public boolean isInTrouble() {
         return isStalled() || faults.isAny();
     }

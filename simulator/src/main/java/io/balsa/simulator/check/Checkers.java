@@ -20,8 +20,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Watches a simulation and throws a {@link Violation}, out of whatever moved time, as soon as something is so that must never
- * be. Each checker looks after one invariant of {@code docs/invariants.md}; see the package.
+ * Checks the invariants of {@code docs/protocol.md} in a simulation, one per checker. A broken one throws a {@link Violation} from the call
+ * that advanced time.
  */
 public final class Checkers implements StepObserver, NodeObserver {
     private static final List<Function<ClusterView, Checker>> ALL = List.of(
@@ -73,18 +73,18 @@ public final class Checkers implements StepObserver, NodeObserver {
     private final SentFrame frame = new SentFrame();
 
     /**
-     * Begins to watch with every checker there is.
+     * Attaches every checker.
      *
-     * @throws IllegalStateException when something has happened already
+     * @throws IllegalStateException if the simulation has already run
      */
     public static void all(Simulation simulation) {
         watch(simulation, name -> true);
     }
 
     /**
-     * As {@link #all}, with one checker alone: what it does not notice itself, nobody does.
+     * As {@link #all}, with only one checker.
      *
-     * @param name one of {@link #names}; with another nobody watches
+     * @param name one of {@link #names}; any other name attaches no checker
      */
     public static void alone(Simulation simulation, String name) {
         watch(simulation, name::equals);

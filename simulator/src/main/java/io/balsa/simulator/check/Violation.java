@@ -1,6 +1,6 @@
 package io.balsa.simulator.check;
 
-/** Something is so that must never be, whatever the faults: a bug of the engine, or of the journal. Says where in the run. */
+/** A broken invariant, which no injected fault excuses: a bug in the engine or the journal. The message says where in the run. */
 public final class Violation extends AssertionError {
     private static final long serialVersionUID = 1;
 
@@ -8,9 +8,9 @@ public final class Violation extends AssertionError {
     private final String text;
 
     /**
-     * @param checker name of who found it
-     * @param text    what is wrong
-     * @param where   seed, step and time
+     * @param checker name of the checker that found it
+     * @param text what is wrong
+     * @param where seed, step and time
      */
     public Violation(String checker, String text, String where) {
         super(checker + ": " + text + "; " + where);

@@ -1,8 +1,8 @@
 /**
- * The invariants of {@code docs/invariants.md}, one class for each or for a part of one, checked after every step of a simulation: start
- * from {@link io.balsa.simulator.check.Checkers}. What is found is thrown as a {@link io.balsa.simulator.check.Violation}. Checkers
- * look only at what changed; they follow each node through its journal, its frames and its clients, and believe nothing that a
- * node says of itself where these tell more. One thread, the simulation's.
+ * The invariants of {@code docs/protocol.md}, checked after every step of a simulation; start with
+ * {@link io.balsa.simulator.check.Checkers}. A broken one is thrown as a {@link io.balsa.simulator.check.Violation}. Checkers are
+ * incremental. They follow each node's journal, frames and clients, and trust these over the state that the node reports. They run on the
+ * simulation's thread.
  */
 @NullMarked
 package io.balsa.simulator.check;

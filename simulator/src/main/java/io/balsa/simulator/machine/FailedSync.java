@@ -1,16 +1,16 @@
 package io.balsa.simulator.machine;
 
 /**
- * What becomes of the pages that a sync should have written and that did not reach the disk when it failed. Linux takes them for
- * written: no later sync writes them unless somebody changes them before.
+ * What happens to the pages that a failed sync did not write. Linux marks them clean, so no later sync writes them unless they are modified
+ * again.
  */
 public enum FailedSync {
-    /** Any of the others; each page may also have been written before. */
+    /** One of the others, at random; each page may also have been written earlier. */
     BY_CHANCE,
-    /** They still wait to be written: a kinder system than Linux. */
+    /** They stay dirty and are written later, unlike on Linux. */
     DIRTY,
-    /** They can be read, and a power cut takes them. They may be given up at any time, and are read from the disk then. */
+    /** They stay readable until a power cut. They may be evicted at any time, and are then read from the disk. */
     CLEAN,
-    /** They were given up at once. */
+    /** They are evicted at once. */
     DROPPED
 }

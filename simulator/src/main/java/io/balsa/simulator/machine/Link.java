@@ -1,6 +1,6 @@
 package io.balsa.simulator.machine;
 
-/** One direction between two ends, and how bad it is. */
+/** One direction of a simulated network link, and its faults. */
 public final class Link {
     private static final long SECOND_NS = 1_000_000_000L;
 
@@ -34,7 +34,7 @@ public final class Link {
         return to;
     }
 
-    /** Whether everything sent over it, and everything under way on it, is lost; the sender does not notice. */
+    /** Sets whether every frame sent or in flight on it is lost. The sender does not notice. */
     public void cut(boolean cut) {
         isCut = cut;
     }
@@ -52,7 +52,7 @@ public final class Link {
         maxDelayNs = maxNs;
     }
 
-    /** Some frames take up to so much longer. */
+    /** Delays some frames by up to the given time. */
     public void slow(double probability, long mostNs) {
         slow = probability;
         slowNs = mostNs;
@@ -78,7 +78,7 @@ public final class Link {
         refusal = probability;
     }
 
-    /** How fast it is, and how long a frame may wait for it before more are refused. */
+    /** Sets the bandwidth, and how long a frame may queue before further ones are refused. */
     public void bandwidth(long bytesPerSecondOrMore, long mostQueuedNs) {
         bytesPerSecond = Math.max(1, bytesPerSecondOrMore);
         queueNs = mostQueuedNs;
@@ -98,7 +98,7 @@ public final class Link {
         return Math.max(1, length * SECOND_NS / bytesPerSecond);
     }
 
-    /** Whether frames neither vanish nor wait, as after {@link #heal}, however long they take. */
+    /** Whether no frame is lost or held up, as after {@link #heal}, whatever the delay. */
     public boolean isWell() {
         boolean isReliable = loss == 0 && refusal == 0 && slow == 0 && bytesPerSecond == Long.MAX_VALUE;
         return !isCut && isReliable;
@@ -134,7 +134,7 @@ public final class Link {
         return lastArrivalNs;
     }
 
-    /** Undoes whatever makes it bad, but not its delay. */
+    /** Removes all faults, but keeps the delay. */
     public void heal() {
         isCut = false;
         slow = 0;

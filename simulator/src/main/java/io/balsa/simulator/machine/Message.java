@@ -5,8 +5,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A frame under way, as an event: its arrival. Taken from a pool by the network and returned at the end of the step that saw
- * it last, so whoever wants to keep something of it copies that.
+ * A frame in flight, and the event of its arrival. Instances are pooled, and recycled at the end of the last step that sees them: copy what
+ * you want to keep.
  */
 public final class Message extends Event {
     private static final int LEAST_LENGTH = 256;
@@ -57,7 +57,7 @@ public final class Message extends Event {
         length += bytes;
     }
 
-    /** Unlike any other of this run. */
+    /** Unique within this run. */
     public long id() {
         return id;
     }
@@ -91,7 +91,7 @@ public final class Message extends Event {
         return isLost;
     }
 
-    /** Whether it waits until somebody lets it go. */
+    /** Whether it is held until the test releases it. */
     public boolean isHeld() {
         return isHeld;
     }

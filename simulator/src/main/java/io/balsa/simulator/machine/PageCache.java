@@ -1,11 +1,11 @@
 package io.balsa.simulator.machine;
 
 /**
- * What becomes at a power cut of what was written and never synced. A disk writes a sector of 512 bytes as a whole or not at
- * all: that is what the record log rests on.
+ * What a power cut does to data that was written but not synced. A disk writes each 512-byte sector atomically, and the journal relies on
+ * that.
  */
 public enum PageCache {
-    /** Every sector is kept or lost by chance, holes included, as may the names of files be. */
+    /** Each sector is kept or lost at random, which can leave holes. File names may be lost too. */
     BY_CHANCE,
     /** All of it is lost. */
     LOST,

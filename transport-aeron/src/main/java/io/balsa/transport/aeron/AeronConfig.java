@@ -4,11 +4,11 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.config.Rules;
 
 /**
- * {@code balsa.transport}: how frames travel. The defaults and their reasons are in this module's {@code reference.conf}.
+ * {@code balsa.transport}: the settings of the Aeron transport. This module's {@code reference.conf} explains the defaults.
  *
  * @param driver the media driver, which owns the sockets
- * @param udp    the datagrams
- * @param links  what is built on them
+ * @param udp datagram sizes and socket buffers
+ * @param links the links to members and clients
  */
 public record AeronConfig(DriverConfig driver, UdpConfig udp, LinkConfig links) {
     /** Room for everything around a command, a result or a batch of entries in a frame, in bytes. */
@@ -35,9 +35,9 @@ public record AeronConfig(DriverConfig driver, UdpConfig udp, LinkConfig links) 
     }
 
     /**
-     * Bytes that the links of a node usually take where its driver's directory is.
+     * The bytes that a node's links usually need in the media driver's directory.
      *
-     * @param members    of the cluster
+     * @param members of the cluster
      * @param maxClients remote clients that are allowed
      */
     public long spaceOfNode(int members, int maxClients) {
@@ -50,8 +50,7 @@ public record AeronConfig(DriverConfig driver, UdpConfig udp, LinkConfig links) 
     }
 
     /**
-     * The defaults of {@code reference.conf}, but for what a text in the form of the file says by name:
-     * {@code balsa.transport.driver.mode = dedicated}.
+     * The defaults of {@code reference.conf}, overridden by a HOCON string such as {@code balsa.transport.driver.mode = dedicated}.
      *
      * @throws io.balsa.config.ConfigException with every error of the text
      */
@@ -84,14 +83,14 @@ public record AeronConfig(DriverConfig driver, UdpConfig udp, LinkConfig links) 
     /**
      * {@code balsa.transport.driver}.
      *
-     * @param mode           which driver
-     * @param directory      external: the driver's directory; else where the own directory is made; empty for the default
-     * @param idle           of a dedicated driver's threads
-     * @param sparse         whether buffers take memory only when first written
-     * @param conductEveryNs an embedded driver does its housekeeping (limits, losses, new links) no more often than this
-     * @param receivesPerPoll most times an embedded driver asks its sockets in one turn of the loop
-     * @param openTimeoutNs  most that opening waits for the driver
-     * @param closeTimeoutNs most that closing waits for the last frames to leave
+     * @param mode which driver
+     * @param directory the directory of an external driver; otherwise the parent of the driver's own directory; empty for the default
+     * @param idle of a dedicated driver's threads
+     * @param sparse whether buffers take memory only when first written
+     * @param conductEveryNs the minimum interval between an embedded driver's housekeeping runs (flow control, losses, new links)
+     * @param receivesPerPoll how often at most an embedded driver reads its sockets in one iteration of the event loop
+     * @param openTimeoutNs how long opening waits for the driver
+     * @param closeTimeoutNs how long closing waits for the last frames to be sent
      */
     public record DriverConfig(
             DriverMode mode,
@@ -116,12 +115,12 @@ public record AeronConfig(DriverConfig driver, UdpConfig udp, LinkConfig links) 
     /**
      * {@code balsa.transport.udp}.
      *
-     * @param bindAddress   interface to listen on; empty for the host of this member's own address
-     * @param mtu           longest datagram payload in bytes; a multiple of 32
-     * @param loopbackMtu   the same to addresses of the loopback interface
-     * @param receiveWindow most bytes one sender may have under way to this node
+     * @param bindAddress interface to listen on; empty for the host of this member's own address
+     * @param mtu longest datagram payload in bytes; a multiple of 32
+     * @param loopbackMtu the same to addresses of the loopback interface
+     * @param receiveWindow maximum bytes that one sender may have in flight to this node
      * @param receiveBuffer wanted SO_RCVBUF in bytes; less when the operating system allows less
-     * @param sendBuffer    wanted SO_SNDBUF in bytes; less when the operating system allows less
+     * @param sendBuffer wanted SO_SNDBUF in bytes; less when the operating system allows less
      * @param congestionControl whether senders to this process are slowed down when their datagrams are lost
      */
     public record UdpConfig(
@@ -189,14 +188,14 @@ public record AeronConfig(DriverConfig driver, UdpConfig udp, LinkConfig links) 
     /**
      * {@code balsa.transport.links}.
      *
-     * @param termLength        a third of the buffer of a link between members; a power of two
-     * @param clientTermLength  the same for each direction of a client's link
-     * @param maxFrameLength    longest frame in bytes
-     * @param fragmentsPerPoll  most fragments taken from one link before the next link's turn
-     * @param livenessTimeoutNs a link is down when the other end was silent for so long
-     * @param retryMinNs        first pause before a failed link is built again; doubles with every failure
-     * @param retryMaxNs        longest such pause
-     * @param resolveEveryNs    how often the host name of an unreachable member is looked up again
+     * @param termLength a third of the buffer of a link between members; a power of two
+     * @param clientTermLength the same for each direction of a client's link
+     * @param maxFrameLength longest frame in bytes
+     * @param fragmentsPerPoll maximum fragments read from one link before the next link is polled
+     * @param livenessTimeoutNs a link is down when the other end has been silent for this long
+     * @param retryMinNs the first delay before a failed link reconnects; doubles with every failure
+     * @param retryMaxNs the longest such delay
+     * @param resolveEveryNs how often the host name of an unreachable member is looked up again
      */
     public record LinkConfig(
             int termLength,

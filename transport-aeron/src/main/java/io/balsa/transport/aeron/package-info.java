@@ -1,10 +1,10 @@
 /**
- * The ports {@code Transport} and {@code ClientTransport} over Aeron UDP. Owns the Aeron client, the media driver (unless
- * the user runs one), their directory and sockets.
+ * {@code Transport} and {@code ClientTransport} over Aeron UDP: pass {@code AeronTransport::open} to a node's builder, and
+ * {@code AeronClientTransport::open} to a client's. Owns the Aeron client, the media driver (unless it is external), and their directory
+ * and sockets. No other package uses Aeron.
  *
- * <p>Everything here runs on the loop thread that calls {@code poll} and {@code flush}, the embedded media driver included;
- * only names of hosts are looked up elsewhere, on virtual threads. Embedders import {@code AeronTransport},
- * {@code AeronClientTransport} and {@code AeronConfig}; nothing else is public, and nobody else sees Aeron.
+ * <p>Everything, including the embedded media driver, runs on the event loop that calls {@code poll} and {@code flush}. Only host names are
+ * resolved elsewhere, on virtual threads.
  */
 @NullMarked
 package io.balsa.transport.aeron;
