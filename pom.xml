@@ -26,6 +26,7 @@
     <module>visualizer</module>
     <module>redis</module>
     <module>server</module>
+    <module>examples</module>
     <module>benchmarks</module>
   </modules>
 

@@ -16,7 +16,6 @@
 
   <properties>
     <balsa.module.name>io.balsa.server</balsa.module.name>
-    <balsa.unchecked>Ticker</balsa.unchecked>
     <balsa.main.class>io.balsa.server.Main</balsa.main.class>
   </properties>
 

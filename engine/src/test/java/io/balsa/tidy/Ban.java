@@ -59,6 +59,7 @@ record Ban(Predicate<SourceFile> where, String name, String instead) {
         boolean isCommandLine =
                 source.packageName().endsWith(".cli") || source.packageName().equals("io.balsa.visualizer");
         return !isCommandLine
+                && !source.module().equals("examples")
                 && !source.module().equals("server")
                 && !source.module().equals("benchmarks");
     }

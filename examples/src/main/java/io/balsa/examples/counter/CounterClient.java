@@ -1,4 +1,4 @@
-package io.balsa.server.embedded;
+package io.balsa.examples.counter;
 
 import io.balsa.RaftClient;
 import io.balsa.api.Outcome;
@@ -13,11 +13,11 @@ final class CounterClient {
                 .start()) {
             switch (client.submit(new byte[] {5}).get()) {
                 case Outcome.Applied applied -> System.out.println("added, which makes " + applied.asLong());
-                case Outcome.NotAppended(var reason) -> System.out.println("not added, try again: " + reason);
-                case Outcome.Unknown(var reason) -> System.out.println("not known yet, ask whatBecameOf: " + reason);
+                case Outcome.NotAppended(var reason) -> System.out.println("not added, safe to retry: " + reason);
+                case Outcome.Unknown(var reason) -> System.out.println("unknown, call whatBecameOf: " + reason);
             }
             long value = client.query(new byte[0]).get().asLong(); // throws unless it was applied
-            System.out.println("the counter says " + value);
+            System.out.println("the counter is " + value);
         }
     }
 }

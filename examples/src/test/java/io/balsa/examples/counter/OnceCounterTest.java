@@ -1,4 +1,4 @@
-package io.balsa.simulator.example;
+package io.balsa.examples.counter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.balsa.simulator.example;
+package io.balsa.examples.counter;
 
 import io.balsa.api.Command;
 import io.balsa.api.ResultWriter;
@@ -8,14 +8,14 @@ import java.util.HashMap;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 
-/** Adds each command once, however often it comes: client (8 bytes), number (8 bytes), what to add (1 byte); little-endian. */
+/** Ignores duplicates. A command is a client id (8 bytes), a sequence number (8) and an amount (1), little-endian. */
 final class OnceCounter implements StateMachine {
     static final int LENGTH = 17;
     static final long REFUSED = -1;
 
-    private record Answered(long number, long value) {}
+    private record LastResult(long number, long value) {}
 
-    private final Map<Long, Answered> last = new HashMap<>();
+    private final Map<Long, LastResult> lastResults = new HashMap<>();
     private long value;
 
     @Override
@@ -26,13 +26,13 @@ final class OnceCounter implements StateMachine {
         }
         long client = command.buffer().getLong(command.offset(), ByteOrder.LITTLE_ENDIAN);
         long number = command.buffer().getLong(command.offset() + 8, ByteOrder.LITTLE_ENDIAN);
-        Answered answered = last.get(client);
-        if (answered == null || number > answered.number()) {
+        LastResult latest = lastResults.get(client);
+        if (latest == null || number > latest.number()) {
             value += command.buffer().getByte(command.offset() + 16);
-            answered = new Answered(number, value);
-            last.put(client, answered);
+            latest = new LastResult(number, value);
+            lastResults.put(client, latest);
         }
-        result.putLong(answered.value());
+        result.putLong(latest.value());
     }
 
     @Override

@@ -1,4 +1,4 @@
-package io.balsa.server.embedded;
+package io.balsa.examples.ticker;
 
 import io.balsa.api.Command;
 import io.balsa.api.Effects;
@@ -8,24 +8,26 @@ import java.nio.ByteOrder;
 import java.util.TreeSet;
 import org.agrona.DirectBuffer;
 
-/** A price: 8 bytes set it, and are sent to everybody who asked for prices by an empty command. */
+/** An 8-byte command sets the price and publishes it. Any other command subscribes its sender. */
 final class Ticker implements StateMachine {
-    private final TreeSet<Long> listeners = new TreeSet<>(); // sessions, on every replica in the same order
-    private Effects effects;
+    private final TreeSet<Long> subscribers = new TreeSet<>(); // sessions, in a deterministic order
     private long price;
 
+    @SuppressWarnings("NullAway.Init") // set by attach
+    private Effects effects;
+
     @Override
-    public void attach(Effects given) {
-        effects = given;
+    public void attach(Effects effects) {
+        this.effects = effects;
     }
 
     @Override
     public void apply(Command command, ResultWriter result) {
         if (command.length() == Long.BYTES) {
             price = command.buffer().getLong(command.offset(), ByteOrder.LITTLE_ENDIAN);
-            listeners.removeIf(session -> !effects.send(session, command.buffer(), command.offset(), Long.BYTES));
+            subscribers.removeIf(session -> !effects.send(session, command.buffer(), command.offset(), Long.BYTES));
         } else {
-            listeners.add(command.session());
+            subscribers.add(command.session());
         }
         result.putLong(price);
     }

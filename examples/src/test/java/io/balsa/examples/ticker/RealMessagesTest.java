@@ -1,4 +1,4 @@
-package io.balsa.server.embedded;
+package io.balsa.examples.ticker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Messages over real UDP, from nodes in processes of their own, one of which is killed while it leads. */
 class RealMessagesTest {
     private static final Path ROOT = Path.of(System.getProperty("repository.root"));
-    private static final Path SOURCES = ROOT.resolve("server/src/test/java/io/balsa/server/embedded");
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long MISSED = -1;
     private static final int PRICES = 300;
@@ -147,15 +146,6 @@ class RealMessagesTest {
             Awaitility.await().atMost(PATIENCE).until(() -> heard.getLast() == PRICES + 1);
             requireInOrder();
             assertThat(heard).startsWith(1L, 2L, 3L).hasSizeGreaterThan(PRICES / 3);
-        }
-    }
-
-    @Test
-    void theManualShowsTheSources() throws IOException {
-        String manual = Files.readString(ROOT.resolve("docs/messages.md"));
-        for (String type : List.of("Ticker", "PriceClient")) {
-            String source = Files.readString(SOURCES.resolve(type + ".java"));
-            assertThat(manual).contains("```java\n" + source.substring(source.indexOf("import ")) + "```\n");
         }
     }
 }

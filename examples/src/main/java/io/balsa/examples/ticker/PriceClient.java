@@ -1,4 +1,4 @@
-package io.balsa.server.embedded;
+package io.balsa.examples.ticker;
 
 import io.balsa.RaftClient;
 import io.balsa.api.MessageListener;
@@ -11,7 +11,7 @@ import org.agrona.DirectBuffer;
 
 final class PriceClient {
     public static void main(String[] addresses) throws Exception {
-        Semaphore isBehind = new Semaphore(1); // so far it heard nothing
+        Semaphore mustSubscribe = new Semaphore(1); // at the start, and after each gap
         try (RaftClient client = RaftClient.builder(List.of(addresses))
                 .cluster("app")
                 .transport(AeronClientTransport::open)
@@ -23,15 +23,15 @@ final class PriceClient {
 
                     @Override
                     public void onMissed() {
-                        isBehind.release();
+                        mustSubscribe.release();
                     }
                 })
                 .start()) {
             while (true) {
-                isBehind.acquire();
+                mustSubscribe.acquire();
                 long price =
-                        client.submitAndWait(new byte[0], Duration.ofMinutes(1)).asLong(); // asks for prices
-                System.out.println("present price: " + price);
+                        client.submitAndWait(new byte[0], Duration.ofMinutes(1)).asLong(); // subscribes
+                System.out.println("current price: " + price);
             }
         }
     }

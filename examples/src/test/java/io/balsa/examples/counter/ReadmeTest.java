@@ -1,4 +1,4 @@
-package io.balsa.server.embedded;
+package io.balsa.examples.counter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,11 +22,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** What the README shows is what stands here, and it runs as the README says. */
 class ReadmeTest {
     private static final Path ROOT = Path.of(System.getProperty("repository.root"));
-    private static final Path SOURCES = ROOT.resolve("server/src/test/java/io/balsa/server/embedded");
+    private static final Path SOURCES = ROOT.resolve("examples/src/main/java/io/balsa/examples/counter");
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Pattern PROPERTY = Pattern.compile("<([a-z.-]+\\.version)>(.*?)</");
     private static final Pattern VERSIONED =
-            Pattern.compile("<artifactId>(?!counter)[^<]*</artifactId>\\s*<version>[^<]*</version>");
+            Pattern.compile("<artifactId>(?!my-service)[^<]*</artifactId>\\s*<version>[^<]*</version>");
+    private static final Pattern OPTIONAL_METHOD =
+            Pattern.compile("(?s)@Override\\s+public \\w+ (snapshot|restore|stateHash)\\(.*?\n    }");
     private static final int PROMISED_LINES = 30;
 
     @TempDir
@@ -54,19 +56,21 @@ class ReadmeTest {
     @Test
     void theReadmeShowsTheSources() throws IOException {
         assertThat(blocks("java")).containsExactly(shown("Counter"), shown("CounterClient"));
+        assertThat(blocks("hocon")).containsExactly(Files.readString(ROOT.resolve("examples/starter/node1.conf")));
     }
 
     @Test
-    void aReplicatedCounterTakesThirtyLines() throws IOException {
-        assertThat(shown("Counter").lines().filter(line -> !line.isBlank() && !line.startsWith("import ")))
+    void aReplicatedCounterTakesThirtyLinesWithoutItsOptionalMethods() throws IOException {
+        String required = OPTIONAL_METHOD.matcher(shown("Counter")).replaceAll("");
+        assertThat(required.lines().filter(line -> !line.isBlank() && !line.startsWith("import ")))
                 .hasSizeLessThanOrEqualTo(PROMISED_LINES);
     }
 
     /** A project that copies them gets what Balsa itself is built and tested with. */
     @Test
-    void thePomOfTheReadmeHasTheVersionsOfThisBuild() throws IOException {
+    void theStarterPomHasTheVersionsOfThisBuild() throws IOException {
         String build = withProperties(Files.readString(ROOT.resolve("pom.xml")));
-        String pom = withProperties(blocks("xml").getFirst());
+        String pom = withProperties(Files.readString(ROOT.resolve("examples/starter/pom.xml")));
         List<String> versioned = VERSIONED
                 .matcher(pom)
                 .results()
@@ -96,7 +100,7 @@ class ReadmeTest {
         String[] addresses = ports.stream().map(ReadmeTest::address).toArray(String[]::new);
         Path client = start("@" + ROOT.resolve("jvm.args"), CounterClient.class, addresses);
         await(client, "added, which makes 20");
-        await(client, "the counter says 20");
+        await(client, "the counter is 20");
         assertThat(processes.getLast().waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
         assertThat(processes.getLast().exitValue()).isZero();

@@ -1,0 +1,43 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- Builds the examples as part of Balsa. For a project of your own, copy starter/pom.xml instead. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.balsa</groupId>
+    <artifactId>balsa</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>balsa-examples</artifactId>
+  <name>Balsa examples</name>
+  <description>A replicated counter, a price ticker and an order book, written against the public API.</description>
+
+  <properties>
+    <balsa.module.name>io.balsa.examples</balsa.module.name>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-journal</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-transport-aeron</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-simulator</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Only for its helpers that find free ports and start processes. -->
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>

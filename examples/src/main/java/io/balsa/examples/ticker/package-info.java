@@ -1,0 +1,2 @@
+/** A state machine that pushes prices to subscribed clients. */
+package io.balsa.examples.ticker;

@@ -1,0 +1,2 @@
+/** Checks that the manual prints the examples as they are built here. */
+package io.balsa.examples;

@@ -1,0 +1,53 @@
+<!-- A template for your own project. Copy it, and put Balsa's jvm.args next to it: see docs/examples.md. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>org.example</groupId>
+  <artifactId>my-service</artifactId>
+  <version>1.0</version>
+
+  <properties>
+    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <maven.compiler.release>25</maven.compiler.release>
+    <balsa.version>0.1.0-SNAPSHOT</balsa.version>
+  </properties>
+
+  <dependencies>
+    <!-- A client-only application does not need the journal. -->
+    <dependency><groupId>io.balsa</groupId><artifactId>balsa-journal</artifactId><version>${balsa.version}</version></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>balsa-transport-aeron</artifactId><version>${balsa.version}</version></dependency>
+
+    <!-- For testing your state machine under simulated faults. -->
+    <dependency><groupId>io.balsa</groupId><artifactId>balsa-simulator</artifactId><version>${balsa.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>6.1.3</version><scope>test</scope></dependency>
+    <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>3.27.7</version><scope>test</scope></dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin> <!-- selects JDK 25 even if Maven runs on an older JDK -->
+        <artifactId>maven-toolchains-plugin</artifactId>
+        <version>3.3.0</version>
+        <executions><execution><goals><goal>select-jdk-toolchain</goal></goals></execution></executions>
+        <configuration><version>[25,)</version></configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <version>3.16.0</version>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <version>3.6.1</version>
+        <configuration><argLine>@${project.basedir}/jvm.args</argLine></configuration>
+      </plugin>
+      <plugin> <!-- mvn -q compile exec:exec -Drun="MAIN_CLASS ARGUMENTS" -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.6.4</version>
+        <configuration>
+          <executable>java</executable>
+          <commandlineArgs>@jvm.args -cp %classpath ${run}</commandlineArgs>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>
