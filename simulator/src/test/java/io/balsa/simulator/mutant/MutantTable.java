@@ -16,7 +16,7 @@ public final class MutantTable {
     private static final String HEAD = """
         # Mutants
 
-        Deliberate mistakes in the engine and the journal, and who in the simulator notices each; see `docs/testing.md`.
+        Deliberate mistakes in the engine and the journal, and who in the simulator notices each; see `docs/mutants.md`.
 
         - *Runs*: drawn from seeds, or a plan that the mutant's file gives.
         - *Noticed by*: who was first when everybody looked. Names with capitals are checkers; other words say what did not come about in time.
