@@ -378,6 +378,9 @@
             <failOnWarnings>true</failOnWarnings>
             <detectOfflineLinks>false</detectOfflineLinks>
             <notimestamp>true</notimestamp>
+            <!-- These pages would list hidden types too. -->
+            <use>false</use>
+            <notree>true</notree>
             <bottom>Apache License 2.0</bottom>
             <quiet>true</quiet>
           </configuration>

@@ -90,7 +90,11 @@ public final class FlightEvents {
         private long size;
     }
 
-    /** The writing of one snapshot, from its beginning to {@link #written}. */
+    /**
+     * The writing of one snapshot, from its beginning to {@link #written}.
+     *
+     * @hidden Internal, not part of the API.
+     */
     public static final class Taking {
         private final long index;
         private final @Nullable Taken begun;

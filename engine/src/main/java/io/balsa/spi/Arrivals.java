@@ -7,7 +7,7 @@ package io.balsa.spi;
  */
 public interface Arrivals {
     /**
-     * Blocks the event loop until data may have arrived, until {@link #wake} has been called since the last wait, or for about {@code ns}
+     * Blocks the event loop until data may have arrived, until {@code wake} has been called since the last wait, or for about {@code ns}
      * (up to a millisecond longer).
      *
      * @return false, at once, if the transport cannot detect arrivals or has urgent work of its own; the caller then polls again after a

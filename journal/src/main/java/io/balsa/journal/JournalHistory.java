@@ -18,7 +18,11 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal, not part of the API.
  */
 public final class JournalHistory {
-    /** Is told each thing that the node wrote. */
+    /**
+     * Is told each thing that the node wrote.
+     *
+     * @hidden Internal, not part of the API.
+     */
     public interface Listener {
         /** When the directory's last life began, in milliseconds of Unix time. Told first. A copy of the files may be younger. */
         default void onLastStart(long timeMs) {}

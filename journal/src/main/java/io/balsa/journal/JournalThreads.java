@@ -22,7 +22,11 @@ public interface JournalThreads {
      */
     boolean stop(long timeoutNs);
 
-    /** One step of group commit. */
+    /**
+     * One step of group commit.
+     *
+     * @hidden Internal, not part of the API.
+     */
     interface Sync {
         /** Whether a step would do anything. Any thread. */
         boolean hasWork();

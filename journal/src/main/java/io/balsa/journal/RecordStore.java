@@ -16,7 +16,11 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal, not part of the API.
  */
 public interface RecordStore extends AutoCloseable {
-    /** Hears what a store does by itself. Called on any thread; returns at once. */
+    /**
+     * Hears what a store does by itself. Called on any thread; returns at once.
+     *
+     * @hidden Internal, not part of the API.
+     */
     interface Listener {
         /** A sync failed, whoever asked for it: nothing that was written and not synced before is known to become durable. */
         void onFailedSync(String name, IOException cause);

@@ -43,7 +43,11 @@ public final class Provisioning {
         node.host().restore(backup.content, wallMs);
     }
 
-    /** A snapshot outside of any data directory. */
+    /**
+     * A snapshot outside of any data directory.
+     *
+     * @hidden Internal, not part of the API.
+     */
     public static final class Backup {
         private final OfflineRestore content;
 

@@ -72,10 +72,14 @@ final class ApiSources {
         return ofEngine.contains(type.getNestHost().getName());
     }
 
+    boolean isMarked(Class<?> type) {
+        return marked.contains(type.getName());
+    }
+
     /** Whether the type, or one that encloses it, is marked. */
     boolean isInternal(Class<?> type) {
         Class<?> outer = type.getDeclaringClass();
-        return marked.contains(type.getName()) || (outer != null && isInternal(outer));
+        return isMarked(type) || (outer != null && isInternal(outer));
     }
 
     boolean isInternal(Member member) {

@@ -76,6 +76,14 @@ final class PublicClasses {
                 .toList();
     }
 
+    /** Unmarked types within internal ones. Javadoc writes a page for each, although it hides the enclosing type. */
+    List<Class<?>> strayPages() {
+        return loadPublic(sources.included()).stream()
+                .flatMap(type -> Arrays.stream(type.getNestMembers()))
+                .filter(type -> isPublic(type) && sources.isInternal(type) && !sources.isMarked(type))
+                .toList();
+    }
+
     /** The class that a line is about. */
     static String typeOf(String name) {
         String beforeTypes = name.split("[( ]", 2)[0];

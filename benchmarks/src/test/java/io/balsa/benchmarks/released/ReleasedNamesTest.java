@@ -109,6 +109,13 @@ class ReleasedNamesTest {
     }
 
     @Test
+    void typesWithinAnInternalTypeAreMarkedToo() {
+        assertThat(classes.strayPages())
+                .as("types that Javadoc shows unless their own comment has \"%s\"", MARK)
+                .isEmpty();
+    }
+
+    @Test
     void theJavadocOfTheEngineStaysSmall() {
         assertThat(classes.documented().stream().filter(sources::isOfEngine).map(Class::getName))
                 .as("top-level types in the Javadoc of the engine; an embedder must use or implement each")

@@ -15,9 +15,8 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@link ClientTransport} over Aeron UDP. Every link listens at a fresh port, whose number is in the session id the client
- * publishes with, so that the node knows where to answer; see {@code AeronTransport.ClientLink} for why. A link that breaks is begun anew
- * to the same address until {@link #connect} names another.
+ * {@link ClientTransport} over Aeron UDP. Each link listens on a new port, and puts its number into the session id that it publishes with,
+ * so that the node knows where to reply. A broken link reconnects to the same address until {@link #connect} names another.
  */
 public final class AeronClientTransport implements ClientTransport {
     /** One node answers; the rest is what earlier lives of it left, or strangers. */
@@ -61,7 +60,7 @@ public final class AeronClientTransport implements ClientTransport {
     }
 
     /**
-     * Starts the driver, or connects to the user's.
+     * Starts a media driver, or connects to an external one.
      *
      * @throws TransportException when the driver cannot be started or reached
      */

@@ -81,9 +81,9 @@ public final class AeronTransport implements Transport {
     /**
      * Starts the driver and listens. Blocks until the port is open, at most {@code balsa.transport.driver.open-timeout}.
      *
-     * @param identity of the node, one of the initial members of the configuration: that is where its address is
-     * @throws TransportException when the driver cannot be started or reached, the address cannot be listened at, or frames
-     *     of the length that other settings allow would not fit
+     * @param identity of the node; its address is taken from the initial members in the configuration
+     * @throws TransportException if the driver cannot be started or reached, the address cannot be bound, or the longest frame that other
+     *     settings allow would not fit
      */
     public static Transport open(NodeIdentity identity, BalsaConfig config) {
         AeronConfig aeron = config.section(AeronConfig.class);
