@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** What {@code reference.conf} says, as parameters of a plan: read from there, so that nothing can drift apart. */
+/** The defaults of {@code reference.conf} as plan parameters. One seed in eight uses them, so the shipped configuration is tested too. */
 final class Reference {
     private static final BalsaConfig CONFIG = BalsaConfig.parse(
             "balsa { cluster { name = simulated, members = [ { id = 1, address = \"127.0.0.1:9101\" } ] }, node.id = 1"
@@ -17,9 +17,6 @@ final class Reference {
 
     /** Times, windows and limits. */
     static final Map<Parameter, Integer> SETTINGS = Map.copyOf(settings());
-
-    /** The same, and what every life of a node takes memory for when it begins: too much for many nodes at a time. */
-    static final Map<Parameter, Integer> WHOLE = Map.copyOf(whole());
 
     private Reference() {}
 
@@ -46,20 +43,7 @@ final class Reference {
         return values;
     }
 
-    private static EnumMap<Parameter, Integer> whole() {
-        EnumMap<Parameter, Integer> values = settings();
-        values.put(
-                Parameter.TAIL_BYTES_LOG2,
-                Integer.numberOfTrailingZeros(CONFIG.raft().tailBytes()));
-        values.put(
-                Parameter.TAIL_ENTRIES_LOG2,
-                Integer.numberOfTrailingZeros(CONFIG.raft().tailEntries()));
-        values.put(Parameter.CLOCK_SKEW_MS, (int) (CONFIG.raft().maxClockSkewNs() / Stage.MS));
-        values.put(Parameter.COMMAND_BYTES, CONFIG.limits().maxCommandLength());
-        return values;
-    }
-
-    /** What a plan of {@link #WHOLE} has to come to. */
+    /** The default configuration. */
     static BalsaConfig config() {
         return CONFIG;
     }

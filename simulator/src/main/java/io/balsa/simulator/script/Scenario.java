@@ -51,7 +51,7 @@ public final class Scenario {
                     follow(commands, line, name + ":" + number);
                     List<String> output = commands.takeOutput();
                     printed.addAll(output);
-                    spectator.onLine(new Spectator.Line(number, line, fromNs, commands.nowNs(), output));
+                    spectator.onLine(number, line, fromNs, commands.nowNs(), output);
                 }
             }
         }

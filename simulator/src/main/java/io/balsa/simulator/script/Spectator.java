@@ -11,22 +11,14 @@ public interface Spectator {
     /** A cluster is about to begin: nothing has happened in it, and every checker watches. */
     default void onCluster(Simulation simulation) {}
 
-    /** A line was followed. */
-    default void onLine(Line line) {}
-
     /**
-     * A line of a scenario that is a command.
+     * A command was executed.
      *
-     * @param number  of the line, from 1
-     * @param text    of the line
+     * @param number  of its line, from 1
+     * @param text    of its line
      * @param fromNs  virtual time of its cluster when it began; 0 for the command that makes the cluster
      * @param toNs    the same when it ended
-     * @param printed what it printed
+     * @param printed its output
      */
-    record Line(int number, String text, long fromNs, long toNs, List<String> printed) {
-        /** Copies the list. */
-        public Line {
-            printed = List.copyOf(printed);
-        }
-    }
+    default void onLine(int number, String text, long fromNs, long toNs, List<String> printed) {}
 }

@@ -7,6 +7,7 @@ import io.balsa.config.RaftConfig;
 import io.balsa.simulator.NodeOptions;
 import io.balsa.simulator.run.Result;
 import io.balsa.simulator.run.Run;
+import java.util.EnumMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +19,7 @@ class ReferenceTest {
 
     @Test
     void aPlanOfTheWholeReferenceIsConfiguredAsANodeWithoutAFileOfItsOwn() {
-        Parameters whole = with(Parameters.SIMPLEST, Reference.WHOLE);
+        Parameters whole = with(Parameters.SIMPLEST, whole());
         NodeOptions node = whole.nodeOptions(whole);
         RaftConfig raft = Reference.config().raft();
         LimitsConfig limits = Reference.config().limits();
@@ -47,11 +48,24 @@ class ReferenceTest {
     void theWholeReferenceHolds() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             Plan plan = Nemesis.draw(seed, 3);
-            Parameters whole =
-                    with(plan.parameters(), Reference.WHOLE).with(Parameter.LENGTHS_PERCENT, PERCENT_OF_ANY_LENGTH);
+            Parameters whole = with(plan.parameters(), whole()).with(Parameter.LENGTHS_PERCENT, PERCENT_OF_ANY_LENGTH);
             Result result = Run.of(plan.with(whole));
             assertThat(result.failure()).as("%s", result.plan()).isNull();
         }
+    }
+
+    /** Adds the buffer sizes that seeds leave out, because many nodes at a time would need too much memory. */
+    private static EnumMap<Parameter, Integer> whole() {
+        EnumMap<Parameter, Integer> values = new EnumMap<>(Reference.SETTINGS);
+        values.put(
+                Parameter.TAIL_BYTES_LOG2,
+                Integer.numberOfTrailingZeros(Reference.config().raft().tailBytes()));
+        values.put(
+                Parameter.TAIL_ENTRIES_LOG2,
+                Integer.numberOfTrailingZeros(Reference.config().raft().tailEntries()));
+        values.put(Parameter.CLOCK_SKEW_MS, (int) (Reference.config().raft().maxClockSkewNs() / Stage.MS));
+        values.put(Parameter.COMMAND_BYTES, Reference.config().limits().maxCommandLength());
+        return values;
     }
 
     private static Parameters with(Parameters parameters, Map<Parameter, Integer> values) {

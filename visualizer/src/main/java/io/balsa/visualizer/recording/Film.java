@@ -137,20 +137,20 @@ public final class Film {
         }
 
         @Override
-        public void onLine(Line line) {
-            if (TOLD.contains(line.text().split(" ")[0])) {
-                recorder.say("--- " + line.text());
+        public void onLine(int number, String text, long fromNs, long toNs, List<String> printed) {
+            if (TOLD.contains(text.split(" ")[0])) {
+                recorder.say("--- " + text);
             }
             recorder.onCommand();
             int firstEvent = eventsBefore;
             eventsBefore = reel.count();
             lines.add(Json.object()
-                    .put("line", line.number())
+                    .put("line", number)
                     .put("event", firstEvent)
-                    .put("text", line.text())
-                    .put("from", Json.seconds(recorder.beganNs() + line.fromNs()))
-                    .put("to", Json.seconds(recorder.beganNs() + line.toNs()))
-                    .set("said", Json.array(line.printed()))
+                    .put("text", text)
+                    .put("from", Json.seconds(recorder.beganNs() + fromNs))
+                    .put("to", Json.seconds(recorder.beganNs() + toNs))
+                    .set("said", Json.array(printed))
                     .toString());
         }
     }
