@@ -86,7 +86,7 @@ class ExamplesTest {
         if (type.find()) {
             return Files.writeString(folder.resolve(type.group(1) + ".java"), example);
         }
-        String name = page.getFileName().toString().replace(".md", "") + number;
+        String name = page.getFileName().toString().replace(".md", "").replace('-', '_') + number;
         return Files.writeString(folder.resolve(name + ".java"), FRAGMENT.formatted(name, example));
     }
 
