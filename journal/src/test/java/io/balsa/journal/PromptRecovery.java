@@ -8,39 +8,43 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 
-/** Opens copies of a journal directory, and insists that none of Chronicle's timeouts is waited for. */
+/**
+ * Opens copies of a journal directory, and checks that none of Chronicle Queue's timeouts was waited for. Each such wait leaves a trace:
+ * Chronicle takes over the lock in the queue's metadata, or renames a file without a header to {@code .discard}.
+ */
 final class PromptRecovery {
-    /** Half of Chronicle Queue's lock timeout, which is 10 s. Not a measure of speed: less means that none was waited for. */
-    private static final Duration AT_ONCE = Duration.ofSeconds(5);
-
-    private static final int TRIES = 3;
-
     private PromptRecovery() {}
 
     /**
-     * Opens and closes a copy. A busy machine may hold up one try, a timeout holds up all.
+     * Opens and closes a copy.
      *
      * @param scratch where the copy goes; deleted before the return
      */
     static Recovered of(Path moment, Path scratch) {
-        for (int attempt = 1; ; attempt++) {
-            Directories.copy(moment, scratch);
-            long start = System.nanoTime();
-            Recovered recovered;
-            try (Journal journal = ChronicleJournal.open(Directories.IDENTITY, Directories.config(scratch))) {
-                recovered = journal.recovered();
+        Directories.copy(moment, scratch);
+        Recovered recovered;
+        try (Journal journal = ChronicleJournal.open(Directories.IDENTITY, Directories.config(scratch))) {
+            recovered = journal.recovered();
+        }
+        assertThat(files(scratch, ".discard")).isEmpty();
+        for (Path metadata : files(moment, ".cq4t")) {
+            Path copy = scratch.resolve(moment.relativize(metadata));
+            if (Files.exists(copy)) {
+                assertThat(copy).as("metadata of a queue from before the crash").hasSameBinaryContentAs(metadata);
             }
-            Duration taken = Duration.ofNanos(System.nanoTime() - start);
-            delete(scratch);
-            if (taken.compareTo(AT_ONCE) < 0) {
-                return recovered;
-            }
-            assertThat(attempt)
-                    .as("tries to recover at once; the last took " + taken)
-                    .isLessThan(TRIES);
+        }
+        delete(scratch);
+        return recovered;
+    }
+
+    private static List<Path> files(Path folder, String suffix) {
+        try (Stream<Path> paths = Files.walk(folder)) {
+            return paths.filter(path -> path.toString().endsWith(suffix)).toList();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
         }
     }
 
