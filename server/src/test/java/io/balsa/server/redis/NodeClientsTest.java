@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The client libraries of Node.js with their defaults; they are there after {@code npm install} in {@code src/test/node}. */
+/** The client libraries of Node.js with their defaults; they are there after {@code npm ci} in {@code src/test/node}. */
 @ExtendWith(SaysWhySkipped.class)
 class NodeClientsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -95,7 +95,7 @@ class NodeClientsTest {
         } catch (IOException e) {
             isInstalled = false;
         }
-        assumeTrue(isInstalled, library + " is not installed: npm install in server/" + FOLDER + " brings it");
+        assumeTrue(isInstalled, library + " is not installed: npm ci in server/" + FOLDER + " brings it");
     }
 
     static Process node(Redirect errors, String... arguments) throws IOException {
