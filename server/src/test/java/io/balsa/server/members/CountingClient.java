@@ -1,7 +1,7 @@
 package io.balsa.server.members;
 
-import io.lettuce.core.RedisException;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.TimeoutOptions;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -35,6 +34,7 @@ interface CountingClient extends AutoCloseable {
             .build();
 
     Duration PATIENCE = Duration.ofSeconds(10);
+    Duration URI_TIMEOUT = Duration.ofSeconds(5);
     Duration REFRESH_PAUSE = Duration.ofMillis(100);
     Duration RECONNECT_PAUSE = Duration.ofMillis(100);
 
@@ -62,7 +62,7 @@ interface CountingClient extends AutoCloseable {
         };
     }
 
-    /** Lettuce for clusters of Redis; it may look for other nodes, and for one that was gone, more often than by default. */
+    /** Lettuce for clusters of Redis, with the manual's settings for planned stops. {@link LettuceFailoverTest} shows what they prevent. */
     static CountingClient ofLettuce(List<HostAndPort> given) {
         ClientResources resources = ClientResources.builder()
                 .reconnectDelay(Delay.constant(RECONNECT_PAUSE))
@@ -70,72 +70,32 @@ interface CountingClient extends AutoCloseable {
         RedisClusterClient client = RedisClusterClient.create(
                 resources,
                 given.stream()
-                        .map(node -> RedisURI.create(node.getHost(), node.getPort()))
+                        .map(node -> RedisURI.Builder.redis(node.getHost(), node.getPort())
+                                .withTimeout(URI_TIMEOUT)
+                                .build())
                         .toList());
         client.setOptions(ClusterClientOptions.builder()
+                .timeoutOptions(TimeoutOptions.enabled(RedisURI.DEFAULT_TIMEOUT_DURATION))
                 .topologyRefreshOptions(ClusterTopologyRefreshOptions.builder()
                         .adaptiveRefreshTriggersTimeout(REFRESH_PAUSE)
+                        .closeStaleConnections(false)
                         .build())
                 .build());
-        return new OfLettuce(client, client.connect());
-    }
-
-    /**
-     * Lettuce breaks off a command when it closes the connection to a node that is gone (redis/lettuce#3101). Its user then has to read
-     * before the command is sent again.
-     */
-    final class OfLettuce implements CountingClient {
-        private final RedisClusterClient client;
-        private final StatefulRedisClusterConnection<String, String> connection;
-        private long last;
-
-        OfLettuce(RedisClusterClient client, StatefulRedisClusterConnection<String, String> connection) {
-            this.client = client;
-            this.connection = connection;
-        }
-
-        @Override
-        public long increment(String key) {
-            last = incrementFrom(key, last);
-            return last;
-        }
-
-        private long incrementFrom(String key, long before) {
-            while (true) {
-                try {
-                    return connection.sync().incr(key);
-                } catch (RedisException e) {
-                    requireBrokenOff(e);
-                }
-                long present = Long.parseLong(Objects.requireNonNullElse(read(key), "0"));
-                if (present != before) {
-                    return present;
-                }
+        StatefulRedisClusterConnection<String, String> connection = client.connect();
+        return new CountingClient() {
+            @Override
+            public long increment(String key) {
+                return connection.sync().incr(key);
             }
-        }
 
-        private String read(String key) {
-            while (true) {
-                try {
-                    return connection.sync().get(key);
-                } catch (RedisException e) {
-                    requireBrokenOff(e);
-                }
+            @Override
+            public void close() {
+                client.shutdown(Duration.ZERO, PATIENCE);
+                resources
+                        .shutdown(0, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                        .awaitUninterruptibly();
             }
-        }
-
-        private static void requireBrokenOff(RedisException e) {
-            if (!"Connection closed".equals(e.getMessage())) {
-                throw e;
-            }
-        }
-
-        @Override
-        public void close() {
-            ClientResources resources = client.getResources();
-            client.shutdown(Duration.ZERO, PATIENCE);
-            resources.shutdown(0, PATIENCE.toMillis(), TimeUnit.MILLISECONDS).awaitUninterruptibly();
-        }
+        };
     }
 
     /** Plain pools of Jedis, one for each address: sends again what certainly was not applied, and nothing else. */

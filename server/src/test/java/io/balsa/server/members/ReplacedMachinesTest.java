@@ -9,16 +9,11 @@ import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeInfo;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;
-import io.balsa.server.members.CountingClients.Pause;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
-/**
- * Three machines make room for three others while clients count that know only the first three. Prints how long they waited each time, and how
- * long when leadership was only handed over.
- */
+/** Three machines are replaced by three others, under clients that were given only the first three addresses. */
 class ReplacedMachinesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int POOLED = 3;
@@ -26,7 +21,8 @@ class ReplacedMachinesTest {
 
     @Test
     void clientsFollowToOtherMachinesAndLoseNothing() throws Exception {
-        try (LocalCluster cluster = LocalCluster.create("balsa-replaced", 3, "", TestNodes.FLAGS)) {
+        try (LocalCluster cluster =
+                LocalCluster.create("balsa-replaced", 3, CountingClients.SETTINGS, TestNodes.FLAGS)) {
             List<String> addresses = List.of(cluster.addNode(), cluster.addNode(), cluster.addNode());
             for (int id = 1; id <= 3; id++) {
                 cluster.node(id).start();
@@ -35,17 +31,18 @@ class ReplacedMachinesTest {
                     "three nodes with a leader",
                     PATIENCE,
                     () -> cluster.nodes().subList(0, 3).stream().allMatch(ReplacedMachinesTest::knowsLeader));
-            try (CountingClients clients = new CountingClients(cluster.nodes().subList(0, 3), POOLED, 1)) {
-                awaitAnswers(cluster, clients);
+            try (CountingClients clients = new CountingClients(cluster.nodes().subList(0, 3), POOLED)) {
+                clients.awaitAnswers(cluster);
                 for (int transfer = 0; transfer < TRANSFERS; transfer++) {
-                    print("leadership was handed over", transfer(cluster, clients));
+                    transfer(cluster, clients);
                 }
                 for (int old = 1; old <= 3; old++) {
-                    print("machine " + old + " was replaced", replace(cluster, clients, old, addresses.get(old - 1)));
+                    replace(cluster, clients, old, addresses.get(old - 1));
                 }
                 clients.stop();
                 assertThat(clients.errors()).isEmpty();
-                assertThat(call(cluster.node(4), "DBSIZE")).isEqualTo(Integer.toString(clients.size()));
+                assertThat(call(cluster.node(4), "DBSIZE"))
+                        .isEqualTo(Integer.toString(clients.answers().size()));
             }
         }
     }
@@ -55,47 +52,23 @@ class ReplacedMachinesTest {
         return info != null && info.leaderId() > 0;
     }
 
-    private static Pause transfer(LocalCluster cluster, CountingClients clients) throws Exception {
-        long beganNs = System.nanoTime();
+    private static void transfer(LocalCluster cluster, CountingClients clients) throws Exception {
         assertThat(run("leader", "transfer", "--config", file(cluster, 1))).doesNotContain("balsa: ");
-        awaitAnswers(cluster, clients);
-        return clients.pauseSince(beganNs);
+        clients.awaitAnswers(cluster);
     }
 
-    /** The start of the new JVM does not count: it would take the processors of a machine of its own. */
-    private static Pause replace(LocalCluster cluster, CountingClients clients, int old, String address)
+    private static void replace(LocalCluster cluster, CountingClients clients, int old, String address)
             throws Exception {
         NodeProcess joiner = cluster.node(old + 3);
         joiner.start();
         cluster.await("the new node", PATIENCE, () -> joiner.info() != null);
-        awaitAnswers(cluster, clients);
-        long beganNs = System.nanoTime();
+        clients.awaitAnswers(cluster);
         String added = joiner.id() + "=" + address;
         assertThat(run("member", "replace", "--config", file(cluster, 4), Integer.toString(old), added))
                 .contains(address)
                 .doesNotContain("balsa: ");
         assertThat(cluster.node(old).awaitExit(PATIENCE)).isEqualTo(1);
         cluster.node(old).kill();
-        awaitAnswers(cluster, clients);
-        return clients.pauseSince(beganNs);
-    }
-
-    private static void print(String what, Pause pause) {
-        System.out.printf(
-                Locale.ROOT,
-                "%s; no answer for %.1f ms; longest wait with Jedis %.1f ms, with Lettuce %.1f ms%n",
-                what,
-                pause.silentMs(),
-                pause.jedisMs(),
-                pause.lettuceMs());
-    }
-
-    private static void awaitAnswers(LocalCluster cluster, CountingClients clients) throws Exception {
-        long before = clients.answered();
-        cluster.await(
-                "answers",
-                PATIENCE,
-                () -> clients.answered() > before + 200 || !clients.errors().isEmpty());
-        assertThat(clients.errors()).isEmpty();
+        clients.awaitAnswers(cluster);
     }
 }
