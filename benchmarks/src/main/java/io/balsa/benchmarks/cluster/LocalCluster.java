@@ -5,8 +5,8 @@ import io.balsa.api.NodeStatus;
 import io.balsa.api.RoleName;
 import io.balsa.benchmarks.engine.ClusterSettings;
 import io.balsa.benchmarks.machine.Directories;
-import io.balsa.benchmarks.machine.Ports;
 import io.balsa.journal.ChronicleJournal;
+import io.balsa.server.cluster.FreePorts;
 import io.balsa.transport.aeron.AeronTransport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ public final class LocalCluster implements AutoCloseable {
     public static LocalCluster start(ClusterSettings settings, int nodes) throws IOException {
         LocalCluster cluster = new LocalCluster(Directories.temporary("cluster"));
         try {
-            List<Integer> ports = Ports.free(nodes);
+            List<Integer> ports = FreePorts.udp(nodes);
             for (int id = 1; id <= ports.size(); id++) {
                 cluster.nodes.add(RaftNode.builder(settings.of(id, ports, cluster.directory))
                         .journal(ChronicleJournal::open)

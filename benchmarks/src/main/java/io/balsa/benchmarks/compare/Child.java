@@ -1,7 +1,7 @@
 package io.balsa.benchmarks.compare;
 
 import io.balsa.benchmarks.machine.AtExit;
-import io.balsa.benchmarks.machine.JavaCommand;
+import io.balsa.benchmarks.machine.BenchProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ final class Child {
      */
     static int run(String classPath, List<String> arguments, Path log, int seconds)
             throws IOException, InterruptedException {
-        List<String> command = JavaCommand.of(classPath, flags(), arguments);
+        List<String> command = BenchProgram.command(classPath, flags(), arguments);
         Files.createDirectories(log.toAbsolutePath().getParent());
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -4,7 +4,7 @@ import io.balsa.benchmarks.command.Machine;
 import io.balsa.benchmarks.command.Spread;
 import io.balsa.benchmarks.command.Subject;
 import io.balsa.benchmarks.floor.FloorReport;
-import io.balsa.benchmarks.machine.JavaCommand;
+import io.balsa.server.cluster.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

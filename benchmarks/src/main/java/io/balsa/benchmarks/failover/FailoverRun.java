@@ -4,8 +4,8 @@ import io.balsa.benchmarks.load.SteadyLoad;
 import io.balsa.benchmarks.machine.Directories;
 import io.balsa.benchmarks.peer.Place;
 import io.balsa.benchmarks.peer.Spec;
+import io.balsa.benchmarks.process.BenchNode;
 import io.balsa.benchmarks.process.NodeFacts;
-import io.balsa.benchmarks.process.NodeProcess;
 import io.balsa.benchmarks.process.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -72,8 +72,8 @@ final class FailoverRun {
     }
 
     private Trial trial(ProcessCluster cluster, SteadyLoad load) throws IOException, InterruptedException {
-        NodeProcess leader = cluster.leader().orElseThrow(() -> new IllegalStateException("nobody leads"));
-        List<NodeProcess> others =
+        BenchNode leader = cluster.leader().orElseThrow(() -> new IllegalStateException("nobody leads"));
+        List<BenchNode> others =
                 cluster.nodes().stream().filter(node -> node != leader).toList();
         long faultNs = System.nanoTime();
         options.fault().inject(cluster, leader);
@@ -91,8 +91,8 @@ final class FailoverRun {
     }
 
     /** When one of those began to lead after the fault; 0 when none did. */
-    private static long ledSinceNs(List<NodeProcess> others, long faultNs) throws IOException, InterruptedException {
-        for (NodeProcess node : others) {
+    private static long ledSinceNs(List<BenchNode> others, long faultNs) throws IOException, InterruptedException {
+        for (BenchNode node : others) {
             NodeFacts facts = node.facts();
             if (facts.leads() && facts.leaderSinceNs() - faultNs > 0) {
                 return facts.leaderSinceNs();

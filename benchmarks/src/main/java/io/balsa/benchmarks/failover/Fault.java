@@ -1,8 +1,8 @@
 package io.balsa.benchmarks.failover;
 
 import io.balsa.benchmarks.peer.Choice;
+import io.balsa.benchmarks.process.BenchNode;
 import io.balsa.benchmarks.process.Ground;
-import io.balsa.benchmarks.process.NodeProcess;
 import io.balsa.benchmarks.process.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,12 +14,12 @@ enum Fault {
     /** SIGKILL of its process. */
     KILL {
         @Override
-        void inject(ProcessCluster cluster, NodeProcess leader) {
-            leader.kill();
+        void inject(ProcessCluster cluster, BenchNode leader) {
+            leader.destroy();
         }
 
         @Override
-        void heal(ProcessCluster cluster, NodeProcess node) throws IOException, InterruptedException {
+        void heal(ProcessCluster cluster, BenchNode node) throws IOException, InterruptedException {
             node.awaitEnd();
             node.start();
         }
@@ -27,24 +27,24 @@ enum Fault {
     /** It is told to close, and the process ends. */
     CLOSE {
         @Override
-        void inject(ProcessCluster cluster, NodeProcess leader) throws IOException {
+        void inject(ProcessCluster cluster, BenchNode leader) throws IOException {
             leader.close();
         }
 
         @Override
-        void heal(ProcessCluster cluster, NodeProcess node) throws IOException, InterruptedException {
+        void heal(ProcessCluster cluster, BenchNode node) throws IOException, InterruptedException {
             KILL.heal(cluster, node);
         }
     },
     /** SIGSTOP of its process, and SIGCONT in the end. */
     STOP {
         @Override
-        void inject(ProcessCluster cluster, NodeProcess leader) throws IOException {
+        void inject(ProcessCluster cluster, BenchNode leader) throws IOException, InterruptedException {
             leader.stop();
         }
 
         @Override
-        void heal(ProcessCluster cluster, NodeProcess node) throws IOException {
+        void heal(ProcessCluster cluster, BenchNode node) throws IOException, InterruptedException {
             node.resume();
         }
     },
@@ -78,11 +78,11 @@ enum Fault {
         return Ground.plain(directory);
     }
 
-    void inject(ProcessCluster cluster, NodeProcess leader) throws IOException {
+    void inject(ProcessCluster cluster, BenchNode leader) throws IOException, InterruptedException {
         cluster.ground().impair(leader.node());
     }
 
-    void heal(ProcessCluster cluster, NodeProcess node) throws IOException, InterruptedException {
+    void heal(ProcessCluster cluster, BenchNode node) throws IOException, InterruptedException {
         cluster.ground().restore(node.node());
     }
 }

@@ -3,8 +3,8 @@ package io.balsa.benchmarks.floor;
 import io.balsa.api.Membership;
 import io.balsa.benchmarks.engine.ClusterSettings;
 import io.balsa.benchmarks.machine.Directories;
-import io.balsa.benchmarks.machine.Ports;
 import io.balsa.config.BalsaConfig;
+import io.balsa.server.cluster.FreePorts;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportHandler;
@@ -37,7 +37,7 @@ public final class AeronPair extends Pair implements TransportHandler {
     private AeronPair(ClusterSettings settings, int payload, Path directory) throws IOException {
         super(directory);
         frame = new UnsafeBuffer(ByteBuffer.allocateDirect(payload));
-        List<Integer> ports = Ports.free(2);
+        List<Integer> ports = FreePorts.udp(2);
         near = open(NEAR, settings.of(NEAR, ports, directory));
         far = open(FAR, settings.of(FAR, ports, directory));
     }

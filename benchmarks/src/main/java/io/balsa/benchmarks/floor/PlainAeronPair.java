@@ -7,7 +7,7 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.FragmentHandler;
 import io.balsa.benchmarks.machine.Directories;
-import io.balsa.benchmarks.machine.Ports;
+import io.balsa.server.cluster.FreePorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ final class PlainAeronPair extends Pair {
     private PlainAeronPair(int payload, Path directory) throws IOException {
         super(directory);
         this.message = new UnsafeBuffer(ByteBuffer.allocateDirect(payload));
-        List<Integer> ports = Ports.free(2);
+        List<Integer> ports = FreePorts.udp(2);
         near = End.open(directory.resolve("near"), ports.get(0), ports.get(1));
         try {
             far = End.open(directory.resolve("far"), ports.get(1), ports.get(0));

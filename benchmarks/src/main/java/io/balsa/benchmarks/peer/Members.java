@@ -1,6 +1,6 @@
 package io.balsa.benchmarks.peer;
 
-import io.balsa.benchmarks.machine.Ports;
+import io.balsa.server.cluster.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -24,7 +24,7 @@ public record Members(List<String> hosts, List<Integer> ports, String clientHost
     public static Members onLoopback(Path drivers) throws IOException {
         return new Members(
                 Collections.nCopies(Spec.NODES, LOOPBACK),
-                Ports.free(Spec.NODES * PORTS),
+                FreePorts.udp(Spec.NODES * PORTS),
                 LOOPBACK,
                 drivers.toString());
     }

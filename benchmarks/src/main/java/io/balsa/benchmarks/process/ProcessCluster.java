@@ -1,7 +1,7 @@
 package io.balsa.benchmarks.process;
 
 import io.balsa.benchmarks.machine.AtExit;
-import io.balsa.benchmarks.machine.JavaCommand;
+import io.balsa.benchmarks.machine.BenchProgram;
 import io.balsa.benchmarks.machine.Undoing;
 import io.balsa.benchmarks.peer.Cluster;
 import io.balsa.benchmarks.peer.DistributedPeer;
@@ -33,7 +33,7 @@ public final class ProcessCluster implements Cluster {
     private final DistributedPeer peer;
     private final Spec spec;
     private final Ground ground;
-    private final List<NodeProcess> nodes = new ArrayList<>();
+    private final List<BenchNode> nodes = new ArrayList<>();
     private final AtExit atExit = AtExit.add("end the nodes", this::end);
     private boolean ended;
 
@@ -95,13 +95,13 @@ public final class ProcessCluster implements Cluster {
         Path task = spec.directory().resolve("task-" + node + ".json");
         Files.write(task, JSON.writeValueAsBytes(NodeTask.of(peer, spec, ground, node)));
         List<String> command = new ArrayList<>(ground.prefix(node));
-        command.addAll(JavaCommand.of(List.of("-Xms" + HEAP, "-Xmx" + HEAP), List.of("node", task.toString())));
-        NodeProcess process = new NodeProcess(node, command, spec.directory().resolve("node-" + node + ".log"));
+        command.addAll(BenchProgram.command(List.of("-Xms" + HEAP, "-Xmx" + HEAP), List.of("node", task.toString())));
+        BenchNode process = new BenchNode(node, command, spec.directory().resolve("node-" + node + ".log"));
         nodes.add(process);
     }
 
     /** All, in order. */
-    public List<NodeProcess> nodes() {
+    public List<BenchNode> nodes() {
         return List.copyOf(nodes);
     }
 
@@ -111,15 +111,15 @@ public final class ProcessCluster implements Cluster {
     }
 
     /** The node that leads; of several that believe so, who began last. Every node must answer. */
-    public Optional<NodeProcess> leader() throws IOException, InterruptedException {
+    public Optional<BenchNode> leader() throws IOException, InterruptedException {
         return leader(nodes);
     }
 
     /** The same among some, which must answer. */
-    public static Optional<NodeProcess> leader(List<NodeProcess> among) throws IOException, InterruptedException {
-        NodeProcess leader = null;
+    public static Optional<BenchNode> leader(List<BenchNode> among) throws IOException, InterruptedException {
+        BenchNode leader = null;
         long sinceNs = 0;
-        for (NodeProcess node : among) {
+        for (BenchNode node : among) {
             NodeFacts facts = node.facts();
             if (facts.leads() && (leader == null || facts.leaderSinceNs() - sinceNs > 0)) {
                 leader = node;
@@ -157,9 +157,9 @@ public final class ProcessCluster implements Cluster {
 
     private int startEnded() throws IOException, InterruptedException {
         int started = 0;
-        for (NodeProcess node : nodes) {
+        for (BenchNode node : nodes) {
             if (node.facts().ended()) {
-                node.kill();
+                node.destroy();
                 node.awaitEnd();
                 node.start();
                 started++;
@@ -206,7 +206,7 @@ public final class ProcessCluster implements Cluster {
     /** Of all nodes, in order. Every node must answer. */
     public List<NodeFacts> facts() throws IOException, InterruptedException {
         List<NodeFacts> all = new ArrayList<>();
-        for (NodeProcess node : nodes) {
+        for (BenchNode node : nodes) {
             all.add(node.facts());
         }
         return all;
@@ -233,7 +233,7 @@ public final class ProcessCluster implements Cluster {
     @Override
     public long cpuNs() throws IOException, InterruptedException {
         long sumNs = 0;
-        for (NodeProcess node : nodes) {
+        for (BenchNode node : nodes) {
             sumNs += node.cpuNs();
         }
         return sumNs;
@@ -244,13 +244,13 @@ public final class ProcessCluster implements Cluster {
             return;
         }
         ended = true;
-        nodes.forEach(NodeProcess::kill);
+        nodes.forEach(BenchNode::destroy);
         Undoing undoing = new Undoing();
-        for (NodeProcess node : nodes) {
+        for (BenchNode node : nodes) {
             // Who waits for a disk ends only once that goes on.
             undoing.step(() -> ground.restore(node.node()));
         }
-        for (NodeProcess node : nodes) {
+        for (BenchNode node : nodes) {
             undoing.step(() -> awaitEnd(node));
         }
         undoing.step(ground::close);
@@ -261,7 +261,7 @@ public final class ProcessCluster implements Cluster {
         }
     }
 
-    private static void awaitEnd(NodeProcess node) throws IOException {
+    private static void awaitEnd(BenchNode node) throws IOException {
         try {
             node.awaitEnd();
         } catch (InterruptedException e) {

@@ -2,8 +2,8 @@ package io.balsa.benchmarks.rows;
 
 import io.balsa.benchmarks.load.SteadyLoad;
 import io.balsa.benchmarks.peer.Place;
+import io.balsa.benchmarks.process.BenchNode;
 import io.balsa.benchmarks.process.NodeFacts;
-import io.balsa.benchmarks.process.NodeProcess;
 import io.balsa.benchmarks.process.ProcessCluster;
 
 /** How fast a follower takes in what the others committed while its process was gone, while they go on at a rate. */
@@ -13,10 +13,10 @@ final class CatchUp implements Rows.Row {
     @Override
     public void run(RowRun run) throws Exception {
         run.withCluster(cluster -> {
-            NodeProcess follower = RowRun.follower(cluster);
-            NodeProcess leader = cluster.leader().orElseThrow();
+            BenchNode follower = RowRun.follower(cluster);
+            BenchNode leader = cluster.leader().orElseThrow();
             long had = follower.facts().applied();
-            follower.kill();
+            follower.destroy();
             follower.awaitEnd();
             run.fill(cluster);
             try (SteadyLoad load = SteadyLoad.start(

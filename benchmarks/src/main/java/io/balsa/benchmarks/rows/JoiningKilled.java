@@ -3,7 +3,7 @@ package io.balsa.benchmarks.rows;
 import io.balsa.benchmarks.load.LoadClient;
 import io.balsa.benchmarks.load.SteadyLoad;
 import io.balsa.benchmarks.peer.Place;
-import io.balsa.benchmarks.process.NodeProcess;
+import io.balsa.benchmarks.process.BenchNode;
 import io.balsa.benchmarks.process.ProcessCluster;
 import java.util.Random;
 
@@ -42,8 +42,8 @@ final class JoiningKilled implements Rows.Row {
             long enough = Math.max(least, (kill - 1) * part) + 1 + random.nextLong(part);
             ProcessCluster.await("more of the state", () -> received.length() >= enough || received.isWhole());
             boolean isSender = kill % 2 == 0;
-            NodeProcess victim = isSender ? received.leader() : received.node();
-            victim.kill();
+            BenchNode victim = isSender ? received.leader() : received.node();
+            victim.destroy();
             victim.awaitEnd();
             long before = received.length();
             victim.start();

@@ -2,7 +2,7 @@ package io.balsa.benchmarks.rows;
 
 import io.balsa.benchmarks.load.LoadClient;
 import io.balsa.benchmarks.peer.Spec;
-import io.balsa.benchmarks.process.NodeProcess;
+import io.balsa.benchmarks.process.BenchNode;
 import io.balsa.benchmarks.process.ProcessCluster;
 import java.io.File;
 import java.io.IOException;
@@ -24,12 +24,12 @@ final class ReceivedState {
         this.cluster = cluster;
     }
 
-    NodeProcess node() {
+    BenchNode node() {
         return cluster.nodes().getLast();
     }
 
-    NodeProcess leader() throws IOException, InterruptedException {
-        NodeProcess[] found = new NodeProcess[1];
+    BenchNode leader() throws IOException, InterruptedException {
+        BenchNode[] found = new BenchNode[1];
         ProcessCluster.await(
                 "a leader",
                 () -> ProcessCluster.leader(cluster.nodes().subList(0, Spec.NODES - 1))
@@ -43,7 +43,7 @@ final class ReceivedState {
         for (int snapshots = 1; snapshots <= 2; snapshots++) {
             RowRun.fill(client, client.sent() + LOG_BYTES / run.options().payload());
             int written = snapshots;
-            for (NodeProcess other : cluster.nodes().subList(0, Spec.NODES - 1)) {
+            for (BenchNode other : cluster.nodes().subList(0, Spec.NODES - 1)) {
                 other.takeSnapshot();
                 ProcessCluster.await("a snapshot", () -> files(other, ".snapshot").length >= written);
             }
@@ -60,12 +60,12 @@ final class ReceivedState {
         return files.length == 0 ? 0 : files[0].length();
     }
 
-    private File[] files(NodeProcess node, String ending) {
+    private File[] files(BenchNode node, String ending) {
         return files(cluster, node, ending);
     }
 
     /** The files of a node's snapshots whose names end so. */
-    static File[] files(ProcessCluster cluster, NodeProcess node, String ending) {
+    static File[] files(ProcessCluster cluster, BenchNode node, String ending) {
         File folder = cluster.ground()
                 .directory(node.node())
                 .resolve("node-" + (node.node() + 1))

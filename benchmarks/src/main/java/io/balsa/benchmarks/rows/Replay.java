@@ -1,7 +1,7 @@
 package io.balsa.benchmarks.rows;
 
+import io.balsa.benchmarks.process.BenchNode;
 import io.balsa.benchmarks.process.NodeFacts;
-import io.balsa.benchmarks.process.NodeProcess;
 
 /** How fast nodes that were closed take in again what is on their disks; all three at a time, elections included. */
 final class Replay implements Rows.Row {
@@ -10,10 +10,10 @@ final class Replay implements Rows.Row {
         run.withCluster(cluster -> {
             long commands = run.fill(cluster);
             cluster.awaitApplied(commands);
-            for (NodeProcess node : cluster.nodes()) {
+            for (BenchNode node : cluster.nodes()) {
                 node.close();
             }
-            for (NodeProcess node : cluster.nodes()) {
+            for (BenchNode node : cluster.nodes()) {
                 node.awaitEnd();
                 node.start();
             }

@@ -7,10 +7,10 @@ import io.balsa.benchmarks.load.Pace;
 import io.balsa.benchmarks.machine.Directories;
 import io.balsa.benchmarks.peer.Place;
 import io.balsa.benchmarks.peer.Spec;
+import io.balsa.benchmarks.process.BenchNode;
 import io.balsa.benchmarks.process.Ground;
 import io.balsa.benchmarks.process.MemoryFacts;
 import io.balsa.benchmarks.process.NodeFacts;
-import io.balsa.benchmarks.process.NodeProcess;
 import io.balsa.benchmarks.process.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -59,7 +59,7 @@ final class RowRun {
 
     /** Memory of the nodes together and of the client's process, in MiB. */
     void findMemory(String when, ProcessCluster cluster) throws IOException, InterruptedException {
-        for (NodeProcess node : cluster.nodes()) {
+        for (BenchNode node : cluster.nodes()) {
             findMemory(when + "node " + node.node(), node.memory());
         }
         findMemory(when + "client", MemoryFacts.ofThisProcess());
@@ -146,8 +146,8 @@ final class RowRun {
     }
 
     /** A node that does not lead. Every node must answer. */
-    static NodeProcess follower(ProcessCluster cluster) throws IOException, InterruptedException {
-        for (NodeProcess node : cluster.nodes()) {
+    static BenchNode follower(ProcessCluster cluster) throws IOException, InterruptedException {
+        for (BenchNode node : cluster.nodes()) {
             NodeFacts facts = node.facts();
             if (!facts.leads()) {
                 return node;

@@ -2,7 +2,7 @@ package io.balsa.benchmarks.rows;
 
 import io.balsa.benchmarks.load.LoadClient;
 import io.balsa.benchmarks.load.Measured;
-import io.balsa.benchmarks.process.NodeProcess;
+import io.balsa.benchmarks.process.BenchNode;
 import java.io.IOException;
 import java.util.concurrent.locks.LockSupport;
 
@@ -17,7 +17,7 @@ final class SlowFollower implements Rows.Row {
             try (LoadClient client = run.connect(cluster)) {
                 client.run(run.pace(), run.options().warmupS() * RowRun.SECOND_NS);
                 run.find("all well", measure(run, client));
-                NodeProcess follower = RowRun.follower(cluster);
+                BenchNode follower = RowRun.follower(cluster);
                 try (Halting halting = new Halting(follower)) {
                     run.find("one follower halting", measure(run, client));
                 }
@@ -39,11 +39,11 @@ final class SlowFollower implements Rows.Row {
 
     /** Stops and continues a process until closed, on a thread of its own. */
     private static final class Halting implements AutoCloseable {
-        private final NodeProcess node;
+        private final BenchNode node;
         private final Thread thread = new Thread(this::run, "benchmark-halting");
         private volatile boolean ended;
 
-        Halting(NodeProcess node) {
+        Halting(BenchNode node) {
             this.node = node;
             thread.start();
         }
@@ -58,6 +58,8 @@ final class SlowFollower implements Rows.Row {
                 }
             } catch (IOException e) {
                 throw new java.io.UncheckedIOException(e);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
             }
         }
 

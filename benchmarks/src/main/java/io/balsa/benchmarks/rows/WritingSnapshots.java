@@ -2,7 +2,7 @@ package io.balsa.benchmarks.rows;
 
 import io.balsa.benchmarks.load.LoadClient;
 import io.balsa.benchmarks.load.Measured;
-import io.balsa.benchmarks.process.NodeProcess;
+import io.balsa.benchmarks.process.BenchNode;
 import io.balsa.benchmarks.process.ProcessCluster;
 import java.io.IOException;
 import java.util.concurrent.locks.LockSupport;
@@ -16,8 +16,8 @@ final class WritingSnapshots implements Rows.Row {
         run.withLargeState(BY_HAND, cluster -> {
             cluster.nodes().getLast().start();
             cluster.settle();
-            NodeProcess leader = cluster.leader().orElseThrow();
-            NodeProcess follower = RowRun.follower(cluster);
+            BenchNode leader = cluster.leader().orElseThrow();
+            BenchNode follower = RowRun.follower(cluster);
             try (LoadClient client = run.connect(cluster)) {
                 client.run(run.pace(), run.options().warmupS() * RowRun.SECOND_NS);
                 for (int time = 1; time <= run.options().times(); time++) {
@@ -36,7 +36,7 @@ final class WritingSnapshots implements Rows.Row {
     }
 
     /** The snapshot under way, and the one that was asked for behind it, must not count for the next measurement. */
-    private static void awaitWritten(RowRun run, LoadClient client, ProcessCluster cluster, NodeProcess node)
+    private static void awaitWritten(RowRun run, LoadClient client, ProcessCluster cluster, BenchNode node)
             throws IOException, InterruptedException {
         for (int snapshot = 1; snapshot <= 2; snapshot++) {
             ProcessCluster.await("the end of a snapshot", () -> {
@@ -57,7 +57,7 @@ final class WritingSnapshots implements Rows.Row {
         private final Thread thread;
         private volatile boolean ended;
 
-        Writing(NodeProcess node) {
+        Writing(BenchNode node) {
             thread = Thread.ofPlatform().name("benchmark-snapshots").start(() -> {
                 while (!ended) {
                     try {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The command line that starts this very program again: the same java, the same flags, the same class path. */
-final class JavaCommand {
+public final class JavaCommand {
     /** What is about this process alone: its memory, and what owns a file or a port. */
     private static final List<String> NOT_INHERITED = List.of(
             "-Xmx",
@@ -20,18 +20,25 @@ final class JavaCommand {
 
     private JavaCommand() {}
 
-    static List<String> of(String mainClass, List<String> flags, List<String> arguments) {
+    /** The flags of this process that another one gets too. */
+    public static List<String> inherited() {
+        return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(flag -> NOT_INHERITED.stream().noneMatch(flag::startsWith))
+                .toList();
+    }
+
+    /** @param flags of the JVM, beside the inherited ones */
+    public static List<String> of(String mainClass, List<String> flags, List<String> arguments) {
+        return of(System.getProperty("java.class.path"), mainClass, flags, arguments);
+    }
+
+    /** The same with another class path. */
+    public static List<String> of(String classPath, String mainClass, List<String> flags, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
-            if (NOT_INHERITED.stream().noneMatch(flag::startsWith)) {
-                command.add(flag);
-            }
-        }
+        command.addAll(inherited());
         command.addAll(flags);
-        command.add("-cp");
-        command.add(System.getProperty("java.class.path"));
-        command.add(mainClass);
+        command.addAll(List.of("-cp", classPath, mainClass));
         command.addAll(arguments);
         return command;
     }

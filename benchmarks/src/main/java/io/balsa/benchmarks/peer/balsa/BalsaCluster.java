@@ -11,7 +11,6 @@ import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import io.balsa.benchmarks.engine.ClusterSettings;
 import io.balsa.benchmarks.engine.EngineThreads;
-import io.balsa.benchmarks.machine.Ports;
 import io.balsa.benchmarks.peer.Cluster;
 import io.balsa.benchmarks.peer.ManyClients;
 import io.balsa.benchmarks.peer.Place;
@@ -22,6 +21,7 @@ import io.balsa.benchmarks.peer.Tape;
 import io.balsa.benchmarks.peer.Waiting;
 import io.balsa.config.LoopConfig;
 import io.balsa.journal.ChronicleJournal;
+import io.balsa.server.cluster.FreePorts;
 import io.balsa.transport.aeron.AeronClientTransport;
 import io.balsa.transport.aeron.AeronConfig;
 import io.balsa.transport.aeron.AeronTransport;
@@ -69,7 +69,7 @@ final class BalsaCluster implements Cluster {
     }
 
     static BalsaCluster start(Spec spec) throws Exception {
-        BalsaCluster cluster = new BalsaCluster(spec, Ports.free(Spec.NODES));
+        BalsaCluster cluster = new BalsaCluster(spec, FreePorts.udp(Spec.NODES));
         try {
             for (int id = 1; id <= Spec.NODES; id++) {
                 cluster.add(id);

@@ -9,7 +9,6 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
-import io.balsa.benchmarks.machine.Ports;
 import io.balsa.benchmarks.peer.Cluster;
 import io.balsa.benchmarks.peer.Place;
 import io.balsa.benchmarks.peer.Replies;
@@ -17,6 +16,7 @@ import io.balsa.benchmarks.peer.Session;
 import io.balsa.benchmarks.peer.Spec;
 import io.balsa.benchmarks.peer.Tape;
 import io.balsa.benchmarks.peer.Waiting;
+import io.balsa.server.cluster.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ final class JRaftCluster implements Cluster {
     }
 
     static JRaftCluster start(Spec spec) throws IOException {
-        List<PeerId> members = Ports.free(Spec.NODES).stream()
+        List<PeerId> members = FreePorts.udp(Spec.NODES).stream()
                 .map(port -> new PeerId("127.0.0.1", port))
                 .collect(Collectors.toList());
         JRaftCluster cluster = new JRaftCluster(spec, members);

@@ -1,6 +1,5 @@
 package io.balsa.benchmarks.peer.ratis;
 
-import io.balsa.benchmarks.machine.Ports;
 import io.balsa.benchmarks.peer.Cluster;
 import io.balsa.benchmarks.peer.Place;
 import io.balsa.benchmarks.peer.Replies;
@@ -8,6 +7,7 @@ import io.balsa.benchmarks.peer.Session;
 import io.balsa.benchmarks.peer.Spec;
 import io.balsa.benchmarks.peer.Tape;
 import io.balsa.benchmarks.peer.Waiting;
+import io.balsa.server.cluster.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class RatisCluster implements Cluster {
 
     static RatisCluster start(Spec spec) throws Exception {
         List<RaftPeer> members = new ArrayList<>();
-        for (int port : Ports.free(Spec.NODES)) {
+        for (int port : FreePorts.udp(Spec.NODES)) {
             members.add(RaftPeer.newBuilder()
                     .setId(RaftPeerId.valueOf("node-" + members.size()))
                     .setAddress("127.0.0.1:" + port)

@@ -1,34 +1,28 @@
 package io.balsa.benchmarks.process;
 
+import io.balsa.server.cluster.ChildProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-/** One node and the process that runs it, if one does. One thread, and another that stops and resumes. */
-public final class NodeProcess {
+/** One node of a benchmark in a process of its own, which answers requests on its standard input. One thread, and another that stops and resumes. */
+public final class BenchNode extends ChildProcess {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final int PATIENCE_S = 120;
-    private static final int LOG_LINES = 20;
 
     private final int node;
-    private final List<String> command;
-    private final Path log;
     private BlockingQueue<String> answers = new LinkedBlockingQueue<>();
-    private volatile @Nullable Process process;
-    private volatile boolean stopped;
 
-    NodeProcess(int node, List<String> command, Path log) {
+    BenchNode(int node, List<String> command, Path log) {
+        super("node " + node, command, log);
         this.node = node;
-        this.command = command;
-        this.log = log;
     }
 
     /** Its number, from 0. */
@@ -36,16 +30,13 @@ public final class NodeProcess {
         return node;
     }
 
-    /** Starts a process and does not wait for it. */
-    public void start() throws IOException {
-        Process started = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                .start();
+    @Override
+    protected Process launch(ProcessBuilder builder, ProcessBuilder.Redirect toLog) throws IOException {
+        Process started = builder.redirectError(toLog).start();
         BlockingQueue<String> lines = new LinkedBlockingQueue<>();
         Thread.ofVirtual().start(() -> read(started, lines));
         answers = lines;
-        process = started;
-        stopped = false;
+        return started;
     }
 
     private static void read(Process from, BlockingQueue<String> lines) {
@@ -71,10 +62,10 @@ public final class NodeProcess {
      * be asked, and 0 of one that does not run.
      */
     long cpuNs() throws IOException, InterruptedException {
-        if (process == null || !running().isAlive()) {
+        if (process() == null || !running().isAlive()) {
             return 0;
         }
-        return stopped ? running().info().totalCpuDuration().orElseThrow().toNanos() : facts().cpuNs();
+        return !isRunning() ? running().info().totalCpuDuration().orElseThrow().toNanos() : facts().cpuNs();
     }
 
     private String ask(String question) throws IOException, InterruptedException {
@@ -102,19 +93,11 @@ public final class NodeProcess {
     }
 
     private Process running() {
-        Process running = process;
+        Process running = process();
         if (running == null) {
             throw new IllegalStateException("node " + node + " does not run");
         }
         return running;
-    }
-
-    /** SIGKILL, which also ends what stands still. */
-    public void kill() {
-        Process running = process;
-        if (running != null) {
-            running.destroyForcibly();
-        }
     }
 
     /** Tells the node to close in its own way, and does not wait. */
@@ -127,33 +110,10 @@ public final class NodeProcess {
         tell(NodeMain.SNAPSHOT);
     }
 
-    /** SIGSTOP: it stands still and keeps everything. */
-    public void stop() throws IOException {
-        stopped = true;
-        Shell.run("kill", "-STOP", Long.toString(running().pid()));
-    }
-
-    /** SIGCONT: it goes on as if nothing had been. */
-    public void resume() throws IOException {
-        Shell.run("kill", "-CONT", Long.toString(running().pid()));
-        stopped = false;
-    }
-
     /** @throws IOException when it does not end in time */
     public void awaitEnd() throws IOException, InterruptedException {
-        Process running = process;
-        if (running != null && !running.waitFor(PATIENCE_S, TimeUnit.SECONDS)) {
-            throw new IOException("node " + node + " does not end:\n" + logTail());
-        }
-    }
-
-    /** The end of what the process wrote. */
-    private String logTail() {
-        try {
-            List<String> lines = Files.readAllLines(log);
-            return String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()));
-        } catch (IOException e) {
-            return "(no log: " + e.getMessage() + ")";
+        if (process() != null) {
+            awaitExit(Duration.ofSeconds(PATIENCE_S));
         }
     }
 }
