@@ -63,7 +63,7 @@ interface CountingClient extends AutoCloseable {
     }
 
     /** Lettuce for clusters of Redis, with the manual's settings for planned stops. {@link LettuceFailoverTest} shows what they prevent. */
-    static CountingClient ofLettuce(List<HostAndPort> given) {
+    static CountingClient ofLettuce(List<HostAndPort> given, boolean discoversMembers) {
         ClientResources resources = ClientResources.builder()
                 .reconnectDelay(Delay.constant(RECONNECT_PAUSE))
                 .build();
@@ -78,6 +78,7 @@ interface CountingClient extends AutoCloseable {
                 .timeoutOptions(TimeoutOptions.enabled(RedisURI.DEFAULT_TIMEOUT_DURATION))
                 .topologyRefreshOptions(ClusterTopologyRefreshOptions.builder()
                         .adaptiveRefreshTriggersTimeout(REFRESH_PAUSE)
+                        .dynamicRefreshSources(discoversMembers)
                         .closeStaleConnections(false)
                         .build())
                 .build());

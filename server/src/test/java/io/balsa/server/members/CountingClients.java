@@ -36,8 +36,8 @@ final class CountingClients implements AutoCloseable {
     private final LongAdder retries = new LongAdder();
     private volatile boolean stopped;
 
-    /** @param given the nodes whose addresses they get; they have to discover any others */
-    CountingClients(List<NodeProcess> given, int pooled) {
+    /** @param given the nodes whose addresses they get; they have to discover any others if members change */
+    CountingClients(List<NodeProcess> given, int pooled, boolean membersChange) {
         List<HostAndPort> addresses = given.stream()
                 .map(node -> new HostAndPort("127.0.0.1", node.address().getPort()))
                 .toList();
@@ -45,7 +45,7 @@ final class CountingClients implements AutoCloseable {
             start("pooled" + i, new CountingClient.Pooled(addresses, i, retries));
         }
         start("jedis", CountingClient.ofCluster(addresses));
-        start("lettuce", CountingClient.ofLettuce(addresses));
+        start("lettuce", CountingClient.ofLettuce(addresses, membersChange));
     }
 
     private void start(String key, CountingClient client) {

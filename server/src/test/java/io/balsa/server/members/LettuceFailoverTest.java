@@ -150,7 +150,7 @@ class LettuceFailoverTest {
         return command;
     }
 
-    /** Both nodes are seeds, because a node that Lettuce discovers by itself brings the default timeout back. */
+    /** A URI's timeout bounds a refresh only if the seeds are its sources: discovered nodes always have the default. */
     private RedisAdvancedClusterAsyncCommands<String, String> connect(Duration uriTimeout, boolean closeStale) {
         client = RedisClusterClient.create(
                 resources,
@@ -164,14 +164,11 @@ class LettuceFailoverTest {
                 .timeoutOptions(TimeoutOptions.enabled(DEFAULT_TIMEOUT))
                 .topologyRefreshOptions(ClusterTopologyRefreshOptions.builder()
                         .adaptiveRefreshTriggersTimeout(Duration.ofMillis(10))
+                        .dynamicRefreshSources(uriTimeout.equals(DEFAULT_TIMEOUT))
                         .closeStaleConnections(closeStale)
                         .build())
                 .build());
-        RedisAdvancedClusterAsyncCommands<String, String> commands =
-                client.connect().async();
-        assertThat(client.getPartitions())
-                .allSatisfy(node -> assertThat(node.getUri().getTimeout()).isEqualTo(uriTimeout));
-        return commands;
+        return client.connect().async();
     }
 
     private void awaitEvents(Class<? extends Event> type, int count) throws InterruptedException {

@@ -31,7 +31,7 @@ class ReplacedMachinesTest {
                     "three nodes with a leader",
                     PATIENCE,
                     () -> cluster.nodes().subList(0, 3).stream().allMatch(ReplacedMachinesTest::knowsLeader));
-            try (CountingClients clients = new CountingClients(cluster.nodes().subList(0, 3), POOLED)) {
+            try (CountingClients clients = new CountingClients(cluster.nodes().subList(0, 3), POOLED, true)) {
                 clients.awaitAnswers(cluster);
                 for (int transfer = 0; transfer < TRANSFERS; transfer++) {
                     transfer(cluster, clients);

@@ -20,7 +20,7 @@ class StoppedLeaderTest {
                 LocalCluster.create("balsa-stopped", 3, CountingClients.SETTINGS, TestNodes.FLAGS)) {
             cluster.startAll();
             cluster.awaitLeader(TIMEOUT);
-            try (CountingClients clients = new CountingClients(cluster.nodes(), 3)) {
+            try (CountingClients clients = new CountingClients(cluster.nodes(), 3, false)) {
                 for (int round = 0; round < ROUNDS; round++) {
                     cluster.await(
                             "all to have caught up",
