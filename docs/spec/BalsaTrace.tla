@@ -4,7 +4,7 @@
 (* from a file of NDJSON, defines Lines: one record for each line. Every   *)
 (* line is explained by a sequence of Balsa's steps of one node, in the    *)
 (* order of a turn of the loop, after which the node is what the line says *)
-(* and has said what the line says. README.md describes the format.        *)
+(* and has said what the line says. traces.md describes the format.        *)
 (***************************************************************************)
 EXTENDS Balsa, TraceData, TLC
 

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Checks the invariants of {@code docs/protocol.md} in a simulation, one per checker. A broken one throws a {@link Violation} from the call
+ * Checks the invariants of {@code docs/invariants.md} in a simulation, one per checker. A broken one throws a {@link Violation} from the call
  * that advanced time.
  */
 public final class Checkers implements StepObserver, NodeObserver {
