@@ -151,8 +151,7 @@ class ScenariosTest {
     @Test
     void theDocumentListsTheCommandsAsTheyAre() throws IOException {
         String text = Files.readString(DOCUMENT);
-        String section =
-                text.substring(text.indexOf("| command | what it does |"), text.indexOf("## Cluster options"));
+        String section = text.substring(text.indexOf("| command | what it does |"), text.indexOf("## Cluster options"));
         List<String> documented = section.lines()
                 .filter(line -> line.startsWith("| `"))
                 .map(line -> line.split("`")[1])
