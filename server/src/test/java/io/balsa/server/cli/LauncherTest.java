@@ -91,6 +91,16 @@ class LauncherTest {
                 .contains("balsa: still building simulator, for 10 s so far\n");
     }
 
+    @Test
+    void theJarOfABuildThatDidNotFinishIsNotRun() throws Exception {
+        Path checkout = Files.createDirectories(folder.resolve("checkout"));
+        Files.createDirectories(checkout.resolve("simulator/target"));
+        Path launcher = Files.copy(LAUNCHER, checkout.resolve("balsa"), StandardCopyOption.COPY_ATTRIBUTES);
+        makeProgram("mvn", "echo half >simulator/target/balsa-simulator.jar; exit 1");
+        assertThat(run(launcher, 2, "simulate")).contains("the build failed");
+        assertThat(run(launcher, 2, "simulate")).startsWith("balsa: building simulator");
+    }
+
     private void makeProgram(String name, String script) throws IOException {
         Path program = Files.writeString(folder.resolve(name), "#!/bin/sh\n" + script + "\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
