@@ -1,10 +1,10 @@
 package io.balsa.config;
 
 /**
- * {@code balsa.loop}: the thread and idle strategy of the event loop.
+ * {@code balsa.loop}: the idle strategy of the event loop.
  *
- * @param profile where the loop runs and how it idles
- * @param idleSpins idle iterations before a balanced or virtual loop sleeps
+ * @param profile how the loop idles
+ * @param idleSpins idle iterations before a balanced loop sleeps
  * @param idleYields idle iterations before a low-latency loop sleeps
  * @param parkMinNs first and shortest sleep
  * @param parkMaxNs longest sleep of the idle back-off
@@ -61,13 +61,13 @@ public record LoopConfig(
                 .cpu(cpu);
     }
 
-    /** Where the loop runs. */
+    /** How the loop idles. With every profile it is a virtual thread on a carrier thread of its own. */
     public enum Profile {
-        /** On a platform thread that sleeps soon. */
+        /** Sleeps soon. */
         BALANCED,
-        /** On a platform thread that stays awake for long, and may be pinned. */
+        /** Stays awake for long, and may be pinned. */
         LOW_LATENCY,
-        /** On a virtual thread, for hundreds of nodes or clients in a JVM: a commit takes three times as long. */
+        /** The same as {@link #BALANCED}. */
         VIRTUAL
     }
 

@@ -51,5 +51,7 @@ public enum Counter {
     /** Gauge: milliseconds that this node's clock is ahead of the other members', negative if behind; 0 within the limit. */
     CLOCK_SKEW_MS,
     /** Gauge: milliseconds that the cluster time is ahead of the clocks; 0 within the limit. */
-    CLUSTER_TIME_AHEAD_MS
+    CLUSTER_TIME_AHEAD_MS,
+    /** Nanoseconds for which the event loop was blocked in a sleep, a lock or a socket, usually by the state machine or a handler. */
+    BLOCKED_NS
 }

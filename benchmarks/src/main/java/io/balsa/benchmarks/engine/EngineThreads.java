@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** What the engine's platform threads in this process have used. Those that are virtual cannot be told from others and are left out. */
+/** What the engine's platform threads in this process have used. A loop counts by its carrier; other virtual threads are left out. */
 public final class EngineThreads {
     private static final String LOOPS = "balsa-loop-";
     private static final String JOURNALS = "balsa-journal-";

@@ -3,7 +3,6 @@ package io.balsa.internal.client;
 import static java.lang.System.Logger.Level.ERROR;
 import static java.lang.System.Logger.Level.WARNING;
 
-import io.balsa.config.LoopConfig;
 import io.balsa.internal.eventloop.LoopRunner;
 import io.balsa.internal.eventloop.PolledLoop;
 import io.balsa.internal.platform.Interrupts;
@@ -48,7 +47,16 @@ public final class Client implements AutoCloseable {
         if (messages != null) {
             loop.deliverTo(messages);
         }
-        runner = isPolled ? null : new LoopRunner(loop, settings.loop(), clock, closeTimeoutNs);
+        runner = isPolled
+                ? null
+                : new LoopRunner(
+                        "balsa-client-" + name,
+                        loop,
+                        settings.loop(),
+                        clock,
+                        closeTimeoutNs,
+                        settings.times().keepAliveNs(),
+                        this::afterLoop);
         polled = isPolled ? new PolledLoop(loop, clock, closeTimeoutNs) : null;
         pendingCalls.connect(runner != null ? runner : polled(), completer);
     }
@@ -66,7 +74,7 @@ public final class Client implements AutoCloseable {
     private static Client start(ClientSettings settings, ClientTransport transport, boolean isPolled) {
         try {
             Client client = new Client(settings, transport, isPolled);
-            client.startThreads(settings.loop());
+            client.startThreads();
             return client;
         } catch (RuntimeException e) {
             transport.close();
@@ -74,27 +82,22 @@ public final class Client implements AutoCloseable {
         }
     }
 
-    private void startThreads(LoopConfig config) {
+    private void startThreads() {
         Thread.ofVirtual().name("balsa-client-completer-" + name).start(completer);
         if (messages != null) {
             messages.start("balsa-client-messages-" + name);
         }
         if (runner != null) {
-            LoopRunner own = runner;
-            LoopRunner.thread(config).name("balsa-client-" + name).start(() -> run(own));
+            runner.start();
         }
     }
 
-    private void run(LoopRunner own) {
-        try {
-            own.run();
-        } finally {
-            endThreads();
-            stopped.countDown();
-            Throwable failure = own.failure();
-            if (failure != null) {
-                LOG.log(ERROR, "balsa-client-" + name + " has stopped: " + failure.getMessage(), failure);
-            }
+    private void afterLoop() {
+        endThreads();
+        stopped.countDown();
+        Throwable failure = runner == null ? null : runner.failure();
+        if (failure != null) {
+            LOG.log(ERROR, "balsa-client-" + name + " has stopped: " + failure.getMessage(), failure);
         }
     }
 

@@ -3,7 +3,7 @@ package io.balsa.internal.eventloop;
 import io.balsa.config.LoopConfig;
 
 /**
- * How long a loop sleeps between turns without work: not at all for some turns, which a balanced or virtual loop spares itself where nobody
+ * How long a loop sleeps between turns without work: not at all for some turns, which a balanced loop spares itself where nobody
  * waits for the next, and every loop beside a {@link BusyNeighbour}; then longer and longer while somebody may, {@code park-max} when what comes is a heartbeat, and
  * {@code park-idle} once that was so for a second. What arrives ends a sleep, where the transport can tell. Loop thread.
  */

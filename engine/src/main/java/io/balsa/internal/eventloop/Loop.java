@@ -16,7 +16,7 @@ public interface Loop {
     /** Whether nobody waits for anything any more. */
     boolean isQuiet();
 
-    /** Whether somebody may wait for the next turn; a balanced or virtual loop that says no sleeps at once. */
+    /** Whether somebody may wait for the next turn; a balanced loop that says no sleeps at once. */
     default boolean isLively() {
         return true;
     }

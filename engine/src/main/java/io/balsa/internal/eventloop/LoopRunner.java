@@ -2,71 +2,82 @@ package io.balsa.internal.eventloop;
 
 import io.balsa.config.LoopConfig;
 import io.balsa.internal.platform.CpuPin;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a loop on the thread that runs this, until told to stop or until a turn fails.
+ * Turns a loop on a virtual thread with a {@link Carrier} of its own, until it is stopped or a turn fails.
  *
- * <p>A loop without work stays awake for some turns, then sleeps until something arrives, somebody wakes it, or a time is over.
- * A platform thread yields between those turns, and after a {@link BusyStretch}. It must sleep in the end: a yield does not let everybody else run. On Linux a thread that
- * the kernel needs to pass on what is to be synced may wait for some 5 ms behind one that yields all the time.
- *
- * <p>A virtual thread never yields while idle, for the scheduler would run it again and again before it looks at sleepers; under load it
- * parks for a moment now and then, for the same reason. When a datagram arrives, two other threads have to run before it does, where the
- * kernel wakes a platform thread itself.
+ * <p>A loop without work stays awake for some turns, then sleeps until something arrives, it is woken, or a time is over. Its carrier yields
+ * the processor between those turns, and after a {@link BusyStretch}. It must sleep in the end, because a yield does not let every thread run:
+ * on Linux a kernel thread that submits a sync may wait for some 5 ms behind one that yields all the time.
  */
-public final class LoopRunner implements Runnable, Wakeup {
-    private static final long BUSY_BUDGET_NS = 1_000_000;
-    private static final long MOMENT_NS = 1;
-
+public final class LoopRunner implements Wakeup {
     private final Loop loop;
     private final LoopConfig config;
     private final NanoClock clock;
     private final long closeTimeoutNs;
-    private final boolean isVirtual;
+    private final Carrier carrier;
+    private final Runnable yielding = Thread::yield;
+    private final Runnable sleeping = this::sleepOnCarrier;
     private final AtomicBoolean isAsleep = new AtomicBoolean();
-    private final CountDownLatch ended = new CountDownLatch(1);
-    private volatile @Nullable Thread thread;
+
     private volatile boolean stopping;
     private volatile @Nullable Throwable failure;
     private final IdleSleep rest;
     private final BusyStretch stretch = new BusyStretch();
-    private long ranSinceNs;
+
     private long sleepNs;
 
+    /** What the owner of a loop hears of it. */
+    @FunctionalInterface
+    public interface Owner {
+        /** The loop has ended and closed everything below it. On its thread. */
+        void afterLoop();
+
+        /** Code on the loop was blocked for so long. Never at the same time as a turn. */
+        default void onBlocked(long ns) {}
+    }
+
     /**
-     * @param closeTimeoutNs how long calls under way may take to end after {@link #stop}
+     * @param name of the thread
+     * @param closeTimeoutNs how long calls in flight may take to end after {@link #stop}
+     * @param warnAfterNs a loop that is blocked for so long is logged
      */
-    public LoopRunner(Loop loop, LoopConfig config, NanoClock clock, long closeTimeoutNs) {
+    public LoopRunner(
+            String name,
+            Loop loop,
+            LoopConfig config,
+            NanoClock clock,
+            long closeTimeoutNs,
+            long warnAfterNs,
+            Owner owner) {
         this.loop = loop;
         this.config = config;
-        this.isVirtual = config.profile() == LoopConfig.Profile.VIRTUAL;
         this.rest = new IdleSleep(config);
         this.clock = clock;
         this.closeTimeoutNs = closeTimeoutNs;
+        this.carrier = new Carrier(name, () -> run(owner), warnAfterNs, owner::onBlocked);
     }
 
-    /** The kind of thread that is to run this. */
-    public static Thread.Builder thread(LoopConfig config) {
-        return config.profile() == LoopConfig.Profile.VIRTUAL
-                ? Thread.ofVirtual()
-                : Thread.ofPlatform().daemon();
+    public void start() {
+        carrier.start();
     }
 
-    @Override
-    public void run() {
-        thread = Thread.currentThread();
+    /** Whether the loop has started and not ended. */
+    public boolean isAlive() {
+        return carrier.isAlive();
+    }
+
+    private void run(Owner owner) {
         boolean inGoodOrder = false;
         try {
             if (config.cpu() >= 0) {
                 CpuPin.pinCurrentThread(config.cpu());
             }
-            resume();
+            stretch.begin(clock.nanoTime());
             while (!stopping) {
                 idle(turn());
             }
@@ -75,7 +86,7 @@ public final class LoopRunner implements Runnable, Wakeup {
         } catch (Throwable e) {
             failure = e;
         } finally {
-            end(inGoodOrder);
+            end(inGoodOrder, owner);
         }
     }
 
@@ -84,11 +95,6 @@ public final class LoopRunner implements Runnable, Wakeup {
         loop.refuseCalls();
         stopping = true;
         wake();
-    }
-
-    /** Waits until the loop has ended and everything below it is closed. @return false when it has not within the time */
-    public boolean awaitEnd(long timeoutNs) throws InterruptedException {
-        return ended.await(timeoutNs, TimeUnit.NANOSECONDS);
     }
 
     /** What ended the loop; null while it runs or after it was stopped. */
@@ -100,7 +106,7 @@ public final class LoopRunner implements Runnable, Wakeup {
     public void wake() {
         if (isAsleep.get() && isAsleep.compareAndSet(true, false)) {
             loop.arrivals().wake();
-            LockSupport.unpark(thread);
+            carrier.unpark();
         }
     }
 
@@ -115,16 +121,17 @@ public final class LoopRunner implements Runnable, Wakeup {
 
     /** Whether the present thread is the loop's own. */
     public boolean isOnLoop() {
-        return Thread.currentThread() == thread;
+        return carrier.isOnLoop();
     }
 
-    private void end(boolean inGoodOrder) {
+    private void end(boolean inGoodOrder, Owner owner) {
+        carrier.allowBlocking();
         try {
             loop.finish(inGoodOrder);
         } catch (Throwable e) {
             failedAtTheEnd(e);
         } finally {
-            ended.countDown();
+            owner.afterLoop();
         }
     }
 
@@ -162,7 +169,8 @@ public final class LoopRunner implements Runnable, Wakeup {
             letOthersRun();
         } else if (sleepNs > 0) {
             // Not even the turn after it was said that this loop sleeps found anything.
-            sleep(sleepNs);
+            carrier.runUnmounted(sleeping);
+            stretch.begin(clock.nanoTime());
             stayAwake();
         } else {
             long nowNs = clock.nanoTime();
@@ -183,48 +191,30 @@ public final class LoopRunner implements Runnable, Wakeup {
         }
     }
 
+    /** Yields at once: where loops share a processor, each spin keeps waiting the one that has work. */
     private void pause(long nowNs) {
-        if (isVirtual) {
-            Thread.onSpinWait();
-        } else {
-            // At once: where loops share a processor, each spin keeps waiting the one that has something to say.
-            Thread.yield();
-            resume();
-            rest.onYield(nowNs, ranSinceNs);
-        }
+        carrier.runUnmounted(yielding);
+        long resumedNs = clock.nanoTime();
+        stretch.begin(resumedNs);
+        rest.onYield(nowNs, resumedNs);
     }
 
-    private void sleep(long ns) {
-        if (isAsleep.get() && !loop.arrivals().await(ns)) {
-            sleepUntold(ns);
+    private void sleepOnCarrier() {
+        if (!isAsleep.get() || loop.arrivals().await(sleepNs)) {
+            return;
         }
-        resume();
-    }
-
-    /** Nothing tells when something arrives: that is found by looking. */
-    private void sleepUntold(long ns) {
+        // This transport cannot signal arrivals, so the loop polls for them.
         if (config.profile() == LoopConfig.Profile.LOW_LATENCY) {
             Thread.yield();
         } else {
-            LockSupport.parkNanos(this, Math.min(ns, config.parkMaxNs()));
+            LockSupport.parkNanos(this, Math.min(sleepNs, config.parkMaxNs()));
         }
     }
 
     private void letOthersRun() {
         long nowNs = clock.nanoTime();
-        if (!isVirtual) {
-            if (stretch.onTurn(nowNs) && rest.gainsByYield(nowNs)) {
-                pause(nowNs);
-            }
-        } else if (nowNs - ranSinceNs > BUSY_BUDGET_NS) {
-            // Virtual threads share a few processors, and none is taken from one that does not give it up.
-            LockSupport.parkNanos(this, MOMENT_NS);
-            resume();
+        if (stretch.onTurn(nowNs) && rest.gainsByYield(nowNs)) {
+            pause(nowNs);
         }
-    }
-
-    private void resume() {
-        ranSinceNs = clock.nanoTime();
-        stretch.begin(ranSinceNs);
     }
 }

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Threads for what waits for a disk or computes for long, such as writing a state. They are threads of the system, which share a processor
- * with others. A virtual thread that computes keeps its carrier, and a machine with two processors has two of them, for virtual loops too.
+ * with others. A virtual thread that computes keeps its carrier, and a machine with two processors has two of them.
  */
 public final class WaitingThreads {
     private static final int IDLE_MS = 1000;

@@ -153,6 +153,14 @@ final class MetricList {
         count("balsa.loop.turns.idle", "Turns that found nothing to do.", Counter.IDLE_TURNS);
         double longest = counters.get(Counter.MAX_TURN_NS) / NS_PER_SECOND;
         gauge("balsa.loop.turn.longest", "seconds", "Longest turn since the start.", NO_TAGS, longest);
+        double blocked = counters.get(Counter.BLOCKED_NS) / NS_PER_SECOND;
+        values.add(new Metric(
+                Metric.Kind.COUNTER,
+                "balsa.loop.blocked",
+                "seconds",
+                "Time for which the loop was blocked, usually by the state machine.",
+                NO_TAGS,
+                blocked));
     }
 
     private void times() {

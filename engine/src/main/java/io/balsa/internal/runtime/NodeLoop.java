@@ -323,6 +323,11 @@ public final class NodeLoop implements Loop, JournalEvents {
         }
     }
 
+    /** Code on the loop was blocked for so long. */
+    void onBlocked(long ns) {
+        counters.add(Counter.BLOCKED_NS, ns);
+    }
+
     /** The next turn takes a snapshot, if this node keeps any. Any thread. */
     public void wantSnapshot() {
         if (snapshots != null) {

@@ -30,7 +30,7 @@ public final class NodeThreads {
     private final Completer completer;
     private final CallForms calls;
     private final ListenerThread listener;
-    private final Thread loopThread;
+
     private final Thread completerThread;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final String name;
@@ -50,7 +50,14 @@ public final class NodeThreads {
         this.listener = listener;
         this.loop = new NodeLoop(setup);
         this.calls = loop.pendingCalls().forms();
-        this.runner = new LoopRunner(loop, config, clock, closeTimeoutNs);
+        this.runner = new LoopRunner(
+                "balsa-loop-" + nodeId,
+                loop,
+                config,
+                clock,
+                closeTimeoutNs,
+                setup.raft().heartbeatIntervalNs(),
+                new LoopOwner());
         this.completer = new Completer(
                 loop.pendingCalls().completions(),
                 Thread::startVirtualThread,
@@ -64,7 +71,7 @@ public final class NodeThreads {
             events.sync(tookNs);
         });
         listener.onOutOfMemory(loop.pendingCalls().completions()::ranOutOfMemory);
-        this.loopThread = LoopRunner.thread(config).name("balsa-loop-" + nodeId).unstarted(this::runLoop);
+
         this.completerThread =
                 Thread.ofVirtual().name("balsa-completer-" + nodeId).unstarted(completer);
     }
@@ -91,7 +98,7 @@ public final class NodeThreads {
         if (messages != null) {
             messages.start("balsa-messages-" + loop.raft().envelope().nodeId());
         }
-        loopThread.start();
+        runner.start();
     }
 
     public CallForms calls() {
@@ -132,7 +139,7 @@ public final class NodeThreads {
     public NodeStatus status() {
         runner.checkMayWait();
         StatusBoard board = loop.statusBoard;
-        return loopThread.isAlive() ? board.ask(runner) : board.latest();
+        return runner.isAlive() ? board.ask(runner) : board.latest();
     }
 
     /** Blocks until everything has stopped. @return the cause, or null after {@link #close} */
@@ -163,15 +170,19 @@ public final class NodeThreads {
         completer.awaitEnd(closeTimeoutNs);
     }
 
-    private void runLoop() {
-        try {
-            runner.run();
-        } finally {
-            afterLoop();
+    private final class LoopOwner implements LoopRunner.Owner {
+        @Override
+        public void afterLoop() {
+            endThreads();
+        }
+
+        @Override
+        public void onBlocked(long ns) {
+            loop.onBlocked(ns);
         }
     }
 
-    private void afterLoop() {
+    private void endThreads() {
         // Each is done whatever becomes of those before it: without memory any of them may fail.
         Throwable failure = runner.failure();
         try {

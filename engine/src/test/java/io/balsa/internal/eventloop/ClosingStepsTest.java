@@ -8,6 +8,7 @@ import io.balsa.config.LoopConfig;
 import io.balsa.spi.Arrivals;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import org.agrona.concurrent.SystemNanoClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -76,12 +77,14 @@ class ClosingStepsTest {
                 throw new AssertionError("at the end");
             }
         };
-        LoopRunner runner = new LoopRunner(loop, balanced, SystemNanoClock.INSTANCE, 1_000_000);
+        CountDownLatch ended = new CountDownLatch(1);
+        LoopRunner runner = new LoopRunner(
+                "loop", loop, balanced, SystemNanoClock.INSTANCE, 1_000_000, Long.MAX_VALUE, ended::countDown);
 
         runner.stop();
-        runner.run();
+        runner.start();
+        ended.await();
 
-        assertThat(runner.awaitEnd(0)).isTrue();
         assertThat(runner.failure()).hasMessage("at the end");
     }
 }

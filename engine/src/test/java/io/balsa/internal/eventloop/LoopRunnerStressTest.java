@@ -11,6 +11,7 @@ import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.runtime.TestConfigs;
 import io.balsa.spi.Arrivals;
 import io.balsa.testing.Bell;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -50,9 +51,11 @@ class LoopRunnerStressTest {
                 .build();
         for (int i = 0; i < LOOPS; i++) {
             Answering loop = new Answering(arrivals);
-            LoopRunner runner = new LoopRunner(loop, sleepsAtOnce, SystemNanoClock.INSTANCE, 0);
+            CountDownLatch ended = new CountDownLatch(1);
+            LoopRunner runner =
+                    new LoopRunner("loop", loop, sleepsAtOnce, SystemNanoClock.INSTANCE, 0, HOUR_NS, ended::countDown);
             loop.pendingCalls.connect(runner, new Completions.Consumer() {});
-            Thread thread = LoopRunner.thread(sleepsAtOnce).start(runner);
+            runner.start();
             for (int call = 0; call < CALLS; call++) {
                 loop.pendingCalls
                         .forms()
@@ -60,7 +63,7 @@ class LoopRunnerStressTest {
                         .get();
             }
             runner.stop();
-            thread.join();
+            ended.await();
             assertThat(runner.failure()).isNull();
         }
     }
