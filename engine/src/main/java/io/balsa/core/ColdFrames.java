@@ -34,7 +34,9 @@ final class ColdFrames {
 
         void keep(long first, long last, DirectBuffer source, int from, int count) {
             if (frames.capacity() < count) {
-                frames.wrap(new byte[Math.max(count, READ_BYTES)]);
+                // Most reads of a member that is far behind are nearly full, and those of one that missed a few entries
+                // are short.
+                frames.wrap(new byte[Math.max(count, Math.min(2 * count, READ_BYTES))]);
             }
             frames.putBytes(0, source, from, count);
             length = count;

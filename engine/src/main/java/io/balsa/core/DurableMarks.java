@@ -7,9 +7,11 @@ import java.util.Arrays;
  * truncation lowers the marks it overtakes, because an old write may complete after its entries were replaced.
  */
 final class DurableMarks {
+    private static final int FIRST_MARKS = 2;
+
     private final int most;
-    private long[] positions = new long[16];
-    private long[] indexes = new long[16];
+    private long[] positions = new long[FIRST_MARKS];
+    private long[] indexes = new long[FIRST_MARKS];
     private int head;
     private int count;
 
@@ -46,6 +48,15 @@ final class DurableMarks {
     /** Forgets all marks: what was written before stands for nothing any more. */
     void clear() {
         count = 0;
+    }
+
+    /** Gives up arrays that have grown, when they are empty. */
+    void shrink() {
+        if (count == 0 && positions.length > FIRST_MARKS) {
+            positions = new long[FIRST_MARKS];
+            indexes = new long[FIRST_MARKS];
+            head = 0;
+        }
     }
 
     /** No mark may speak for {@code index} or beyond any more. */

@@ -1,26 +1,43 @@
 package io.balsa.core;
 
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.platform.DirectMemory;
 import io.balsa.internal.wire.AppendBatch;
 import io.balsa.spi.EntryFrame;
 import java.nio.ByteOrder;
+import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The newest part of the log in memory: entry frames back to back in one off-heap ring, so that the wire and the journal take many in one
  * piece. The oldest give way to the newest, and are read from the journal after that.
  *
- * <p>Each entry has one slot, however many indexes it covers. Slots and positions count from the start of the node and never wrap. A frame
+ * <p>Each entry has one slot, however many indexes it covers. Slots and positions count upwards and never wrap. A frame
  * never straddles the ring's end.
+ *
+ * <p>An elastic tail borrows its ring from a pool. It starts without one, and moves to a larger one only when an entry that is still needed
+ * would have to give way. A move changes positions and offsets.
  */
 final class LogTail {
     private static final int FRAME_LENGTH_OFFSET = 0;
 
-    private final UnsafeBuffer buffer;
-    private final int capacity;
-    private final long[] positions;
-    private final long[] lastIndexes;
-    private final int slotMask;
+    private static final int MIN_CAPACITY = 2048;
+    private static final int MIN_SLOTS = 16;
+    private static final long[] NO_SLOTS = new long[0];
+
+    private final UnsafeBuffer buffer = BufferPool.emptyBuffer();
+    private final BufferPool pool;
+    private final int maxCapacity;
+    private final int maxEntries;
+    private int capacity;
+    private long[] positions = NO_SLOTS;
+    private long[] lastIndexes = NO_SLOTS;
+    private int slotMask = -1;
+    /** Whether ring or slots are below their limits. */
+    private boolean canGrow = true;
+
+    private long neededFrom;
 
     private long nextPosition;
     private long firstSlot;
@@ -33,18 +50,107 @@ final class LogTail {
     private int runEntries;
 
     /**
-     * @param capacity   bytes; a power of two
-     * @param maxEntries a power of two
-     * @param lastIndex  index after which the first entry will be put
+     * @param maxCapacity bytes; a power of two
+     * @param maxEntries  a power of two
+     * @param lastIndex   index after which the first entry will be put
+     * @param pool        {@link BufferPool#NONE} for a tail that has its full size, off the heap, from the start
      */
-    LogTail(int capacity, int maxEntries, long lastIndex) {
-        this.buffer = new UnsafeBuffer(DirectMemory.allocateUntouched(capacity).order(ByteOrder.LITTLE_ENDIAN));
-        this.capacity = capacity;
-        this.positions = new long[maxEntries];
-        this.lastIndexes = new long[maxEntries];
-        this.slotMask = maxEntries - 1;
+    LogTail(int maxCapacity, int maxEntries, long lastIndex, BufferPool pool) {
+        this.pool = pool;
+        this.maxCapacity = maxCapacity;
+        this.maxEntries = maxEntries;
         this.lastIndex = lastIndex;
         this.firstIndex = lastIndex + 1;
+        if (!isElastic()) {
+            buffer.wrap(DirectMemory.allocateUntouched(maxCapacity).order(ByteOrder.LITTLE_ENDIAN));
+            capacity = maxCapacity;
+            positions = new long[maxEntries];
+            lastIndexes = new long[maxEntries];
+            slotMask = maxEntries - 1;
+            canGrow = false;
+        }
+    }
+
+    boolean isElastic() {
+        return pool != BufferPool.NONE;
+    }
+
+    /** Below its limits the tail grows rather than drop this index or a later one. */
+    void keepFrom(long index) {
+        neededFrom = index;
+    }
+
+    /** An elastic tail drops the entries that end before this index, and returns the memory that the others do not need. */
+    void releaseBefore(long index) {
+        if (!isElastic() || capacity == 0) {
+            return;
+        }
+        while (firstSlot < nextSlot && lastIndexOf(firstSlot) < index) {
+            firstIndex = lastIndexOf(firstSlot++) + 1;
+        }
+        if (firstSlot == nextSlot) {
+            replace(null, NO_SLOTS, NO_SLOTS, 0, 0);
+            return;
+        }
+        int bytes = sizeFor(bytesFrom(firstIndex), MIN_CAPACITY, capacity);
+        int slots = sizeFor(nextSlot - firstSlot, MIN_SLOTS, slotMask + 1);
+        if (bytes < capacity || slots <= slotMask) {
+            moveTo(bytes, slots);
+        }
+    }
+
+    /** Grows, within the limits, if so many frames of so many bytes in one piece would push out what is needed. */
+    private void growFor(int length, int frames) {
+        long keep = Math.max(neededFrom, firstIndex);
+        boolean fits = length <= capacity && frames <= slotMask + 1;
+        if (fits && firstIndexOf(firstSlotAfter(startOf(length) + length, frames)) <= keep) {
+            return;
+        }
+        // Twice what is needed, because a frame may have to skip the ring's end.
+        long neededSlots = keep > lastIndex ? 0 : nextSlot - slotOf(keep);
+        int bytes = sizeFor(2 * (bytesFrom(keep) + length), Math.max(capacity, MIN_CAPACITY), maxCapacity);
+        int slots = sizeFor(neededSlots + frames, Math.max(slotMask + 1, MIN_SLOTS), maxEntries);
+        if (bytes > capacity || slots > slotMask + 1) {
+            firstIndex = firstIndexOf(nextSlot - neededSlots);
+            firstSlot = nextSlot - neededSlots;
+            moveTo(bytes, slots);
+        }
+    }
+
+    /** The power of two that holds so much, within two others. The upper one wins. */
+    private static int sizeFor(long needed, int least, int most) {
+        return (int) Math.min(most, Math.max(least, BitUtil.findNextPositivePowerOfTwo(needed)));
+    }
+
+    /** Copies the entries to the beginning of another ring, without the gap that they may have left at the end of this one. */
+    private void moveTo(int bytes, int slots) {
+        byte[] ring = pool.takeBytes(bytes);
+        long[] newPositions = pool.takeLongs(slots);
+        long[] newLastIndexes = pool.takeLongs(slots);
+        int end = 0;
+        for (long slot = firstSlot; slot < nextSlot; slot++) {
+            int length = (int) (endOf(slot) - positionOf(slot));
+            buffer.getBytes((int) positionOf(slot) & (capacity - 1), ring, end, length);
+            newPositions[(int) slot & (slots - 1)] = end;
+            newLastIndexes[(int) slot & (slots - 1)] = lastIndexOf(slot);
+            end += length;
+        }
+        replace(ring, newPositions, newLastIndexes, bytes, slots);
+        nextPosition = end;
+    }
+
+    private void replace(byte @Nullable [] ring, long[] newPositions, long[] newLastIndexes, int bytes, int slots) {
+        pool.release(buffer);
+        pool.giveLongs(positions);
+        pool.giveLongs(lastIndexes);
+        if (ring != null) {
+            buffer.wrap(ring);
+        }
+        positions = newPositions;
+        lastIndexes = newLastIndexes;
+        capacity = bytes;
+        slotMask = slots - 1;
+        canGrow = bytes < maxCapacity || slots < maxEntries;
     }
 
     UnsafeBuffer buffer() {
@@ -60,14 +166,17 @@ final class LogTail {
         return index >= firstIndex && index <= lastIndex;
     }
 
-    /** Lowest index that stays when a frame of this length is put; what is below gives way. */
+    /** Lowest index that stays when a frame of this length is put; what is below gives way. An elastic tail grows first. */
     long firstIndexAfter(int frameLength) {
+        if (canGrow) {
+            growFor(frameLength, 1);
+        }
         return firstIndexOf(firstSlotAfter(startOf(frameLength) + frameLength, 1));
     }
 
     /** Lowest slot that stays when so many frames are put, the last of which ends at that position. */
     private long firstSlotAfter(long end, int frames) {
-        long first = Math.max(firstSlot, nextSlot + frames - positions.length);
+        long first = Math.max(firstSlot, nextSlot + frames - slotMask - 1);
         while (first < nextSlot && positionOf(first) < end - capacity) {
             first++;
         }
@@ -81,6 +190,9 @@ final class LogTail {
      * @param keepFrom lowest index that must stay
      */
     int claim(int frameLength, int indexes, long keepFrom) {
+        if (canGrow) {
+            growFor(frameLength, 1);
+        }
         Check.that(frameLength <= capacity, "the tail holds every entry", frameLength, capacity);
         long start = startOf(frameLength);
         long slot = firstSlotAfter(start + frameLength, 1);
@@ -100,8 +212,11 @@ final class LogTail {
      * @return false when they would cross the ring's end or push out what must stay: nothing was put
      */
     boolean putAll(AppendBatch batch, long keepFrom) {
+        if (canGrow) {
+            growFor(batch.length(), batch.count());
+        }
         int at = (int) nextPosition & (capacity - 1);
-        if (batch.length() > capacity - at || batch.count() > positions.length) {
+        if (batch.length() > capacity - at || batch.count() > slotMask + 1) {
             return false;
         }
         long slot = firstSlotAfter(nextPosition + batch.length(), batch.count());

@@ -235,6 +235,15 @@ final class Progress {
         return heardAtNs;
     }
 
+    /** Gives up memory that is not in use. {@code isFollowing}: whether the member may still be sent what was read for it. */
+    void releaseBuffers(boolean isFollowing) {
+        if (!isFollowing) {
+            window.clear();
+            cold.clear();
+        }
+        window.shrink();
+    }
+
     /** Entries for this member that left memory: read from the journal, and not sent yet. */
     ColdFrames cold() {
         return cold;

@@ -2,6 +2,7 @@ package io.balsa.core;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import io.balsa.api.PeerState;
 import io.balsa.config.RaftConfig;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,6 +77,25 @@ final class ProgressTracker {
             }
         }
         return null;
+    }
+
+    /** Lowest index that a member has acknowledged, of those that take entries and were heard since that time. */
+    long slowestMatch(long heardSinceNs) {
+        long slowest = Long.MAX_VALUE;
+        for (Progress member : members) {
+            if (member.state() == PeerState.REPLICATE && member.heardAtNs() - heardSinceNs >= 0) {
+                slowest = Math.min(slowest, member.matchIndex());
+            }
+        }
+        return slowest;
+    }
+
+    /** Gives up the memory of those that have all entries up to {@code lastIndex}, or that this node does not lead. */
+    void releaseBuffers(boolean isLeader, long lastIndex) {
+        for (int i = 0; i < known.size(); i++) {
+            Progress peer = known.get(i);
+            peer.releaseBuffers(isLeader && peer == find(peer.id) && peer.matchIndex() < lastIndex);
+        }
     }
 
     /** The array itself, not a copy: iteration allocates nothing. */

@@ -317,6 +317,24 @@ public final class Raft {
     /** The state machine reflects the log up to {@code index}; told once a turn, after it was given what was committed. */
     public void onApplied(long index) {
         invariants.onApplied(index);
+        if (state.log.tail().isElastic()) {
+            // A member that is silent must not make the tail of every group grow to its limit.
+            long heardSinceNs = state.nowNs() - state.config.electionTimeoutNs();
+            long sent = role == roles.leader ? roles.leader.progress().slowestMatch(heardSinceNs) : index;
+            state.log.keepAfter(Math.min(index, sent));
+        }
+    }
+
+    /** Between turns: gives up memory that is not in use. Entries up to {@code appliedIndex} are read from the journal if a peer needs them. */
+    public void releaseBuffers(long appliedIndex) {
+        state.log.releaseBuffers(appliedIndex);
+        state.incoming.shrink();
+        roles.leader.progress().releaseBuffers(role == roles.leader, state.log.lastIndex());
+    }
+
+    /** The last turn is over: returns the memory of an elastic tail, with whatever it holds. */
+    public void close() {
+        state.log.tail().releaseBefore(Long.MAX_VALUE);
     }
 
     /**

@@ -4,6 +4,7 @@ import io.balsa.codec.EntryType;
 import io.balsa.config.RaftConfig;
 import io.balsa.internal.membership.History;
 import io.balsa.internal.membership.HistoryId;
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.wire.AppendBatch;
 import io.balsa.spi.CommandBatch;
 import io.balsa.spi.EntryFrame;
@@ -49,7 +50,7 @@ final class RaftLog {
     /** A batch entry is known to be here as long as the log has this index; {@link #NO_BATCH} while none is. */
     private long batchIndex = NO_BATCH;
 
-    RaftLog(Journal journal, RaftConfig config, History history) {
+    RaftLog(Journal journal, RaftConfig config, History history, BufferPool pool) {
         Recovered recovered = journal.recovered();
         this.journal = journal;
         this.history = history;
@@ -60,7 +61,7 @@ final class RaftLog {
         this.writtenPosition = recovered.position();
         this.durablePosition = writtenPosition;
         this.timeStamp = recovered.clusterTimeMs();
-        this.tail = new LogTail(config.tailBytes(), config.tailEntries(), lastIndex);
+        this.tail = new LogTail(config.tailBytes(), config.tailEntries(), lastIndex, pool);
         // One mark stands for one entry at least, so more would be for entries that are in memory no more.
         this.marks = new DurableMarks(config.tailEntries());
         this.maxExcerptBytes = Math.min(config.tailBytes() / 4, journal.maxReadyLength());
@@ -104,6 +105,17 @@ final class RaftLog {
 
     LogTail tail() {
         return tail;
+    }
+
+    /** An elastic tail grows to keep the entries after this index, and those that the journal does not have. */
+    void keepAfter(long index) {
+        tail.keepFrom(Math.min(index, writtenIndex) + 1);
+    }
+
+    /** Drops the entries up to this index from memory, as far as the journal has them. */
+    void releaseBuffers(long index) {
+        tail.releaseBefore(Math.min(index, writtenIndex) + 1);
+        marks.shrink();
     }
 
     /** Bytes of the entries after {@code index} that are in the tail. */

@@ -79,7 +79,7 @@ final class RaftState {
         config = setup.config();
         observer = setup.observer();
         history = new History(setup.journal(), setup.restored() != null);
-        log = new RaftLog(setup.journal(), config, history);
+        log = new RaftLog(setup.journal(), config, history, setup.pool());
         hardState = new HardState(log, recovered.term(), recovered.votedFor());
         configurations = new Configurations(setup.initialMembers(), recovered);
         takenIds = new TakenIds(setup.journal());

@@ -2,6 +2,7 @@ package io.balsa.core;
 
 import io.balsa.api.Membership;
 import io.balsa.config.RaftConfig;
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.spi.Journal;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.SnapshotHead;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param random         the only source of chance: any 64 bits
  * @param names          the same, for the names of a data directory and a process
  * @param restored       the snapshot that the state machine reflects at the start; null for none
+ * @param pool           lends the memory of the log's tail; with {@link BufferPool#NONE} all of it is allocated at once
  */
 public record Setup(
         NodeIdentity identity,
@@ -27,7 +29,8 @@ public record Setup(
         LongSupplier random,
         LongSupplier names,
         RaftObserver observer,
-        @Nullable SnapshotHead restored) {
+        @Nullable SnapshotHead restored,
+        BufferPool pool) {
     /** Names are drawn as everything else. */
     public Setup(
             NodeIdentity identity,
@@ -37,6 +40,6 @@ public record Setup(
             Transport transport,
             LongSupplier random,
             RaftObserver observer) {
-        this(identity, initialMembers, config, journal, transport, random, random, observer, null);
+        this(identity, initialMembers, config, journal, transport, random, random, observer, null, BufferPool.NONE);
     }
 }

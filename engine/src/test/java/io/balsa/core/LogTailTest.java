@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.EntryType;
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.wire.AppendBatch;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.EntryFrame;
@@ -32,7 +33,7 @@ class LogTailTest {
 
     @Test
     void beginsEmptyRightAfterTheRecoveredLog() {
-        LogTail tail = new LogTail(CAPACITY, ENTRIES, 41);
+        LogTail tail = new LogTail(CAPACITY, ENTRIES, 41, BufferPool.NONE);
         assertThat(tail.contains(41)).isFalse();
         assertThat(tail.contains(42)).isFalse();
         assertThat(tail.bytesFrom(42)).isZero();
@@ -48,7 +49,7 @@ class LogTailTest {
         for (long seed = 0; seed < 300; seed++) {
             Random random = new Random(seed);
             long first = random.nextInt(3) * (1L << 33);
-            LogTail tail = new LogTail(CAPACITY, ENTRIES, first);
+            LogTail tail = new LogTail(CAPACITY, ENTRIES, first, BufferPool.NONE);
             TreeMap<Long, Long> model = new TreeMap<>();
             long last = first;
             for (int step = 1; step <= 100; step++) {
@@ -114,7 +115,7 @@ class LogTailTest {
         for (long seed = 0; seed < 60; seed++) {
             Random random = new Random(seed);
             long last = random.nextInt(3) * (1L << 33);
-            LogTail tail = new LogTail(4 * CAPACITY, 1 << 1 + random.nextInt(6), last);
+            LogTail tail = new LogTail(4 * CAPACITY, 1 << 1 + random.nextInt(6), last, BufferPool.NONE);
             TreeMap<Long, Message.Entry> model = new TreeMap<>();
             for (int step = 1; step <= 100; step++) {
                 if (random.nextInt(8) > 0 || model.isEmpty()) {
@@ -174,7 +175,7 @@ class LogTailTest {
 
     @Test
     void refusesToTruncateInsideABatch() {
-        LogTail tail = new LogTail(CAPACITY, ENTRIES, 0);
+        LogTail tail = new LogTail(CAPACITY, ENTRIES, 0, BufferPool.NONE);
         put(tail, Message.Entry.batch(1, 1, 3), false);
         assertThatThrownBy(() -> tail.truncateFrom(2)).isInstanceOf(BrokenInvariantException.class);
     }
@@ -182,7 +183,7 @@ class LogTailTest {
     /** The newest entries stay as long as bytes and slots allow: a small one pushes out no more than it must. */
     @Test
     void pushesOutOnlyWhatItMust() {
-        LogTail tail = new LogTail(CAPACITY, 1 << 6, 0);
+        LogTail tail = new LogTail(CAPACITY, 1 << 6, 0, BufferPool.NONE);
         for (long index = 1; index <= 16; index++) {
             put(tail, index, 1, 8);
         }
@@ -203,8 +204,8 @@ class LogTailTest {
         int refused = 0;
         for (long seed = 0; seed < 100; seed++) {
             Random random = new Random(seed);
-            LogTail batched = new LogTail(CAPACITY, ENTRIES, 0);
-            LogTail single = new LogTail(CAPACITY, ENTRIES, 0);
+            LogTail batched = new LogTail(CAPACITY, ENTRIES, 0, BufferPool.NONE);
+            LogTail single = new LogTail(CAPACITY, ENTRIES, 0, BufferPool.NONE);
             for (long last = 0; last < 100; ) {
                 AppendBatch batch = batchAfter(last, 1 + random.nextInt(ENTRIES + 2));
                 long keepFrom = last + 1 - random.nextInt(3);
@@ -257,7 +258,7 @@ class LogTailTest {
 
     @Test
     void holdsAnEntryAsLongAsItself() {
-        LogTail tail = new LogTail(CAPACITY, ENTRIES, 0);
+        LogTail tail = new LogTail(CAPACITY, ENTRIES, 0, BufferPool.NONE);
         put(tail, 1, 1, 10);
         put(tail, 2, 1, CAPACITY - 56);
         assertThat(tail.contains(1)).isFalse();
@@ -268,7 +269,7 @@ class LogTailTest {
     /** What is not in the journal yet must not be pushed out. */
     @Test
     void refusesToPushOutWhatMustStay() {
-        LogTail tail = new LogTail(CAPACITY, ENTRIES, 0);
+        LogTail tail = new LogTail(CAPACITY, ENTRIES, 0, BufferPool.NONE);
         for (long index = 1; index <= ENTRIES; index++) {
             put(tail, index, 1, 0);
         }

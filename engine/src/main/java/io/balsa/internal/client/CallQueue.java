@@ -305,6 +305,21 @@ final class CallQueue {
         } while (!stack.compareAndSet(request.next, request));
     }
 
+    /**
+     * Leaves the pooled requests to the garbage collector. They do not go to a {@code BufferPool}, because callers' threads fill them. Does
+     * nothing while a caller holds the lock. Loop thread.
+     */
+    void releaseBuffers() {
+        long stamp = lock.tryWriteLock();
+        if (stamp != 0) {
+            pool.set(null);
+            longPool.set(null);
+            otherPool.set(null);
+            pooledBytes.set(0);
+            lock.unlockWrite(stamp);
+        }
+    }
+
     /** So many calls count no more against the limit; negative for calls that count again. */
     void releaseCalls(int calls) {
         endedCalls.addAndGet(calls);

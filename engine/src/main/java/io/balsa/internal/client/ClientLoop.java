@@ -112,6 +112,14 @@ public final class ClientLoop implements Loop {
         }
     }
 
+    /**
+     * Gives up memory that is not in use, and returns what was borrowed from the pool of the {@link PendingCalls}. Between any two turns;
+     * callers may go on meanwhile.
+     */
+    public void releaseBuffers() {
+        sender.releaseBuffers();
+    }
+
     @Override
     public boolean isQuiet() {
         return pendingCalls.isQuiet();
@@ -144,6 +152,7 @@ public final class ClientLoop implements Loop {
         }
         pendingCalls.end(ending, clock.nanoTime());
         ending.step("close the transport", transport::close);
+        ending.step("release the buffers", this::releaseBuffers);
         pendingCalls.interrupts().giveBack();
         ending.done();
     }

@@ -2,7 +2,7 @@ package io.balsa.internal.client;
 
 /** Numbers for the commands of this process, and which of them have no known outcome yet. They rise for as long as the process lives. Loop thread. */
 public final class OpenNumbers {
-    private static final int FIRST_WORDS = 16;
+    private static final int FIRST_WORDS = 2;
 
     /** A bit for each number from the lowest open one on, in a ring. */
     private long[] open = new long[FIRST_WORDS];
@@ -48,6 +48,13 @@ public final class OpenNumbers {
     /** The lowest number without a known outcome, or the next one. */
     public long lowest() {
         return lowest;
+    }
+
+    /** Gives up a ring that has grown, when no number is open. */
+    void shrink() {
+        if (lowest == next && open.length > FIRST_WORDS) {
+            open = new long[FIRST_WORDS];
+        }
     }
 
     private void findLowest() {

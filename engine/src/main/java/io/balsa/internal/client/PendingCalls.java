@@ -8,6 +8,7 @@ import io.balsa.config.LimitsConfig;
 import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.internal.eventloop.Wakeup;
 import io.balsa.internal.platform.BoundedBuffer;
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.wire.ResultBlock;
 import java.util.Arrays;
@@ -29,6 +30,11 @@ public final class PendingCalls {
     /** A sweep visits every request, so with very many it waits longer: it then takes a small share of the loop's time. */
     private static final long SWEEP_NS_PER_REQUEST = 100;
 
+    private static final int FIRST_SLOTS = 2;
+    /** How far {@link #firstGeneration} may rise in all. A leader compares generations by their difference, which must not overflow. */
+    private static final int MAX_GENERATION_RISE = 1 << 30;
+
+    private final BufferPool pool;
     private final CallQueue queue;
     private final CallForms forms;
     private final Completions completions;
@@ -41,8 +47,11 @@ public final class PendingCalls {
     private final UnsafeBuffer result = BoundedBuffer.make();
 
     // A token is a slot in its lower half and the generation of that slot in its upper half.
-    private final IntArrayList freeSlots = new IntArrayList();
-    private final int firstGeneration;
+    private IntArrayList freeSlots = new IntArrayList();
+    /** Of a slot that is added. */
+    private int firstGeneration;
+
+    private int generationRise;
     private @Nullable Request[] slots = new Request[0];
     private int[] generations = new int[0];
 
@@ -62,6 +71,12 @@ public final class PendingCalls {
 
     /** @param chance any number; the tokens of two processes differ when theirs do, so that a reply to an earlier one finds nothing */
     public PendingCalls(LimitsConfig limits, NanoClock clock, int chance, CallEvents events) {
+        this(limits, clock, chance, events, BufferPool.NONE);
+    }
+
+    /** @param pool lends the buffers of the loop that takes these calls; callers' threads never use it */
+    public PendingCalls(LimitsConfig limits, NanoClock clock, int chance, CallEvents events, BufferPool pool) {
+        this.pool = pool;
         this.events = events;
         firstGeneration = chance;
         queue = new CallQueue(limits, clock);
@@ -163,13 +178,46 @@ public final class PendingCalls {
 
     private void addSlots() {
         int before = slots.length;
-        int count = Math.max(16, 2 * before);
+        int count = Math.max(FIRST_SLOTS, 2 * before);
         generations = Arrays.copyOf(generations, count);
         Arrays.fill(generations, before, count, firstGeneration);
         slots = Arrays.copyOf(slots, count);
         for (int slot = count - 1; slot >= before; slot--) {
             freeSlots.pushInt(slot);
         }
+    }
+
+    /** Between turns: gives up memory that is not in use. Callers may go on meanwhile. */
+    public void releaseBuffers() {
+        queue.releaseBuffers();
+        numbers.shrink();
+        BoundedBuffer.unwrap(result);
+        if (requests == 0 && slots.length > FIRST_SLOTS) {
+            removeSlots();
+        }
+    }
+
+    /** A slot that is added again begins above every generation that it had, so no token comes twice. */
+    private void removeSlots() {
+        long rise = 0;
+        for (int slot = FIRST_SLOTS; slot < slots.length; slot++) {
+            rise = Math.max(rise, Integer.toUnsignedLong(generations[slot] - firstGeneration));
+        }
+        if (generationRise + rise > MAX_GENERATION_RISE) {
+            return;
+        }
+        generationRise += (int) rise;
+        firstGeneration += (int) rise;
+        generations = Arrays.copyOf(generations, FIRST_SLOTS);
+        slots = new Request[FIRST_SLOTS];
+        freeSlots = new IntArrayList();
+        for (int slot = FIRST_SLOTS - 1; slot >= 0; slot--) {
+            freeSlots.pushInt(slot);
+        }
+    }
+
+    BufferPool pool() {
+        return pool;
     }
 
     /** Gives a request a new token: replies that name the present one find nothing from now on. */

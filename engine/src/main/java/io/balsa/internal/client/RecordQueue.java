@@ -1,5 +1,6 @@
 package io.balsa.internal.client;
 
+import io.balsa.internal.platform.BufferPool;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -21,24 +22,29 @@ public final class RecordQueue {
     private static final int IN_USE = 1;
 
     private final int maxBytes;
-    private UnsafeBuffer buffer;
-    private int mask;
+    private final int initialBytes;
+    private final BufferPool pool;
+    private final UnsafeBuffer buffer = BufferPool.emptyBuffer();
+    private int mask = -1;
     private long head;
     private long tail;
 
     /**
      * @param maxBytes of all records; rounded up to a power of two, and 1 GiB at most
      */
-    public RecordQueue(int initialBytes, long maxBytes) {
+    public RecordQueue(int initialBytes, long maxBytes, BufferPool pool) {
         this.maxBytes = BitUtil.findNextPositivePowerOfTwo(Math.clamp(maxBytes, 64, MAX_BYTES));
-        int bytes = Math.min(this.maxBytes, BitUtil.findNextPositivePowerOfTwo(Math.max(64, initialBytes)));
-        this.buffer = new UnsafeBuffer(new byte[bytes]);
-        this.mask = bytes - 1;
+        this.initialBytes = Math.min(this.maxBytes, BitUtil.findNextPositivePowerOfTwo(Math.max(64, initialBytes)));
+        this.pool = pool;
     }
 
     /** Room for a record of {@code length} bytes at the tail. @return its position, or {@link #FULL} */
     public long claim(int length) {
         int needed = BitUtil.align(HEADER_LENGTH + length, ALIGNMENT);
+        if (capacity() == 0) {
+            pool.grow(buffer, initialBytes, 0);
+            mask = initialBytes - 1;
+        }
         for (; ; ) {
             int toEnd = capacity() - ((int) tail & mask);
             int padding = toEnd < needed ? toEnd : 0;
@@ -65,7 +71,7 @@ public final class RecordQueue {
         }
     }
 
-    /** Holds the records; replaced when the queue grows, so never keep it across {@link #claim}. */
+    /** Holds the records. They move when the queue grows, so never keep an offset across {@link #claim}. */
     public UnsafeBuffer buffer() {
         return buffer;
     }
@@ -110,6 +116,14 @@ public final class RecordQueue {
         return tail - head;
     }
 
+    /** Returns the buffer to the pool, when the queue is empty. */
+    public void releaseBuffers() {
+        if (isEmpty()) {
+            pool.release(buffer);
+            mask = -1;
+        }
+    }
+
     private void takeBack() {
         while (head < tail && !isInUse(head)) {
             head = after(head);
@@ -128,15 +142,16 @@ public final class RecordQueue {
 
     private void grow() {
         // A record never crosses a multiple of the old capacity, so it stays in one piece at the same position.
-        UnsafeBuffer larger = new UnsafeBuffer(new byte[2 * capacity()]);
+        byte[] larger = pool.takeBytes(2 * capacity());
         int largerMask = 2 * capacity() - 1;
         for (long from = head; from < tail; ) {
             int offset = (int) from & mask;
             int length = (int) Math.min(tail - from, capacity() - offset);
-            larger.putBytes((int) from & largerMask, buffer, offset, length);
+            buffer.getBytes(offset, larger, (int) from & largerMask, length);
             from += length;
         }
-        buffer = larger;
+        pool.release(buffer);
+        buffer.wrap(larger);
         mask = largerMask;
     }
 }

@@ -3,9 +3,12 @@ package io.balsa.internal.client;
 import io.balsa.codec.RequestKind;
 import io.balsa.codec.RequestsEncoder;
 import io.balsa.codec.RequestsEncoder.RequestEncoder;
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.FrameSink;
+import java.util.Objects;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes requests, as many in one frame as fit its usual length. Loop thread. */
 final class RequestFrame {
@@ -15,12 +18,14 @@ final class RequestFrame {
     private static final long NS_PER_MS = 1_000_000;
 
     private final Envelope envelope;
-    private final UnsafeBuffer frame = new UnsafeBuffer(new byte[length(0)]);
+    private final BufferPool pool;
+    private final UnsafeBuffer frame = BufferPool.emptyBuffer();
     private final RequestsEncoder encoder = new RequestsEncoder();
-    private RequestEncoder group = encoder.wrap(frame, Envelope.LENGTH).requestCount(0);
+    private @Nullable RequestEncoder group;
     private int usualLength;
 
-    RequestFrame(Envelope envelope) {
+    RequestFrame(Envelope envelope, BufferPool pool) {
+        this.pool = pool;
         this.envelope = envelope;
     }
 
@@ -30,6 +35,7 @@ final class RequestFrame {
     }
 
     void begin(int nodeId, int maxLength) {
+        pool.grow(frame, length(0), 0);
         usualLength = Math.min(Envelope.USUAL_FRAME_LENGTH, maxLength);
         envelope.write(frame, nodeId, RequestsEncoder.TEMPLATE_ID, RequestsEncoder.BLOCK_LENGTH);
         group = encoder.wrap(frame, Envelope.LENGTH).requestCount(RequestEncoder.countMaxValue());
@@ -43,13 +49,8 @@ final class RequestFrame {
 
     void add(Request request, long session, long sequence, long nowNs) {
         int needed = encoder.limit() + REQUEST_OVERHEAD + request.length();
-        if (needed > frame.capacity()) {
-            // Most senders never send a frame that is longer than usual.
-            byte[] longer = new byte[Math.max(needed, Envelope.USUAL_FRAME_LENGTH)];
-            frame.getBytes(0, longer, 0, encoder.limit());
-            frame.wrap(longer);
-        }
-        group.next()
+        pool.grow(frame, needed, encoder.limit());
+        group().next()
                 .correlationId(request.token())
                 .session(session)
                 .sequence(sequence)
@@ -60,13 +61,22 @@ final class RequestFrame {
 
     /** @return false when the sink has no room */
     boolean send(FrameSink sink) {
-        group.resetCountToIndex();
+        group().resetCountToIndex();
         return sink.send(frame, 0, encoder.limit());
+    }
+
+    /** Between frames: returns the buffer to the pool. */
+    void releaseBuffers() {
+        pool.release(frame);
+    }
+
+    private RequestEncoder group() {
+        return Objects.requireNonNull(group);
     }
 
     void sendProbe(FrameSink sink, int nodeId, long correlationId, long process) {
         begin(nodeId, sink.maxFrameLength());
-        group.next()
+        group().next()
                 .correlationId(correlationId)
                 .session(process)
                 .sequence(0)

@@ -45,7 +45,7 @@ public final class Sender {
     private final int ownBatchLimit;
 
     /** Tokens of what waits to be sent, from {@link #head} on. One whose request has ended finds nothing, and is skipped. */
-    private final LongArrayList unsent = new LongArrayList();
+    private LongArrayList unsent = new LongArrayList();
 
     private int head;
 
@@ -88,7 +88,7 @@ public final class Sender {
     public Sender(PendingCalls calls, OwnSession session, Envelope envelope, long process, LimitsConfig limits) {
         this.calls = calls;
         this.session = session;
-        this.frame = new RequestFrame(envelope);
+        this.frame = new RequestFrame(envelope, calls.pool());
         this.process = process;
         this.ownBatchLimit = PendingCalls.batchLimit(limits);
         this.batchLimit = ownBatchLimit;
@@ -541,6 +541,16 @@ public final class Sender {
             }
         });
         return true;
+    }
+
+    /** Between turns: gives up memory that is not in use, also that of the pending calls. */
+    public void releaseBuffers() {
+        calls.releaseBuffers();
+        frame.releaseBuffers();
+        results.clear();
+        if (unsent.isEmpty() && unsent.capacity() > LongArrayList.INITIAL_CAPACITY) {
+            unsent = new LongArrayList();
+        }
     }
 
     /** Replies that answered nothing in flight. */

@@ -19,12 +19,22 @@ public final class BoundedBuffer extends UnsafeBuffer {
     /** How far behind the end there are zeros, at least. */
     private static final int ZEROS = 64 * 1024;
 
-    private byte[] bytes = new byte[ZEROS];
+    private static final byte[] NO_BYTES = new byte[0];
+
+    private byte[] bytes = NO_BYTES;
     private int used;
 
     /** A buffer to wrap around what embedders may read: Agrona's own, unless its checks are off. */
     public static UnsafeBuffer make() {
         return SHOULD_BOUNDS_CHECK ? new UnsafeBuffer(0, 0) : new BoundedBuffer();
+    }
+
+    /** Makes a buffer from {@link #make} let go of what it wraps, and of its copy. */
+    public static void unwrap(UnsafeBuffer buffer) {
+        buffer.wrap(NO_BYTES);
+        if (buffer instanceof BoundedBuffer bounded) {
+            bounded.bytes = NO_BYTES;
+        }
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.balsa.config.RaftConfig;
 import io.balsa.core.Raft;
 import io.balsa.internal.eventloop.LoopClock;
 import io.balsa.internal.peer.Links;
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.node.LoopCounters;
 import io.balsa.spi.Transport;
 
@@ -19,7 +20,8 @@ public record LoopContext(
         LimitsConfig limits,
         RaftConfig raftConfig,
         LoopClock clock,
-        LoopCounters counters) {
+        LoopCounters counters,
+        BufferPool pool) {
     /** The leader as known here, or 0. */
     public int leaderId() {
         return raft.leaderId();

@@ -64,7 +64,7 @@ public final class Queries {
         this.share = new TimeBudget(context.clock(), context.raftConfig().electionTimeoutNs());
         this.shareAtOnce = new TimeBudget(context.clock(), context.raftConfig().electionTimeoutNs());
         LimitsConfig.Backlogs backlogs = context.limits().backlogs();
-        this.reads = new RecordQueue(1024, backlogs.maxPendingReadBytes());
+        this.reads = new RecordQueue(1024, backlogs.maxPendingReadBytes(), context.pool());
         this.questions = new ReadQuestions(backlogs.maxReadRounds());
     }
 
@@ -215,6 +215,13 @@ public final class Queries {
             questions.removeOldest();
         }
         return served;
+    }
+
+    /** Between turns: gives up memory that is not in use. */
+    public void releaseBuffers() {
+        reads.releaseBuffers();
+        questions.shrink();
+        result.releaseBuffers();
     }
 
     /** The node ends: whoever still waits elsewhere is told. */

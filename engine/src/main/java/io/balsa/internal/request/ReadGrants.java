@@ -16,24 +16,18 @@ public final class ReadGrants {
 
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(128);
     private final ReadIndexReplyEncoder reply = new ReadIndexReplyEncoder();
-    private final int mask;
-    private final int[] members;
-    private final long[] questions;
-    private final long[] rounds;
-    private final long[] readIndices;
     private final LoopContext context;
+    private int mask = -1;
+    private long[] members = Rings.EMPTY;
+    private long[] questions = Rings.EMPTY;
+    private long[] rounds = Rings.EMPTY;
+    private long[] readIndices = Rings.EMPTY;
     private long oldest;
     private long next;
     private long term;
 
     public ReadGrants(LoopContext context) {
         this.context = context;
-        int capacity = context.limits().backlogs().maxReadRounds();
-        mask = capacity - 1;
-        members = new int[capacity];
-        questions = new long[capacity];
-        rounds = new long[capacity];
-        readIndices = new long[capacity];
     }
 
     /** A member asks. When too many do, the question is dropped, and asked again. */
@@ -46,7 +40,10 @@ public final class ReadGrants {
         long round = context.openRead();
         if (round < 0) {
             answer(member, question, NOT_LEADER);
-        } else if (next - oldest <= mask) {
+        } else if (next - oldest < context.limits().backlogs().maxReadRounds()) {
+            if (next - oldest > mask) {
+                resize(Math.max(1, 2 * (mask + 1)));
+            }
             int slot = (int) next++ & mask;
             members[slot] = member;
             questions[slot] = question;
@@ -84,6 +81,21 @@ public final class ReadGrants {
         return granted;
     }
 
+    /** Gives up the arrays, when no question waits. */
+    public void releaseBuffers() {
+        if (oldest == next) {
+            resize(0);
+        }
+    }
+
+    private void resize(int slots) {
+        members = Rings.resized(members, slots, oldest, next);
+        questions = Rings.resized(questions, slots, oldest, next);
+        rounds = Rings.resized(rounds, slots, oldest, next);
+        readIndices = Rings.resized(readIndices, slots, oldest, next);
+        mask = slots - 1;
+    }
+
     /** A round of one leadership says nothing of the reads of another. */
     private void forgetOtherTerms() {
         boolean isSame = context.isLeader() && context.raft().term() == term;
@@ -96,11 +108,11 @@ public final class ReadGrants {
         }
     }
 
-    private void answer(int member, long question, long readIndex) {
+    private void answer(long member, long question, long readIndex) {
         if (member == NOBODY) {
             return;
         }
-        Link link = context.links().to(member);
+        Link link = context.links().to((int) member);
         link.envelope(frame, ReadIndexReplyEncoder.TEMPLATE_ID, ReadIndexReplyEncoder.BLOCK_LENGTH);
         reply.wrap(frame, Envelope.LENGTH).correlationId(question).readIndex(readIndex);
         link.send(frame, 0, reply.limit());

@@ -7,21 +7,18 @@ package io.balsa.internal.request;
 final class ReadQuestions {
     private static final long NO_ANSWER = -1;
 
-    private final int mask;
-    private final long[] positions;
-    private final long[] numbers;
-    private final long[] readIndices;
-    private final long[] askedAtNs;
+    private final int capacity;
+    private int mask = -1;
+    private long[] positions = Rings.EMPTY;
+    private long[] numbers = Rings.EMPTY;
+    private long[] readIndices = Rings.EMPTY;
+    private long[] askedAtNs = Rings.EMPTY;
     private long oldest;
     private long next;
 
     /** @param capacity a power of two */
     ReadQuestions(int capacity) {
-        mask = capacity - 1;
-        positions = new long[capacity];
-        numbers = new long[capacity];
-        readIndices = new long[capacity];
-        askedAtNs = new long[capacity];
+        this.capacity = capacity;
     }
 
     boolean isEmpty() {
@@ -29,11 +26,14 @@ final class ReadQuestions {
     }
 
     boolean isFull() {
-        return next - oldest > mask;
+        return next - oldest >= capacity;
     }
 
     /** A question for the reads before {@code position}. */
     void add(long position, long number, long nowNs) {
+        if (next - oldest > mask && mask + 1 < capacity) {
+            resize(Math.max(1, 2 * (mask + 1)));
+        }
         int slot = (int) next & mask;
         positions[slot] = position;
         numbers[slot] = number;
@@ -87,6 +87,21 @@ final class ReadQuestions {
 
     void removeOldest() {
         oldest++;
+    }
+
+    /** Gives up the arrays, when no question is under way. */
+    void shrink() {
+        if (isEmpty()) {
+            resize(0);
+        }
+    }
+
+    private void resize(int slots) {
+        positions = Rings.resized(positions, slots, oldest, next);
+        numbers = Rings.resized(numbers, slots, oldest, next);
+        readIndices = Rings.resized(readIndices, slots, oldest, next);
+        askedAtNs = Rings.resized(askedAtNs, slots, oldest, next);
+        mask = slots - 1;
     }
 
     void clear() {

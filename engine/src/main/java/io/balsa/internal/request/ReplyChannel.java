@@ -23,7 +23,7 @@ final class ReplyChannel {
         this.envelope = context.raft().envelope();
         this.memberId = kind == Requester.MEMBER ? (int) source : 0;
         this.clientLink = source;
-        this.waiting = new RecordQueue(64, maxBytes);
+        this.waiting = new RecordQueue(64, maxBytes, context.pool());
         // So that a frame that the transport has no room for has room in the queue.
         this.usualFrameLength = Math.min(Envelope.USUAL_FRAME_LENGTH, Math.min(maxFrameLength(), maxBytes / 2));
     }
@@ -40,6 +40,10 @@ final class ReplyChannel {
     /** Writes the envelope at the beginning of a frame for this receiver. */
     void envelope(MutableDirectBuffer frame, int templateId, int blockLength) {
         envelope.write(frame, memberId, templateId, blockLength);
+    }
+
+    void releaseBuffers() {
+        waiting.releaseBuffers();
     }
 
     boolean isEmpty() {

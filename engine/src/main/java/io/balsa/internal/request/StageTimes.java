@@ -6,12 +6,12 @@ import io.balsa.core.Replication;
 import io.balsa.metrics.Stage;
 import io.balsa.metrics.Timing;
 import java.util.Arrays;
-import java.util.stream.Stream;
 import org.agrona.concurrent.NanoClock;
 
 /**
  * Times some commands on their way through a leader: at most one a millisecond, the first that a turn appends. To time each would cost
- * more than to replicate it. Entries reach each stage in the order of their indices, so a stage needs one comparison a turn. Loop thread.
+ * more than to replicate it. Entries reach each stage in the order of their indices, so a stage needs one comparison a turn. An
+ * elastic loop times nothing, because the histograms are far larger than all the rest of an idle loop. Loop thread.
  */
 public final class StageTimes {
     private static final Stage[] STAGES = Stage.values();
@@ -22,11 +22,11 @@ public final class StageTimes {
     private final Raft raft;
     private final Replication replication;
     private final NanoClock clock;
-    private final Timing[] timings =
-            Stream.generate(Timing::new).limit(STAGES.length).toArray(Timing[]::new);
-    private final Timing syncs = new Timing();
-    private final long[] indexes = new long[MOST];
-    private final long[] calledNs = new long[MOST];
+    /** One for each stage, and the last for syncs; none where nothing is timed. */
+    private final Timing[] timings;
+
+    private final long[] indexes;
+    private final long[] calledNs;
     /** How many of the commands have reached each stage. */
     private final long[] passed = new long[STAGES.length];
 
@@ -34,9 +34,16 @@ public final class StageTimes {
     private long term;
     private long takenNs;
     private long lastNs;
-    private boolean isWanted = true;
+    private boolean isWanted;
 
-    public StageTimes(Raft raft, NanoClock clock) {
+    public StageTimes(Raft raft, NanoClock clock, boolean isOn) {
+        timings = new Timing[isOn ? STAGES.length + 1 : 0];
+        for (int i = 0; i < timings.length; i++) {
+            timings[i] = new Timing();
+        }
+        indexes = new long[isOn ? MOST : 0];
+        calledNs = new long[indexes.length];
+        isWanted = isOn;
         this.raft = raft;
         this.replication = raft.members().replication();
         this.clock = clock;
@@ -44,12 +51,16 @@ public final class StageTimes {
 
     /** From the caller's call until its command reached a stage. Any thread. */
     public Timing of(Stage stage) {
-        return timings[stage.ordinal()];
+        return timing(stage.ordinal());
     }
 
     /** How long the journal's syncs take. Any thread. */
     public Timing syncs() {
-        return syncs;
+        return timing(STAGES.length);
+    }
+
+    private Timing timing(int number) {
+        return timings.length == 0 ? new Timing() : timings[number];
     }
 
     /** Whether the command that is appended next is to be timed. */
@@ -85,6 +96,9 @@ public final class StageTimes {
 
     /** After the leader sent what it had to. */
     public void afterReplicating(long turnNs) {
+        if (timings.length == 0) {
+            return;
+        }
         if (isWaiting() && (raft.role() != RoleName.LEADER || raft.term() != term)) {
             // What becomes of entries of an earlier leadership is not known by index alone.
             Arrays.fill(passed, begun);

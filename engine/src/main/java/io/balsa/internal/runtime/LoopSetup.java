@@ -5,6 +5,7 @@ import io.balsa.api.RaftListener;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
 import io.balsa.internal.eventloop.Clocks;
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.spi.Journal;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param initialMembers in force while the journal holds no configuration
  * @param listener       called on the loop thread: it must hand over and return
  * @param snapshots      null for a node that keeps none: its log is kept whole
+ * @param pool           lends the buffers of an elastic loop; {@link BufferPool#NONE} for a loop that allocates its own
  */
 public record LoopSetup(
         NodeIdentity identity,
@@ -31,7 +33,34 @@ public record LoopSetup(
         Service service,
         RaftListener listener,
         Clocks clocks,
-        @Nullable SnapshotSetup snapshots) {
+        @Nullable SnapshotSetup snapshots,
+        BufferPool pool) {
+    /** Of a loop that allocates its own buffers. */
+    public LoopSetup(
+            NodeIdentity identity,
+            Membership initialMembers,
+            RaftConfig raft,
+            LimitsConfig limits,
+            Journal journal,
+            Transport transport,
+            Service service,
+            RaftListener listener,
+            Clocks clocks,
+            @Nullable SnapshotSetup snapshots) {
+        this(
+                identity,
+                initialMembers,
+                raft,
+                limits,
+                journal,
+                transport,
+                service,
+                listener,
+                clocks,
+                snapshots,
+                BufferPool.NONE);
+    }
+
     /** Of a node that keeps no snapshots. */
     public LoopSetup(
             NodeIdentity identity,
@@ -44,6 +73,25 @@ public record LoopSetup(
             RaftListener listener,
             Clocks clocks) {
         this(identity, initialMembers, raft, limits, journal, transport, service, listener, clocks, null);
+    }
+
+    /**
+     * The same for an elastic loop. It starts without buffers, borrows them as its load needs them, up to the configured limits, and returns
+     * them in {@link NodeLoop#releaseBuffers}. It does not time the stages of commands.
+     */
+    public LoopSetup withPool(BufferPool lender) {
+        return new LoopSetup(
+                identity,
+                initialMembers,
+                raft,
+                limits,
+                journal,
+                transport,
+                service,
+                listener,
+                clocks,
+                snapshots,
+                lender);
     }
 
     /** The snapshot that the state machine reflects at the start; null for none. */

@@ -22,6 +22,7 @@ import io.balsa.internal.peer.CatchUp;
 import io.balsa.internal.peer.FailureDetector;
 import io.balsa.internal.peer.Introductions;
 import io.balsa.internal.peer.Links;
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.Answers;
 import io.balsa.internal.request.CallIntake;
 import io.balsa.internal.request.Clients;
@@ -72,6 +73,8 @@ public final class NodeLoop implements Loop, JournalEvents {
     private final PendingEntries pending = new PendingEntries();
     private final PendingCalls pendingCalls;
     private final OwnSession session;
+    private final Sender sender;
+    private final GuardedStateMachine machine;
     final Clients clients;
     private final Answers answers;
     private final Proposals proposals;
@@ -119,20 +122,20 @@ public final class NodeLoop implements Loop, JournalEvents {
         NameSource names = new NameSource(process);
         raft = newRaft(setup, events, names);
         clock = new LoopClock(setup.clocks().monotonic(), setup.clocks().wall());
-        context = new LoopContext(raft, transport, new Links(raft, transport), limits, setup.raft(), clock, counters);
+        context = newContext(setup);
         admission = new Admission(raft.envelope(), counters, events);
-        pendingCalls = newPendingCalls(setup.clocks());
+        pendingCalls = newPendingCalls(setup.clocks(), setup.pool());
         session = new OwnSession(pendingCalls);
-        Sender sender = new Sender(pendingCalls, session, raft.envelope(), process, limits);
+        sender = new Sender(pendingCalls, session, raft.envelope(), process, limits);
         resignation = new Resignation(context);
         departure = new Departure(context, events, pendingCalls);
         clients = new Clients(context);
         answers = new Answers(context, sender, clients);
-        stages = new StageTimes(raft, setup.clocks().monotonic());
+        stages = new StageTimes(raft, setup.clocks().monotonic(), setup.pool() == BufferPool.NONE);
         clocks = new ClockMonitor(context, setup.listener());
         cluster = new ClusterRequests(context, answers, admission.versions(), clocks);
-        var machine = new GuardedStateMachine(service, limits.maxResultLength(), counters, pendingCalls.interrupts());
-        queries = new Queries(context, machine, new ResultBuffer(limits.maxResultLength()), answers);
+        machine = newMachine(setup);
+        queries = new Queries(context, machine, new ResultBuffer(limits.maxResultLength(), setup.pool()), answers);
         grants = new ReadGrants(context);
         probes = new ProbeAnswers(context, queries, answers);
         proposals = new Proposals(
@@ -158,12 +161,23 @@ public final class NodeLoop implements Loop, JournalEvents {
                 setup.clocks().random(),
                 names,
                 events,
-                setup.restored()));
+                setup.restored(),
+                setup.pool()));
     }
 
-    private PendingCalls newPendingCalls(Clocks sources) {
+    private LoopContext newContext(LoopSetup setup) {
+        return new LoopContext(
+                raft, transport, new Links(raft, transport), limits, setup.raft(), clock, counters, setup.pool());
+    }
+
+    private GuardedStateMachine newMachine(LoopSetup setup) {
+        return new GuardedStateMachine(
+                service, limits.maxResultLength(), counters, pendingCalls.interrupts(), setup.pool());
+    }
+
+    private PendingCalls newPendingCalls(Clocks sources, BufferPool pool) {
         return new PendingCalls(
-                limits, sources.monotonic(), (int) sources.random().getAsLong(), counters.ofCalls());
+                limits, sources.monotonic(), (int) sources.random().getAsLong(), counters.ofCalls(), pool);
     }
 
     /** Leads the core's events and the received frames to their handlers. */
@@ -328,6 +342,18 @@ public final class NodeLoop implements Loop, JournalEvents {
         counters.add(Counter.BLOCKED_NS, ns);
     }
 
+    /**
+     * Gives up memory that is not in use, and returns what was borrowed from the pool. Applied entries leave the tail, and are read from the
+     * journal if a peer needs them. Between any two turns; callers may go on meanwhile.
+     */
+    public void releaseBuffers() {
+        raft.releaseBuffers(applier.appliedIndex());
+        sender.releaseBuffers();
+        machine.releaseBuffers();
+        queries.releaseBuffers();
+        grants.releaseBuffers();
+    }
+
     /** The next turn takes a snapshot, if this node keeps any. Any thread. */
     public void wantSnapshot() {
         if (snapshots != null) {
@@ -422,6 +448,8 @@ public final class NodeLoop implements Loop, JournalEvents {
             ending.step("close the journal", journal::close);
             ending.step("close the transport", transport::close);
             ending.step("tell the last status", statusBoard::publish);
+            ending.step("release the buffers", this::releaseBuffers);
+            ending.step("release the log's tail", raft::close);
             ending.done();
         } finally {
             pendingCalls.interrupts().giveBack();

@@ -26,6 +26,8 @@ public final class SnapshotFetch {
     /** The wait for a chunk grows to so many times its first length. */
     private static final int MAX_WAIT_FACTOR = 16;
 
+    private static final byte[] NO_PIECE = new byte[0];
+
     private enum State {
         /** Nothing is fetched. */
         IDLE,
@@ -39,7 +41,7 @@ public final class SnapshotFetch {
 
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(128);
     private final SnapshotRequestEncoder request = new SnapshotRequestEncoder();
-    private final byte[] piece = new byte[SnapshotSource.PIECE_BYTES];
+
     private final SnapshotStore store;
     private final Service service;
     private final BackgroundTasks tasks;
@@ -49,6 +51,9 @@ public final class SnapshotFetch {
     private final long patienceNs;
     private State state = State.IDLE;
     private @Nullable Fetched fetched;
+    /** Empty while nothing is fetched. */
+    private byte[] piece = NO_PIECE;
+
     private int filled;
     private boolean hasAsked;
     private boolean hasAskedAgain;
@@ -138,6 +143,7 @@ public final class SnapshotFetch {
                 () -> new Fetched(head, length, leader, store.receive(head, length)),
                 begun -> {
                     fetched = begun;
+                    piece = new byte[SnapshotSource.PIECE_BYTES];
                     goOn(begun);
                 },
                 this::failed);
@@ -182,9 +188,10 @@ public final class SnapshotFetch {
     private void keep(Fetched present) {
         state = State.BUSY;
         int count = filled;
+        byte[] bytes = piece;
         tasks.submit(
                 () -> {
-                    present.file().write(piece, 0, count);
+                    present.file().write(bytes, 0, count);
                     return present;
                 },
                 this::goOn,
@@ -323,6 +330,7 @@ public final class SnapshotFetch {
         Fetched present = fetched;
         fetched = null;
         filled = 0;
+        piece = NO_PIECE;
         state = State.IDLE;
         if (present != null) {
             Warnings.closeOrWarn(LOG, tasks, present.file());

@@ -1,6 +1,7 @@
 package io.balsa.internal.statemachine;
 
 import io.balsa.internal.statemachine.RetainedResults.Block;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Blocks of results that sessions have released, by sizes that are powers of two, so that applying commands allocates nothing. Loop thread. */
@@ -39,6 +40,11 @@ final class BlockPool {
             free[bits] = block;
             bytes += OVERHEAD + block.bytes.capacity();
         }
+    }
+
+    void clear() {
+        Arrays.fill(free, null);
+        bytes = 0;
     }
 
     private static int bitsFor(int length) {

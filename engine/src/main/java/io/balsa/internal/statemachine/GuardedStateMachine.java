@@ -4,6 +4,7 @@ import io.balsa.api.Command;
 import io.balsa.api.Reason;
 import io.balsa.internal.eventloop.TimeBudget;
 import io.balsa.internal.platform.BoundedBuffer;
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.ProcessErrors;
 import io.balsa.internal.wire.ResultBlock;
@@ -44,9 +45,10 @@ public final class GuardedStateMachine {
 
     private boolean isRepeated;
 
-    public GuardedStateMachine(Service service, int maxResultLength, LoopCounters counters, Interrupts interrupts) {
+    public GuardedStateMachine(
+            Service service, int maxResultLength, LoopCounters counters, Interrupts interrupts, BufferPool pool) {
         this.service = service;
-        this.results = new ResultBuffer(maxResultLength);
+        this.results = new ResultBuffer(maxResultLength, pool);
         this.counters = counters;
         this.interrupts = interrupts;
     }
@@ -177,6 +179,15 @@ public final class GuardedStateMachine {
         } finally {
             interrupts.putAside();
         }
+    }
+
+    /** Between turns: gives up memory that is not in use. */
+    public void releaseBuffers() {
+        results.releaseBuffers();
+        BoundedBuffer.unwrap(payload);
+        block.clear();
+        retained.clear();
+        service.releaseBuffers();
     }
 
     /** The state that entries and queries run on. */

@@ -1,9 +1,9 @@
 package io.balsa.internal.statemachine;
 
 import io.balsa.api.ResultWriter;
+import io.balsa.internal.platform.BufferPool;
 import java.nio.ByteOrder;
 import java.util.Objects;
-import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -15,7 +15,8 @@ public final class ResultBuffer implements ResultWriter {
     private static final int MOST = Integer.MAX_VALUE - 8;
 
     private final int maxLength;
-    private final UnsafeBuffer bytes;
+    private final BufferPool pool;
+    private final UnsafeBuffer bytes = BufferPool.emptyBuffer();
     private int limit;
     /** Of the result that is being written. */
     private int start;
@@ -23,9 +24,13 @@ public final class ResultBuffer implements ResultWriter {
     private int end;
 
     public ResultBuffer(int maxLength) {
+        this(maxLength, BufferPool.NONE);
+    }
+
+    public ResultBuffer(int maxLength, BufferPool pool) {
         this.maxLength = maxLength;
         this.limit = maxLength;
-        this.bytes = new UnsafeBuffer(new byte[Math.min(INITIAL_LENGTH, maxLength)]);
+        this.pool = pool;
     }
 
     /** Begins the next result. */
@@ -34,6 +39,12 @@ public final class ResultBuffer implements ResultWriter {
         end = 0;
         limit = maxLength;
         return this;
+    }
+
+    /** Forgets the results, and returns their memory to the pool. */
+    public void releaseBuffers() {
+        reset();
+        pool.release(bytes);
     }
 
     /** Begins one more result, behind room for its length. */
@@ -113,10 +124,7 @@ public final class ResultBuffer implements ResultWriter {
     }
 
     private void grow(int needed) {
-        // The next power of two may be beyond what an int holds.
-        byte[] larger = new byte[Math.max(needed, BitUtil.findNextPositivePowerOfTwo(needed))];
-        bytes.getBytes(0, larger, 0, end);
-        bytes.wrap(larger);
+        pool.grow(bytes, Math.max(needed, INITIAL_LENGTH), end);
     }
 
     /** A result is longer than the limit. */

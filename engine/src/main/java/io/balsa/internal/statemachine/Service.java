@@ -253,6 +253,11 @@ public final class Service implements Effects {
         return begunWith;
     }
 
+    /** Gives up the blocks that are kept for future results. */
+    void releaseBuffers() {
+        sessions.releaseBuffers();
+    }
+
     /** How many sessions are open. */
     public int sessions() {
         return sessions.size();

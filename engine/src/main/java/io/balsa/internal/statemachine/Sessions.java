@@ -103,6 +103,14 @@ final class Sessions {
         return byId.size() < before;
     }
 
+    /** Gives up the blocks that are kept for future results, and the spare slots of the session that was used last. */
+    void releaseBuffers() {
+        pool.clear();
+        if (recent != null) {
+            recent.results.trim();
+        }
+    }
+
     /** No session ends before this time. */
     private long nextEndMs() {
         Session first = byEnd.peek();

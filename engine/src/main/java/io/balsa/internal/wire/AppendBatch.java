@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The entries of one received append. Nothing of it is believed before {@link #isSound} has looked at every byte. */
 public final class AppendBatch {
-    private static final int USUAL_ENTRIES = 128;
+    private static final int FIRST_ENTRIES = 2;
 
     private final EntryFrame frame = new EntryFrame();
     private final Checksum checksum = new Checksum();
@@ -22,9 +22,9 @@ public final class AppendBatch {
     private int end;
     private int count;
     /** Where each entry begins, from the first one's beginning. */
-    private int[] starts = new int[USUAL_ENTRIES];
+    private int[] starts = new int[FIRST_ENTRIES];
 
-    private long[] lastIndexes = new long[USUAL_ENTRIES];
+    private long[] lastIndexes = new long[FIRST_ENTRIES];
 
     private boolean hasBatches;
     private long lastTerm;
@@ -102,6 +102,15 @@ public final class AppendBatch {
         lastTerm = frame.term();
         if (TimeStamps.isPlausible(frame.clusterTimeMs())) {
             latestTimeMs = Math.max(latestTimeMs, frame.clusterTimeMs());
+        }
+    }
+
+    /** Between appends: gives up arrays that have grown. */
+    public void shrink() {
+        if (starts.length > FIRST_ENTRIES) {
+            starts = new int[FIRST_ENTRIES];
+            lastIndexes = new long[FIRST_ENTRIES];
+            count = 0;
         }
     }
 

@@ -13,7 +13,9 @@ public final class ResultBlock {
     /** Bytes before each of several results. */
     public static final int PREFIX_LENGTH = Integer.BYTES;
 
-    private DirectBuffer buffer = new UnsafeBuffer(0, 0);
+    private static final DirectBuffer NOTHING = new UnsafeBuffer(0, 0);
+
+    private DirectBuffer buffer = NOTHING;
     private int offset;
     private int length;
     private int count;
@@ -39,6 +41,11 @@ public final class ResultBlock {
         return count == 1
                 ? single(results, offset + PREFIX_LENGTH, length - PREFIX_LENGTH)
                 : set(results, offset, length, count);
+    }
+
+    /** Lets go of the buffer, so that the garbage collector can have it. */
+    public void clear() {
+        set(NOTHING, 0, 0, 0);
     }
 
     private ResultBlock set(DirectBuffer results, int offset, int length, int count) {

@@ -2,6 +2,7 @@ package io.balsa.internal.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.internal.platform.BufferPool;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
@@ -15,7 +16,7 @@ class RecordQueueTest {
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void recordsKeepTheirBytesAndPositionsWhateverIsReleasedFirst(long seed) {
         Random random = new Random(seed);
-        RecordQueue queue = new RecordQueue(64, 4096);
+        RecordQueue queue = new RecordQueue(64, 4096, BufferPool.NONE);
         Map<Long, byte[]> expected = new TreeMap<>();
         for (int step = 0; step < 20_000; step++) {
             if (random.nextInt(5) < 3) {
@@ -53,7 +54,7 @@ class RecordQueueTest {
 
     @Test
     void theLimitIsKept() {
-        RecordQueue queue = new RecordQueue(64, 1024);
+        RecordQueue queue = new RecordQueue(64, 1024, BufferPool.NONE);
         int claimed = 0;
         while (queue.claim(24) != RecordQueue.FULL) {
             claimed++;
@@ -64,12 +65,12 @@ class RecordQueueTest {
 
     @Test
     void aRecordLongerThanTheLimitNeverFits() {
-        assertThat(new RecordQueue(64, 1024).claim(2000)).isEqualTo(RecordQueue.FULL);
+        assertThat(new RecordQueue(64, 1024, BufferPool.NONE).claim(2000)).isEqualTo(RecordQueue.FULL);
     }
 
     @Test
     void anEmptyQueueTakesTheLongestRecordWhereverItStands() {
-        RecordQueue queue = new RecordQueue(1024, 1024);
+        RecordQueue queue = new RecordQueue(1024, 1024, BufferPool.NONE);
         for (int i = 0; i < 100; i++) {
             long small = queue.claim(8);
             queue.release(small);

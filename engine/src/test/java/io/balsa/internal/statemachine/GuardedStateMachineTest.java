@@ -7,6 +7,7 @@ import io.balsa.api.Command;
 import io.balsa.api.Reason;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.node.LoopCounters;
 import java.io.IOError;
@@ -29,7 +30,7 @@ class GuardedStateMachineTest {
             }
         };
         GuardedStateMachine guarded =
-                new GuardedStateMachine(Service.of(service), 64, new LoopCounters(), new Interrupts());
+                new GuardedStateMachine(Service.of(service), 64, new LoopCounters(), new Interrupts(), BufferPool.NONE);
         return guarded.query(new UnsafeBuffer(new byte[0]), 0, 0, new ResultBuffer(64));
     }
 

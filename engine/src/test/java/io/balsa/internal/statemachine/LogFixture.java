@@ -10,6 +10,7 @@ import io.balsa.codec.SessionEntryEncoder;
 import io.balsa.internal.client.LengthPrefixed;
 import io.balsa.internal.eventloop.LoopClock;
 import io.balsa.internal.eventloop.TimeBudget;
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.wire.ResultBlock;
 import io.balsa.internal.wire.SettledCommand;
@@ -43,7 +44,8 @@ final class LogFixture {
 
     LogFixture(Service service) {
         this.service = service;
-        this.machine = new GuardedStateMachine(service, MAX_RESULT_LENGTH, new LoopCounters(), new Interrupts());
+        this.machine = new GuardedStateMachine(
+                service, MAX_RESULT_LENGTH, new LoopCounters(), new Interrupts(), BufferPool.NONE);
     }
 
     EntryFrame entry(EntryType type, long session, long sequence, DirectBuffer payload) {
