@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the snapshots of one node. A snapshot appears atomically, and from then on survives a machine crash. The two newest are kept, so
@@ -61,6 +62,31 @@ public interface SnapshotStore extends Closeable {
      * @param length total length in bytes
      */
     Receiving receive(SnapshotHead head, long length) throws IOException;
+
+    /**
+     * Opens the stores of a host's groups that have any files, and returns their ids, ascending. Called once, before {@link #ofGroup}.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default int[] openGroups() throws IOException {
+        return new int[0];
+    }
+
+    /**
+     * The store of one group of a host; null if this store keeps none for groups. Does not block. Closing this store closes it too.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default @Nullable SnapshotStore ofGroup(int groupId) {
+        return null;
+    }
+
+    /**
+     * Closes the store of a group and deletes all its files. Idempotent.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default void deleteGroup(int groupId) throws IOException {}
 
     /** Aborts operations in progress and rejects new ones. The journal that owns this store calls it when it closes. */
     @Override

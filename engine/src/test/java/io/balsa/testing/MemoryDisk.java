@@ -55,6 +55,12 @@ public final class MemoryDisk {
         stream.forEach(at -> apply(at.write()));
     }
 
+    /** As {@link #crash}, but the writes up to that position have reached the disk without a sync. */
+    public void crashAt(long survived) {
+        madeDurable(survived);
+        crash();
+    }
+
     /** Frames held, in order of index. */
     public List<byte[]> entries() {
         return log.entries();

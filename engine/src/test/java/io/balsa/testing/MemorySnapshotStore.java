@@ -28,6 +28,8 @@ public final class MemorySnapshotStore implements SnapshotStore {
     /** What opening a snapshot throws, by its id. */
     private final Map<Long, IOException> failures = new ConcurrentHashMap<>();
 
+    private final Map<Integer, MemorySnapshotStore> groups = new ConcurrentHashMap<>();
+
     private record Stored(SnapshotHead head, byte[] bytes) {
         boolean isIntact() {
             int length = bytes.length - Integer.BYTES;
@@ -39,6 +41,21 @@ public final class MemorySnapshotStore implements SnapshotStore {
         CRC32C crc = new CRC32C();
         crc.update(bytes, 0, length);
         return (int) crc.getValue();
+    }
+
+    @Override
+    public int[] openGroups() {
+        return groups.keySet().stream().mapToInt(Integer::intValue).sorted().toArray();
+    }
+
+    @Override
+    public MemorySnapshotStore ofGroup(int groupId) {
+        return groups.computeIfAbsent(groupId, id -> new MemorySnapshotStore());
+    }
+
+    @Override
+    public void deleteGroup(int groupId) {
+        groups.remove(groupId);
     }
 
     /** Changes a snapshot, so that reading it fails. */

@@ -14,6 +14,11 @@ import io.balsa.spi.NodeIdentity;
  * {@code RaftNode.Builder.journal}.
  */
 public final class ChronicleJournal {
+    /** The group in the identity of a host's journal, which holds the logs of all its groups. */
+    static final int HOST_GROUP_ID = Integer.MAX_VALUE;
+    /** A host wraps an entry in a record with a header of 24 bytes, and that in an entry of its own. */
+    private static final int HOST_OVERHEAD = EntryFrame.HEADER_LENGTH + 24;
+
     private ChronicleJournal() {}
 
     /**
@@ -22,7 +27,7 @@ public final class ChronicleJournal {
      * @throws JournalException also when the longest command would not fit into a record
      */
     public static Journal open(NodeIdentity identity, BalsaConfig config) {
-        check(config);
+        check(config, identity.groupId() == HOST_GROUP_ID ? HOST_OVERHEAD : 0);
         return open(identity, config.section(JournalConfig.class));
     }
 
@@ -40,8 +45,12 @@ public final class ChronicleJournal {
      * @throws JournalException as {@link #open} does
      */
     public static void check(BalsaConfig config) {
+        check(config, 0);
+    }
+
+    private static void check(BalsaConfig config, int overhead) {
         JournalConfig journal = config.section(JournalConfig.class);
-        int longest = EntryFrame.frameLength(config.limits().maxCommandLength());
+        int longest = EntryFrame.frameLength(config.limits().maxCommandLength()) + overhead;
         if (longest > RecordJournal.maxEntryLength(journal)) {
             throw new JournalException("a command of balsa.limits.max-command-length does not fit into a record of"
                     + " balsa.journal.max-record-length; raise that above "

@@ -236,6 +236,7 @@ public final class JournalDump {
     private @Nullable SnapshotHead printSnapshots(Path data) throws IOException {
         List<String> lines = new ArrayList<>();
         try {
+            SnapshotFiles.checkGroups(data, lines::add);
             return SnapshotFiles.newestIntact(data, lines::add);
         } catch (IOException unreadable) {
             throw new JournalException(FileErrors.describe(unreadable), unreadable);
@@ -284,7 +285,10 @@ public final class JournalDump {
             Recovery recovery = recover(store, note, newest);
             held = held(recovery, note);
             if (directory != null) {
-                requireSnapshotBefore(recovery.firstIndexWhenSettled(), newest);
+                // A host purges its log without a snapshot of its own.
+                if (note.identity().groupId() != ChronicleJournal.HOST_GROUP_ID) {
+                    requireSnapshotBefore(recovery.firstIndexWhenSettled(), newest);
+                }
                 requireIntactNotes(directory);
             }
         } catch (JournalException damage) {

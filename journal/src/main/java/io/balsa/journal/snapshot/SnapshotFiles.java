@@ -19,13 +19,17 @@ public final class SnapshotFiles implements SnapshotStore {
 
     private final Folder folder;
     private final KeptSnapshots kept;
+    /** Null in the store of a group. */
+    private final @Nullable GroupFolders groups;
+
     private final ReentrantLock writing = new ReentrantLock();
     private final ReentrantLock receiving = new ReentrantLock();
     private @Nullable SnapshotWriter written;
     private @Nullable ReceivedSnapshot received;
     private volatile boolean isClosed;
 
-    private SnapshotFiles(Folder folder) {
+    SnapshotFiles(Folder folder, @Nullable GroupFolders groups) {
+        this.groups = groups;
         this.folder = folder;
         this.kept = new KeptSnapshots(folder);
     }
@@ -54,7 +58,8 @@ public final class SnapshotFiles implements SnapshotStore {
     }
 
     static SnapshotFiles open(Path directory, FileOperations disk, SpareRoom spare) {
-        SnapshotFiles files = new SnapshotFiles(new Folder(directory.resolve(FOLDER), disk, spare));
+        SnapshotFiles files = new SnapshotFiles(
+                new Folder(directory.resolve(FOLDER), disk, spare), new GroupFolders(directory, disk, spare));
         try {
             files.load();
             return files;
@@ -83,8 +88,20 @@ public final class SnapshotFiles implements SnapshotStore {
      * @throws IOException when a file cannot be read or is of a later release, which keeps a node from starting
      */
     public static @Nullable SnapshotHead newestIntact(Path directory, Consumer<String> report) throws IOException {
+        return newestIntact(new Folder(directory.resolve(FOLDER)), report);
+    }
+
+    /** As {@link #newestIntact(Path, Consumer)}, for the snapshots of all groups of a host. */
+    public static void checkGroups(Path directory, Consumer<String> report) throws IOException {
+        GroupFolders folders = new GroupFolders(directory, FileOperations.REAL, SpareRoom.NONE);
+        for (int groupId : folders.list()) {
+            newestIntact(folders.folder(groupId), report);
+        }
+    }
+
+    private static @Nullable SnapshotHead newestIntact(Folder folder, Consumer<String> report) throws IOException {
         SnapshotHead newest = null;
-        for (Path file : new Folder(directory.resolve(FOLDER)).files(SnapshotName.WHOLE)) {
+        for (Path file : folder.files(SnapshotName.WHOLE)) {
             try {
                 SnapshotHead head = requireIntact(file);
                 report.accept(file + ": intact, up to index " + head.index() + " of term " + head.term());
@@ -106,7 +123,7 @@ public final class SnapshotFiles implements SnapshotStore {
         }
     }
 
-    private void load() throws IOException {
+    void load() throws IOException {
         folder.files(SnapshotName.WRITTEN).forEach(folder::delete);
         List<Path> whole = folder.files(SnapshotName.WHOLE);
         if (!whole.isEmpty()) {
@@ -161,11 +178,25 @@ public final class SnapshotFiles implements SnapshotStore {
 
     private void addWritten(SnapshotHead head, Path file) {
         kept.add(head, file);
+        releaseWriter();
         if (receiving.tryLock()) {
             try {
                 deleteOutdated(head);
             } finally {
                 receiving.unlock();
+            }
+        }
+    }
+
+    /** A writer holds a large buffer, which an idle group must not keep. */
+    private void releaseWriter() {
+        if (writing.tryLock()) {
+            try {
+                if (written != null && written.isEnded()) {
+                    written = null;
+                }
+            } finally {
+                writing.unlock();
             }
         }
     }
@@ -256,6 +287,24 @@ public final class SnapshotFiles implements SnapshotStore {
         }
     }
 
+    @Override
+    public int[] openGroups() throws IOException {
+        return groups == null ? new int[0] : groups.open();
+    }
+
+    @Override
+    public @Nullable SnapshotStore ofGroup(int groupId) {
+        return groups == null ? null : groups.store(groupId);
+    }
+
+    @Override
+    public void deleteGroup(int groupId) throws IOException {
+        requireOpen();
+        if (groups != null) {
+            groups.delete(groupId);
+        }
+    }
+
     private void requireOpen() throws IOException {
         if (isClosed) {
             throw new IOException("the snapshots are closed, as is their node");
@@ -266,6 +315,16 @@ public final class SnapshotFiles implements SnapshotStore {
     @Override
     public void close() throws IOException {
         isClosed = true;
+        try {
+            closeOwnFiles();
+        } finally {
+            if (groups != null) {
+                groups.close();
+            }
+        }
+    }
+
+    private void closeOwnFiles() throws IOException {
         writing.lock();
         try {
             if (written != null) {

@@ -81,6 +81,10 @@ final class SnapshotWriter implements SnapshotStore.Writing {
         }
     }
 
+    boolean isEnded() {
+        return isEnded.get();
+    }
+
     private void giveUp() throws IOException {
         file.close();
         folder.delete(file.path());

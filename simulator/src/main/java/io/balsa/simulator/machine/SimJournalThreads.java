@@ -65,6 +65,15 @@ public final class SimJournalThreads implements JournalThreads {
         return true;
     }
 
+    /** Ends the reads and deletions in flight at once, without simulated time. A host waits with this while it replays its journal. */
+    public void finishTasks() {
+        while (!underWay.isEmpty()) {
+            Work work = underWay.removeFirst();
+            time.cancel(work);
+            work.task.run();
+        }
+    }
+
     /** The process is gone: nothing of what is under way ends. */
     public void kill() {
         isStopped = true;

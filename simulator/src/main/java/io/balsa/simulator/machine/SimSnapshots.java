@@ -11,6 +11,8 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,9 @@ public final class SimSnapshots implements SnapshotStore {
 
     private final Chance chance;
     private final DiskFaults faults;
+    /** The stores of a host's groups. What happens to this disk happens to them. */
+    private final SortedMap<Integer, SimSnapshots> groups = new TreeMap<>();
+
     private List<StoredSnapshot> newestFirst = List.of();
     private List<SnapshotHead> heads = List.of();
     /** It has its final name, and a power cut may take that back. */
@@ -45,10 +50,26 @@ public final class SimSnapshots implements SnapshotStore {
         this.faults = faults;
     }
 
+    @Override
+    public int[] openGroups() {
+        return groups.keySet().stream().mapToInt(Integer::intValue).toArray();
+    }
+
+    @Override
+    public SimSnapshots ofGroup(int groupId) {
+        return groups.computeIfAbsent(groupId, id -> new SimSnapshots(chance, faults));
+    }
+
+    @Override
+    public void deleteGroup(int groupId) {
+        groups.remove(groupId);
+    }
+
     // What happens to a disk.
 
     /** A life begins. */
     void open() {
+        groups.values().forEach(SimSnapshots::open);
         loseProcess();
         hasFailedNames = false;
         StoredSnapshot renamed = unsynced;
@@ -61,10 +82,12 @@ public final class SimSnapshots implements SnapshotStore {
     /** The process goes on for so many steps, and never learns what became of them. */
     void endAfter(int steps) {
         stepsLeft = steps;
+        groups.values().forEach(group -> group.endAfter(steps));
     }
 
     /** The process ended: what it wrote is gone, and of what it received only whole blocks are there. */
     public void loseProcess() {
+        groups.values().forEach(SimSnapshots::loseProcess);
         written = null;
         stepsLeft = UNLIMITED;
         if (!deleted.isEmpty()) {
@@ -80,6 +103,7 @@ public final class SimSnapshots implements SnapshotStore {
 
     /** The power failed. */
     public void losePower(PageCache fate) {
+        groups.values().forEach(group -> group.losePower(fate));
         loseProcess();
         if (fate == PageCache.KEPT) {
             return;
@@ -94,6 +118,7 @@ public final class SimSnapshots implements SnapshotStore {
 
     /** Somebody emptied the directory. */
     public void wipe() {
+        groups.clear();
         newestFirst = List.of();
         heads = List.of();
         unsynced = null;

@@ -1,0 +1,57 @@
+package io.balsa.internal.host.journal;
+
+import org.agrona.collections.LongArrayList;
+
+/** Converts between block indexes and distances in bytes from the end of the underlying log, to within a fixed step. */
+final class LogSize {
+    private final long stepBytes;
+    private final LongArrayList blocks = new LongArrayList();
+    /** The bytes written before each of {@link #blocks}. */
+    private final LongArrayList offsets = new LongArrayList();
+
+    private long totalBytes;
+
+    LogSize(long stepBytes) {
+        this.stepBytes = stepBytes;
+    }
+
+    /** Counts blocks of that total length, of which the first has that index. */
+    void add(long block, int length) {
+        if (blocks.isEmpty() || totalBytes - offsets.getLong(offsets.size() - 1) >= stepBytes) {
+            blocks.addLong(block);
+            offsets.addLong(totalBytes);
+        }
+        totalBytes += length;
+    }
+
+    /** All bytes replayed and appended in this process. */
+    long totalBytes() {
+        return totalBytes;
+    }
+
+    /** The bytes from a block to the end, rounded up. */
+    long bytesFrom(long block) {
+        int at = blocks.size() - 1;
+        while (at > 0 && blocks.getLong(at) > block) {
+            at--;
+        }
+        return at < 0 ? 0 : totalBytes - offsets.getLong(at);
+    }
+
+    /** A block such that all before it are at least that far from the end; 0 if the log is shorter. */
+    long blockAtDistance(long bytes) {
+        for (int at = blocks.size() - 1; at >= 0; at--) {
+            if (totalBytes - offsets.getLong(at) >= bytes) {
+                return blocks.getLong(at);
+            }
+        }
+        return 0;
+    }
+
+    void purgeBefore(long block) {
+        while (blocks.size() > 1 && blocks.getLong(1) <= block) {
+            blocks.removeAt(0);
+            offsets.removeAt(0);
+        }
+    }
+}

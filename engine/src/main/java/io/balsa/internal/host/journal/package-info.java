@@ -1,0 +1,5 @@
+/** One journal and one sync for all groups of a host, on top of an ordinary journal. Described in {@code docs/host-journal.md}. */
+@NullMarked
+package io.balsa.internal.host.journal;
+
+import org.jspecify.annotations.NullMarked;

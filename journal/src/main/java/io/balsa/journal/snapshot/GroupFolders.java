@@ -1,0 +1,99 @@
+package io.balsa.journal.snapshot;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/** The snapshots of a host's groups, in a folder {@code groups/<id>} for each group that ever had one. Any thread. */
+final class GroupFolders {
+    private static final String FOLDER = "groups";
+
+    private final Path path;
+    private final FileOperations disk;
+    private final SpareRoom spare;
+    private final Map<Integer, SnapshotFiles> stores = new ConcurrentHashMap<>();
+
+    GroupFolders(Path directory, FileOperations disk, SpareRoom spare) {
+        this.path = directory.resolve(FOLDER);
+        this.disk = disk;
+        this.spare = spare;
+    }
+
+    /** The groups that have a folder, ascending. */
+    int[] list() throws IOException {
+        return list(path).stream()
+                .map(folder -> String.valueOf(folder.getFileName()))
+                .filter(name -> name.matches("0|[1-9][0-9]{0,9}") && Long.parseLong(name) <= Integer.MAX_VALUE)
+                .mapToInt(Integer::parseInt)
+                .sorted()
+                .toArray();
+    }
+
+    /** Loads the groups that have a folder, and returns their ids. */
+    int[] open() throws IOException {
+        // Creating a group's folder later syncs only this one.
+        disk.createFolder(path);
+        int[] groupIds = list();
+        if (groupIds.length > 0) {
+            // The last process may have ended between creating a folder and syncing its name.
+            disk.syncFolder(path);
+        }
+        for (int groupId : groupIds) {
+            store(groupId).load();
+        }
+        return groupIds;
+    }
+
+    /** Makes no system call. */
+    SnapshotFiles store(int groupId) {
+        return stores.computeIfAbsent(groupId, id -> new SnapshotFiles(folder(id), null));
+    }
+
+    Folder folder(int groupId) {
+        return new Folder(path.resolve(Integer.toString(groupId)), disk, spare);
+    }
+
+    /** Not synced: the next start deletes whatever a crash brings back. */
+    void delete(int groupId) throws IOException {
+        SnapshotFiles store = stores.remove(groupId);
+        if (store != null) {
+            store.close();
+        }
+        Path folder = path.resolve(Integer.toString(groupId));
+        for (Path file : list(folder)) {
+            disk.delete(file);
+        }
+        disk.delete(folder);
+    }
+
+    /** Closes every store, and then throws the first failure. */
+    void close() throws IOException {
+        IOException first = null;
+        for (SnapshotFiles store : stores.values()) {
+            try {
+                store.close();
+            } catch (IOException failure) {
+                first = first == null ? failure : first;
+            }
+        }
+        if (first != null) {
+            throw first;
+        }
+    }
+
+    private static List<Path> list(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.toList();
+        } catch (NoSuchFileException none) {
+            return List.of();
+        } catch (UncheckedIOException cause) {
+            throw cause.getCause();
+        }
+    }
+}
