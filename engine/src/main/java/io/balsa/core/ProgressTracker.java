@@ -13,7 +13,7 @@ final class ProgressTracker {
     private final int self;
     private final RaftConfig config;
     /** Everybody who ever was a member: a read of the journal for one of them may still be under way when it comes back. */
-    private final List<Progress> known = new ArrayList<>();
+    private final List<Progress> known = new ArrayList<>(0);
 
     private Progress[] members = new Progress[0];
 

@@ -2,7 +2,8 @@ package io.balsa.core;
 
 import io.balsa.codec.VoteKind;
 import io.balsa.codec.VoteRequestDecoder;
-import org.agrona.collections.Int2ObjectHashMap;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Voter {
     private final RaftState state;
-    private final Int2ObjectHashMap<VoteRefusal> refusals = new Int2ObjectHashMap<>();
+    private final Map<Integer, VoteRefusal> refusals = new TreeMap<>();
     private int owedTo;
     private long owedTerm;
     private long owedCampaign;

@@ -5,7 +5,10 @@ import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.platform.FailureLog;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The live counters of one node. Any thread may read them at any time. Only the event loop writes them, so that counting costs an addition
@@ -17,14 +20,12 @@ public class Counters {
     private final long[] values = new long[Counter.values().length];
     private final long[] drops = new long[DropReason.values().length];
     private final FailureLog failureLog = new FailureLog(Counters.class.getName());
-    private final LongAdder[] refusals = new LongAdder[Reason.values().length];
+    /** Made at the first refusal for a reason: most groups of a host never have one. */
+    private final AtomicReferenceArray<@Nullable LongAdder> refusals =
+            new AtomicReferenceArray<>(Reason.values().length);
 
     /** @hidden Internal, not part of the API. */
-    public Counters() {
-        for (int i = 0; i < refusals.length; i++) {
-            refusals[i] = new LongAdder();
-        }
-    }
+    public Counters() {}
 
     /** The current value. Any thread. */
     public long get(Counter counter) {
@@ -42,7 +43,8 @@ public class Counters {
 
     /** The number of calls and requests that ended as not applied or unknown for this reason. Any thread. */
     public long get(Reason reason) {
-        return refusals[reason.ordinal()].sum();
+        LongAdder count = refusals.get(reason.ordinal());
+        return count == null ? 0 : count.sum();
     }
 
     /** Loop thread. */
@@ -95,6 +97,9 @@ public class Counters {
 
     /** Any thread. */
     void refused(Reason reason) {
-        refusals[reason.ordinal()].increment();
+        if (refusals.get(reason.ordinal()) == null) {
+            refusals.compareAndSet(reason.ordinal(), null, new LongAdder());
+        }
+        Objects.requireNonNull(refusals.get(reason.ordinal())).increment();
     }
 }

@@ -11,8 +11,8 @@ import java.util.List;
  * @hidden Internal, not part of the API.
  */
 public final class TermRuns {
-    private long[] firsts = new long[16];
-    private long[] terms = new long[16];
+    private long[] firsts = new long[2];
+    private long[] terms = new long[2];
     private int count;
 
     /**

@@ -3,6 +3,8 @@ package io.balsa.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayDeque;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class WindowTest {
@@ -75,5 +77,28 @@ class WindowTest {
         window.add(1, 10);
         window.clear();
         assertThat(window.isOpen()).isTrue();
+    }
+
+    @Test
+    void agreesWithAQueueWhileItGrowsAndShrinks() {
+        Random random = new Random(1);
+        Window window = new Window(11, 500);
+        ArrayDeque<Integer> lengths = new ArrayDeque<>();
+        long last = 0;
+        for (int step = 0; step < 5_000; step++) {
+            int length = 1 + random.nextInt(80);
+            int bytes = lengths.stream().mapToInt(Integer::intValue).sum();
+            assertThat(window.takes(length)).isEqualTo(lengths.size() < 11 && bytes + length <= 500);
+            if (random.nextInt(5) < 3 && window.takes(length)) {
+                window.add(++last, length);
+                lengths.add(length);
+            } else {
+                for (int released = random.nextInt(4); released > 0; released--) {
+                    lengths.poll();
+                }
+                window.release(last - lengths.size());
+            }
+            window.shrink();
+        }
     }
 }

@@ -153,7 +153,7 @@ final class Host implements Caller {
     }
 
     private Process.Machine machine() {
-        return new Process.Machine(time, simulation.wires(), store, snapshots, pace, clock);
+        return new Process.Machine(time, simulation.wires(), store, snapshots, pace, clock, simulation.lender.pool());
     }
 
     /** Its disk is empty, and gets the backup. */
@@ -323,6 +323,10 @@ final class Host implements Caller {
                 replica.checkAnswers();
             }
             pendingCalls.tell(present);
+            if (simulation.lender.isReleaseDue()) {
+                present.loop().releaseBuffers();
+                simulation.lender.onReleased();
+            }
         } catch (JournalException | RemovedException e) {
             die(e);
         } catch (RuntimeException e) {

@@ -51,8 +51,12 @@ final class RemoteProcess implements Caller {
                 UNUSED,
                 ClientSettings.Times.DEFAULT);
         transport = new SimClientTransport(simulation.wires(), id, this::wake);
-        pendingCalls =
-                new PendingCalls(settings.limits(), clock::monotonicNs, (int) chance.nextLong(), CallEvents.logged());
+        pendingCalls = new PendingCalls(
+                settings.limits(),
+                clock::monotonicNs,
+                (int) chance.nextLong(),
+                CallEvents.logged(),
+                simulation.lender.pool());
         own = new ClientLoop(settings, transport, pendingCalls, clock::monotonicNs, chance.nextLong() >>> 1);
         name = "client " + -id;
         hearing = chance.branch(HEARING);
@@ -120,6 +124,10 @@ final class RemoteProcess implements Caller {
             // A turn takes only so many calls and frames, and a real loop does not rest before the others.
             if (loop.getAsInt() > 0 && (pendingCalls.hasWaiting() || transport.hasWaiting())) {
                 wake();
+            }
+            if (simulation.lender.isReleaseDue()) {
+                own.releaseBuffers();
+                simulation.lender.onReleased();
             }
         }
 

@@ -28,6 +28,7 @@ public final class Simulation implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final int WIRES = 1;
     private static final int PACE = 2;
+    private static final int LENDER = 3;
     private static final int NODES = 1 << 16;
     private static final int REMOTE = 1 << 24;
 
@@ -57,6 +58,13 @@ public final class Simulation implements AutoCloseable {
      */
     public final Hearing hearing = new Hearing(this);
 
+    /**
+     * The pool of elastic loops.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public final Lender lender;
+
     private long lastOperationId;
     private boolean hasSessions;
     private boolean isClosed;
@@ -73,6 +81,7 @@ public final class Simulation implements AutoCloseable {
         this.options = options;
         hasSessions = options.testsStateMachine();
         pace = chance.branch(PACE);
+        lender = new Lender(chance.branch(LENDER));
         tickNs = Math.max(1, draw(options.timing().tick()));
         wires = new SimNetwork(time, chance.branch(WIRES), step);
         wires.delay(options.timing().delay().minNs(), options.timing().delay().maxNs());

@@ -8,10 +8,11 @@ import io.balsa.codec.SessionEntryEncoder;
 import io.balsa.internal.client.UnknownOutcomes.Doubt;
 import io.balsa.internal.wire.SettledCommand;
 import io.balsa.spi.CommandNumber;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,7 @@ public final class OwnSession {
     private final SessionEntryEncoder request = new SessionEntryEncoder();
     private final OutcomeHandler opening = new Opening();
     private final OutcomeHandler settling = new Settling();
-    private final Long2ObjectHashMap<Doubt> asked = new Long2ObjectHashMap<>();
+    private final Map<Long, Doubt> asked = new HashMap<>();
     private long id;
     /** Lower numbers are of an earlier session. */
     private long firstNumber;

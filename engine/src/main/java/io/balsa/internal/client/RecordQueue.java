@@ -116,6 +116,12 @@ public final class RecordQueue {
         return tail - head;
     }
 
+    /** Drops all records, and returns the buffer to the pool. */
+    public void discard() {
+        head = tail;
+        releaseBuffers();
+    }
+
     /** Returns the buffer to the pool, when the queue is empty. */
     public void releaseBuffers() {
         if (isEmpty()) {

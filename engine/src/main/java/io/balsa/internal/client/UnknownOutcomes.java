@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Outcome.Unknown} that it got. An answer is kept as long as that object is reachable.
  */
 public final class UnknownOutcomes {
-    private final ArrayDeque<Doubt> unsettled = new ArrayDeque<>();
+    private final ArrayDeque<Doubt> unsettled = new ArrayDeque<>(0);
     private final Map<Told, Doubt> told = new ConcurrentHashMap<>();
     private final ReferenceQueue<Outcome.Unknown> forgotten = new ReferenceQueue<>();
     private volatile boolean isOver;

@@ -23,7 +23,7 @@ public final class Introductions {
     /** Number of a question that asks for a sign of life only. */
     public static final long NO_QUESTION = 0;
 
-    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(128);
+    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
     private final ReadIndexRequestEncoder request = new ReadIndexRequestEncoder();
     private final IntroductionEncoder introduction = new IntroductionEncoder();
     private int[] members = new int[0];

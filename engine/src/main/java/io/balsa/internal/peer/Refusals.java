@@ -3,7 +3,8 @@ package io.balsa.internal.peer;
 import io.balsa.api.RaftListener;
 import io.balsa.api.Refusal;
 import java.util.EnumSet;
-import org.agrona.collections.Int2ObjectHashMap;
+import java.util.HashMap;
+import java.util.Map;
 
 /** Tells once who is not listened to, and who does not listen, however many frames say so. Loop thread. */
 public final class Refusals {
@@ -12,7 +13,7 @@ public final class Refusals {
 
     private static final int STRANGER = 0;
 
-    private final Int2ObjectHashMap<EnumSet<Refusal>> told = new Int2ObjectHashMap<>();
+    private final Map<Integer, EnumSet<Refusal>> told = new HashMap<>();
     private final EnumSet<Refusal> toldHere = EnumSet.noneOf(Refusal.class);
     private final RaftListener listener;
     private final FailureDetector failureDetector;

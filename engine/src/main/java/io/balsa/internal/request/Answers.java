@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Brings outcomes to whoever waits for them: a call of this process, a client, or the member that passed it on. Loop thread. */
 public final class Answers {
     private final Int2ObjectHashMap<ReplyBatch> members = new Int2ObjectHashMap<>();
-    private final List<ReplyBatch> unsent = new ArrayList<>();
+    private final List<ReplyBatch> unsent = new ArrayList<>(0);
     private final LoopContext context;
     private final ResultBlock single = new ResultBlock();
     private final Sender sender;
@@ -95,6 +95,21 @@ public final class Answers {
         }
         for (int i = unsent.size() - 1; i >= kept; i--) {
             unsent.remove(i);
+        }
+    }
+
+    /** The loop has ended: drops what was not sent. */
+    public void discard() {
+        unsent.forEach(ReplyBatch::close);
+    }
+
+    /** Between turns: gives up the batches that have nothing to send. */
+    public void releaseBuffers() {
+        single.clear();
+
+        if (unsent.isEmpty() && !members.isEmpty()) {
+            members.forEachInt((id, batch) -> batch.close());
+            members.clear();
         }
     }
 

@@ -16,7 +16,7 @@ public final class CallIntake {
     private final Consumer<Request> taker = this::onRequest;
 
     /** Tokens of reads that the state may answer as it is, in their order. */
-    private final LongArrayQueue late = new LongArrayQueue();
+    private LongArrayQueue late = new LongArrayQueue();
 
     private final PendingCalls calls;
     private final Sender sender;
@@ -39,6 +39,13 @@ public final class CallIntake {
             work++;
         }
         return work;
+    }
+
+    /** Gives up a queue that has grown, when it is empty. */
+    public void releaseBuffers() {
+        if (late.isEmpty() && late.capacity() > LongArrayQueue.MIN_CAPACITY) {
+            late = new LongArrayQueue();
+        }
     }
 
     private void onRequest(Request request) {

@@ -7,6 +7,7 @@ import io.balsa.codec.ElsewhereEncoder;
 import io.balsa.codec.GoodbyeEncoder;
 import io.balsa.codec.MemberKind;
 import io.balsa.codec.WelcomeEncoder;
+import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.node.Counter;
 import io.balsa.node.DropReason;
@@ -26,7 +27,7 @@ public final class Clients {
     private final Long2ObjectHashMap<Client> clients = new Long2ObjectHashMap<>();
     // By link as well, but kept behind a goodbye: frames may come once more until the link is gone.
     private final Long2ObjectHashMap<DuplicateFilter> seen = new Long2ObjectHashMap<>();
-    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(512);
+    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
     private final WelcomeEncoder welcome = new WelcomeEncoder();
     private final GoodbyeEncoder goodbye = new GoodbyeEncoder();
     private final ElsewhereEncoder elsewhere = new ElsewhereEncoder();
@@ -67,7 +68,26 @@ public final class Clients {
     @Nullable
     public ReplyBatch find(long link) {
         Client client = clients.get(link);
+        if (client != null && client.replies == null) {
+            client.replies = new ReplyBatch(context, Requester.CLIENT, link);
+        }
         return client == null ? null : client.replies;
+    }
+
+    /** Between turns: gives up the batches that have nothing to send, and what the filters need no more. */
+    public void releaseBuffers(Service service) {
+        if (!seen.isEmpty()) {
+            seen.forEachLong((link, filter) -> filter.shrink(service::hasReleased));
+        }
+        if (clients.isEmpty()) {
+            return;
+        }
+        for (Client client : clients.values()) {
+            if (client.replies != null && !client.replies.isListed()) {
+                client.replies.close();
+                client.replies = null;
+            }
+        }
     }
 
     /** A client says hello, or that it is still there. */
@@ -81,7 +101,7 @@ public final class Clients {
                 onGone(link);
                 return;
             }
-            client = new Client(link, new ReplyBatch(context, Requester.CLIENT, link));
+            client = new Client(link);
             clients.put(link, client);
             context.counters().set(Counter.CLIENTS, clients.size());
         }
@@ -118,7 +138,9 @@ public final class Clients {
             toldBatchLength = maxBatchLength();
             toldLeader = leader;
             toldTerm = term;
-            clients.values().forEach(this::owe);
+            if (!clients.isEmpty()) {
+                clients.values().forEach(this::owe);
+            }
             triedNs = context.clock().nowNs() - RETRY_NS;
         }
         if (owed > 0 && context.clock().nowNs() - triedNs >= RETRY_NS) {
@@ -172,7 +194,9 @@ public final class Clients {
     public void remove(long link) {
         Client client = clients.remove(link);
         if (client != null) {
-            client.replies.close();
+            if (client.replies != null) {
+                client.replies.close();
+            }
             owed -= client.isOwed ? 1 : 0;
         }
         context.counters().set(Counter.CLIENTS, clients.size());
@@ -222,14 +246,13 @@ public final class Clients {
     /** One of them, and the hello that it said last. */
     private static final class Client {
         private final long link;
-        private final ReplyBatch replies;
+        private @Nullable ReplyBatch replies;
         private long nonce;
         private long answeredAtNs;
         private boolean isOwed;
 
-        Client(long link, ReplyBatch replies) {
+        Client(long link) {
             this.link = link;
-            this.replies = replies;
         }
     }
 }

@@ -37,7 +37,7 @@ public final class ClockMonitor {
     private final AppendReplyDecoder appendReply = new AppendReplyDecoder();
     private final ClockNoticeDecoder receivedNotice = new ClockNoticeDecoder();
     private final ClockNoticeEncoder notice = new ClockNoticeEncoder();
-    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(64);
+    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
     private final Alarm skew = new Alarm(Counter.CLOCK_SKEW_MS, ClockEvent.SKEWED, ClockEvent.SKEW_ENDED);
     private final Alarm ahead =
             new Alarm(Counter.CLUSTER_TIME_AHEAD_MS, ClockEvent.CLUSTER_TIME_AHEAD, ClockEvent.CLUSTER_TIME_CURRENT);

@@ -29,8 +29,7 @@ public final class ClusterRequests {
     private static final int MOST_REMEMBERED = 4096;
 
     private final ClusterRequestDecoder request = new ClusterRequestDecoder();
-    private final ClusterReplyEncoder reply = new ClusterReplyEncoder();
-    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(512);
+
     private final ResultBuffer result = new ResultBuffer(MOST_BYTES);
     /** The latest remote requests, so that one that is sent again is answered again and not carried out twice. */
     private final LinkedHashMap<Key, TrackedRequest> remembered = new LinkedHashMap<>();
@@ -221,6 +220,8 @@ public final class ClusterRequests {
         Raft raft = context.raft();
         ClusterOutcome.Done told = raft.members().told();
         byte[] configuration = MembershipCodec.encode(told.membership());
+        ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
+        ClusterReplyEncoder reply = new ClusterReplyEncoder();
         reply.wrap(frame, 0)
                 .refusal((short) refusal)
                 .index(told.index())

@@ -2,6 +2,7 @@ package io.balsa.internal.request;
 
 import java.util.Arrays;
 import org.agrona.collections.Long2LongHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** The newest commands that came one way, so that a frame that comes twice is taken once. Loop thread. */
 final class DuplicateFilter {
@@ -10,7 +11,8 @@ final class DuplicateFilter {
 
     private static final long NONE = Long.MIN_VALUE;
 
-    private static final int FIRST_CALLS = 256;
+    private static final int FIRST_CALLS = 2;
+    private static final int KEPT_CALLS = 8;
     /** A longer array is made only where one in so many of its calls is in the map: a sender chooses the numbers. */
     private static final int MOST_PLACES_FOR_ONE = 16;
 
@@ -19,10 +21,23 @@ final class DuplicateFilter {
     /** The newest sending of each call, by its number. To look it up in the map costs several times as much. */
     private long[] sendings = none(FIRST_CALLS);
 
-    private final Long2LongHashMap furtherSendings = new Long2LongHashMap(NONE);
+    /** Null until a call has no place in the array. */
+    private @Nullable Long2LongHashMap furtherSendings;
+
     private long session;
     private long sequence;
     private long onceSession;
+    private int lastCall;
+    private long lastNumber;
+    /** Highest number of a first command among the sendings before the last. */
+    private long earlierNumber;
+
+    /** What the replicated state knows of sessions. */
+    @FunctionalInterface
+    interface Releases {
+        /** Whether the session's client is done with this command and all before it. */
+        boolean hasReleased(long session, long number);
+    }
 
     /** Whether a command is new: its sender counts upwards at each sending, and counts anew only in a new session. */
     boolean isNew(long itsSession, long itsSequence) {
@@ -39,18 +54,24 @@ final class DuplicateFilter {
      * id: the lower half names the call, and the upper half rises.
      *
      * @param itsSession a later session of the same sender has a higher id
+     * @param number     of its first command in that session
      */
-    boolean isNewSending(long itsSession, long correlationId) {
-        if (itsSession > onceSession || furtherSendings.size() == MOST_CALLS) {
+    boolean isNewSending(long itsSession, long correlationId, long number) {
+        if (itsSession > onceSession || furtherCalls() == MOST_CALLS) {
             onceSession = itsSession;
             Arrays.fill(sendings, NONE);
-            furtherSendings.clear();
+            furtherSendings = null;
+            lastNumber = 0;
+            earlierNumber = 0;
         }
         if (itsSession != onceSession) {
             return false;
         }
         int call = (int) correlationId;
         int sending = (int) (correlationId >>> Integer.SIZE);
+        earlierNumber = Math.max(earlierNumber, lastNumber);
+        lastNumber = number;
+        lastCall = call;
         long last = remember(call, sending);
         // The difference, because the upper half begins anywhere and may overflow.
         boolean isNew = last == NONE || sending - (int) last > 0;
@@ -60,10 +81,36 @@ final class DuplicateFilter {
         return isNew;
     }
 
+    /**
+     * Forgets all sendings but the last, when they take much memory and the session has released their commands. A duplicate of one of them
+     * is then appended, and every replica skips it.
+     */
+    void shrink(Releases releases) {
+        boolean isLarge = sendings.length > KEPT_CALLS || furtherCalls() > 1;
+        if (!isLarge || lastNumber == 0 || !releases.hasReleased(onceSession, earlierNumber)) {
+            return;
+        }
+        long last = remember(lastCall, 0);
+        sendings = none(FIRST_CALLS);
+        furtherSendings = null;
+        if (lastCall >= 0 && lastCall < FIRST_CALLS) {
+            sendings[lastCall] = last;
+        } else {
+            further().put(lastCall, last);
+        }
+    }
+
+    private Long2LongHashMap further() {
+        if (furtherSendings == null) {
+            furtherSendings = new Long2LongHashMap(NONE);
+        }
+        return furtherSendings;
+    }
+
     /** @return what was remembered before */
     private long remember(int call, long sending) {
         if (call < 0 || call >= sendings.length && !growTo(call)) {
-            return furtherSendings.put(call, sending);
+            return further().put(call, sending);
         }
         long last = sendings[call];
         sendings[call] = sending;
@@ -75,16 +122,20 @@ final class DuplicateFilter {
             return false;
         }
         int calls = 2 * Integer.highestOneBit(call);
-        if (calls > EASY_CALLS && calls > MOST_PLACES_FOR_ONE * furtherSendings.size()) {
+        if (calls > EASY_CALLS && calls > MOST_PLACES_FOR_ONE * furtherCalls()) {
             return false;
         }
         long[] larger = none(calls);
         System.arraycopy(sendings, 0, larger, 0, sendings.length);
-        for (int moved = sendings.length; moved < calls; moved++) {
+        for (int moved = sendings.length; furtherSendings != null && moved < calls; moved++) {
             larger[moved] = furtherSendings.remove(moved);
         }
         sendings = larger;
         return true;
+    }
+
+    private int furtherCalls() {
+        return furtherSendings == null ? 0 : furtherSendings.size();
     }
 
     private static long[] none(int calls) {

@@ -18,7 +18,7 @@ final class MessageBatch {
 
     final long session;
     final long clientLink;
-    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(512);
+    private ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
     private final MessagesEncoder messages = new MessagesEncoder();
 
     private final ReplyChannel channel;
@@ -99,6 +99,15 @@ final class MessageBatch {
             seal();
         }
         return channel.isEmpty();
+    }
+
+    /** Gives up memory that has grown, when it has nothing to send. */
+    void releaseBuffers() {
+        channel.releaseBuffers();
+        if (count == 0 && frame.capacity() > ExpandableArrayBuffer.INITIAL_CAPACITY) {
+            frame = new ExpandableArrayBuffer();
+            message = messages.wrap(frame, Envelope.LENGTH).messageCount(0);
+        }
     }
 
     private void seal() {

@@ -15,7 +15,7 @@ public final class PendingEntries {
     private static final int STRIDE = 5;
 
     private final Requester visited = new Requester();
-    private long[] slots = new long[16 * STRIDE];
+    private long[] slots = new long[STRIDE];
 
     // Offsets in slots.
     private int head;
@@ -100,6 +100,15 @@ public final class PendingEntries {
     /** Forgets all that wait from one source: a client that is gone, or an earlier incarnation of a member. */
     public void removeSource(int kind, long source) {
         removeIf((index, requester) -> requester.kind == kind && requester.source == source);
+    }
+
+    /** Gives up an array that has grown, when nobody waits. */
+    public void releaseBuffers() {
+        if (waiting == 0 && slots.length > STRIDE) {
+            slots = new long[STRIDE];
+            head = 0;
+            tail = 0;
+        }
     }
 
     /** How many entries have a requester. */

@@ -10,7 +10,7 @@ import java.util.Set;
  * rare, so they allocate. Loop thread.
  */
 public final class ProbeAnswers {
-    private final ArrayDeque<Probe> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Probe> waiting = new ArrayDeque<>(0);
     /** Each has one probe waiting, which bounds the queue. */
     private final Set<Sender> senders = new HashSet<>();
 

@@ -18,6 +18,7 @@ import io.balsa.node.Counter;
 import io.balsa.node.DropReason;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.CommandBatch;
+import io.balsa.spi.CommandNumber;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -124,7 +125,7 @@ public final class Proposals implements Sender.LocalLeader {
             // No follower would accept the entry. The sender finds the request lost.
             context.counters().dropped(DropReason.CONTENT);
         } else if (isOnce(kind)
-                ? seen.isNewSending(request.session(), from.correlationId)
+                ? seen.isNewSending(request.session(), from.correlationId, CommandNumber.number(request.sequence()))
                 : seen.isNew(request.session(), request.sequence())) {
             switch (kind) {
                 case CLUSTER -> cluster.takeRemote(from, request.session(), payload, offset, length);
@@ -272,6 +273,14 @@ public final class Proposals implements Sender.LocalLeader {
                 && !versions.isAnyBefore(OwnSession.KNOWN_FROM, raft)
                 && nowNs - missedSinceNs
                         < SESSION_ELECTION_TIMEOUTS * context.raftConfig().electionTimeoutNs();
+    }
+
+    /** Between turns: gives up memory that is not in use. */
+    public void releaseBuffers() {
+        pending.releaseBuffers();
+        if (!seenFrom.isEmpty()) {
+            seenFrom.forEachInt((member, seen) -> seen.shrink(service::hasReleased));
+        }
     }
 
     /** Counts what this turn appended. */

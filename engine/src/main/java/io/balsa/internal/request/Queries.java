@@ -31,7 +31,7 @@ public final class Queries {
     private static final int HEADER_LENGTH = 40;
     private static final long NEVER = Long.MIN_VALUE;
 
-    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(128);
+    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
     private final ReadIndexRequestEncoder request = new ReadIndexRequestEncoder();
     private final Requester requester = new Requester();
     private final LoopContext context;
@@ -222,6 +222,11 @@ public final class Queries {
         reads.releaseBuffers();
         questions.shrink();
         result.releaseBuffers();
+    }
+
+    /** The loop has ended: drops the reads that still wait. */
+    public void discard() {
+        reads.discard();
     }
 
     /** The node ends: whoever still waits elsewhere is told. */

@@ -14,7 +14,7 @@ public final class ReadGrants {
     private static final long NOT_LEADER = -1;
     private static final int NOBODY = 0;
 
-    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(128);
+    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
     private final ReadIndexReplyEncoder reply = new ReadIndexReplyEncoder();
     private final LoopContext context;
     private int mask = -1;

@@ -25,7 +25,7 @@ public final class ReplyBatch {
     private static final int MAX_REPLIES = ReplyEncoder.countMaxValue();
     private static final UnsafeBuffer NOTHING = new UnsafeBuffer(0, 0);
 
-    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(1024);
+    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
     private final RepliesEncoder replies = new RepliesEncoder();
     private final ResultBlock rest = new ResultBlock();
     private final ResultBlock part = new ResultBlock();
@@ -89,9 +89,10 @@ public final class ReplyBatch {
         return lost.isEmpty();
     }
 
-    /** The link is gone: nothing will be sent any more. */
+    /** Nothing will be sent any more: returns what it borrowed. */
     void close() {
         isClosed = true;
+        channel.discard();
     }
 
     /** Sends what there is, as far as the link takes it. @return whether nothing is left to send */

@@ -42,6 +42,11 @@ final class ReplyChannel {
         envelope.write(frame, memberId, templateId, blockLength);
     }
 
+    /** Drops the frames that wait. */
+    void discard() {
+        waiting.discard();
+    }
+
     void releaseBuffers() {
         waiting.releaseBuffers();
     }

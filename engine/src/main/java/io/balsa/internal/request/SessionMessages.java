@@ -125,6 +125,13 @@ public final class SessionMessages implements Outbox {
         }
     }
 
+    /** Between turns: gives up memory that is not in use. */
+    public void releaseBuffers() {
+        if (!byLink.isEmpty()) {
+            byLink.values().forEach(MessageBatch::releaseBuffers);
+        }
+    }
+
     private void compareOwn() {
         long sent = own.isOpen() ? messagesTo(own.id()) : 0;
         if (sent == ENDED) {

@@ -3,6 +3,7 @@ package io.balsa.internal.runtime;
 import io.balsa.api.Reason;
 import io.balsa.core.Raft;
 import io.balsa.internal.eventloop.TimeBudget;
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.Answers;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.PendingEntries;
@@ -30,6 +31,8 @@ final class Applier {
     private static final int MOST_READ_BYTES = 1 << 20;
 
     private static final int LEAST_READ_BYTES = 1 << 12;
+
+    private static final DirectBuffer NOTHING = BufferPool.emptyBuffer();
 
     private final EntryFrame entry = new EntryFrame();
     private final Requester requester = new Requester();
@@ -98,6 +101,12 @@ final class Applier {
         long bytes = appliedBytes;
         appliedBytes = 0;
         return bytes;
+    }
+
+    /** Between turns: gives up memory that is not in use, and lets go of the last read from the journal. */
+    void releaseBuffers() {
+        entry.wrap(NOTHING, 0);
+        machine.releaseBuffers();
     }
 
     /** The state machine has the state of a snapshot. What became of the commands that it passed over, nobody here knows. */

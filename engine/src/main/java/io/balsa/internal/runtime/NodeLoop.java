@@ -74,7 +74,7 @@ public final class NodeLoop implements Loop, JournalEvents {
     private final PendingCalls pendingCalls;
     private final OwnSession session;
     private final Sender sender;
-    private final GuardedStateMachine machine;
+
     final Clients clients;
     private final Answers answers;
     private final Proposals proposals;
@@ -134,7 +134,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         stages = new StageTimes(raft, setup.clocks().monotonic(), setup.pool() == BufferPool.NONE);
         clocks = new ClockMonitor(context, setup.listener());
         cluster = new ClusterRequests(context, answers, admission.versions(), clocks);
-        machine = newMachine(setup);
+        var machine = newMachine(setup);
         queries = new Queries(context, machine, new ResultBuffer(limits.maxResultLength(), setup.pool()), answers);
         grants = new ReadGrants(context);
         probes = new ProbeAnswers(context, queries, answers);
@@ -349,9 +349,17 @@ public final class NodeLoop implements Loop, JournalEvents {
     public void releaseBuffers() {
         raft.releaseBuffers(applier.appliedIndex());
         sender.releaseBuffers();
-        machine.releaseBuffers();
+        applier.releaseBuffers();
         queries.releaseBuffers();
         grants.releaseBuffers();
+        intake.releaseBuffers();
+        proposals.releaseBuffers();
+        clients.releaseBuffers(service);
+        answers.releaseBuffers();
+        messages.releaseBuffers();
+        if (snapshots != null) {
+            snapshots.releaseBuffers();
+        }
     }
 
     /** The next turn takes a snapshot, if this node keeps any. Any thread. */
@@ -448,12 +456,18 @@ public final class NodeLoop implements Loop, JournalEvents {
             ending.step("close the journal", journal::close);
             ending.step("close the transport", transport::close);
             ending.step("tell the last status", statusBoard::publish);
-            ending.step("release the buffers", this::releaseBuffers);
-            ending.step("release the log's tail", raft::close);
+            ending.step("release the buffers", this::releaseAll);
             ending.done();
         } finally {
             pendingCalls.interrupts().giveBack();
         }
+    }
+
+    private void releaseAll() {
+        releaseBuffers();
+        raft.close();
+        queries.discard();
+        answers.discard();
     }
 
     private void notifyRequesters() {

@@ -74,6 +74,10 @@ final class NodeSnapshots implements SnapshotFetch.Target {
         taker.want();
     }
 
+    void releaseBuffers() {
+        source.releaseBuffers();
+    }
+
     /** Last index that the newest snapshot reflects; 0 for none. Any thread. */
     long newestIndex() {
         List<SnapshotHead> kept = store.list();

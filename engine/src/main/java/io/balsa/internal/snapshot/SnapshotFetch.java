@@ -39,7 +39,7 @@ public final class SnapshotFetch {
         VERIFIED
     }
 
-    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(128);
+    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
     private final SnapshotRequestEncoder request = new SnapshotRequestEncoder();
 
     private final SnapshotStore store;

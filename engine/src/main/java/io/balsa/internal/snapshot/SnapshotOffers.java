@@ -29,7 +29,7 @@ public final class SnapshotOffers {
     /** So many times longer than a snapshot the log has to be that it replaces. Also the share of min-log-bytes that is worth a restore. */
     private static final int SHORTER_BY = 4;
 
-    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(512);
+    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
     private final SnapshotOfferEncoder offer = new SnapshotOfferEncoder();
     private final SnapshotStore store;
     private final BackgroundTasks tasks;

@@ -28,8 +28,6 @@ public final class SnapshotSource {
     /** A member that asks for nothing more for so long has what it needs, is gone, or cannot take it. */
     private static final long IDLE_NS = 30_000_000_000L;
 
-    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(512);
-    private final SnapshotChunkEncoder chunk = new SnapshotChunkEncoder();
     private final Int2ObjectHashMap<Piece> pieces = new Int2ObjectHashMap<>();
     private final SnapshotStore store;
     private final BackgroundTasks tasks;
@@ -40,9 +38,18 @@ public final class SnapshotSource {
     private long allowance;
     private long allowedAtNs;
 
+    /** For one piece on its way. */
+    private static final class Buffers {
+        private final byte[] bytes = new byte[PIECE_BYTES];
+        private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
+        private final SnapshotChunkEncoder chunk = new SnapshotChunkEncoder();
+    }
+
     /** What a member asked for last. */
     private static final class Piece {
-        private final byte[] bytes = new byte[PIECE_BYTES];
+        /** Null once all that was read is sent and the loop has released its buffers. */
+        private @Nullable Buffers buffers;
+
         private SnapshotStore.@Nullable Sending file;
         /** Stays when newer ones take its place in the store, for as long as the member asks for it. */
         private @Nullable SnapshotHead head;
@@ -60,6 +67,14 @@ public final class SnapshotSource {
 
         private long askedId;
         private long furthest = -1;
+
+        /** The loop calls this before a read begins, so the reading thread finds them there. */
+        private Buffers buffers() {
+            if (buffers == null) {
+                buffers = new Buffers();
+            }
+            return buffers;
+        }
 
         /** Unless the member has begun another one. */
         private void giveUp(SnapshotHead useless) {
@@ -94,6 +109,9 @@ public final class SnapshotSource {
     /** The lowest index that a snapshot under way reflects: the log behind it is needed when it has arrived. */
     public long neededFrom() {
         long needed = Long.MAX_VALUE;
+        if (pieces.isEmpty()) {
+            return needed;
+        }
         for (Piece piece : pieces.values()) {
             SnapshotHead head = piece.head;
             needed = head == null ? needed : Math.min(needed, head.index() + 1);
@@ -168,6 +186,7 @@ public final class SnapshotSource {
             answer(piece, id, position, 0);
             return;
         }
+        piece.buffers();
         piece.isReading = true;
         tasks.submit(() -> readHere(piece, head, position, count), length -> answer(piece, id, position, length), e -> {
             failed(piece, head, e);
@@ -199,7 +218,7 @@ public final class SnapshotSource {
             file = store.send(head);
             piece.file = file;
         }
-        int length = file.read(position, piece.bytes, 0, count);
+        int length = file.read(position, piece.buffers().bytes, 0, count);
         piece.isLast = position + length == file.length();
         return length;
     }
@@ -234,6 +253,18 @@ public final class SnapshotSource {
         pieces.values().removeIf(piece -> isOver(piece, nowNs));
     }
 
+    /** Gives up the memory of pieces that were sent. */
+    public void releaseBuffers() {
+        if (pieces.isEmpty()) {
+            return;
+        }
+        for (Piece piece : pieces.values()) {
+            if (!piece.isReading && piece.sent == piece.length) {
+                piece.buffers = null;
+            }
+        }
+    }
+
     private void send(Piece piece, Link link) {
         if (piece.sent < 0 && sendChunk(piece, link, 0, 0)) {
             piece.sent = piece.length;
@@ -250,11 +281,13 @@ public final class SnapshotSource {
     }
 
     private boolean sendChunk(Piece piece, Link link, int from, int count) {
+        ExpandableArrayBuffer frame = piece.buffers().frame;
+        SnapshotChunkEncoder chunk = piece.buffers().chunk;
         link.envelope(frame, SnapshotChunkEncoder.TEMPLATE_ID, SnapshotChunkEncoder.BLOCK_LENGTH);
         chunk.wrap(frame, Envelope.LENGTH)
                 .snapshotId(piece.id)
                 .position(piece.position + from)
-                .putBytes(piece.bytes, from, count);
+                .putBytes(piece.buffers().bytes, from, count);
         return link.send(frame, 0, chunk.limit());
     }
 

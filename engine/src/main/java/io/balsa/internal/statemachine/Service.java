@@ -269,6 +269,12 @@ public final class Service implements Effects {
         return known == null ? Outbox.ENDED : known.messages();
     }
 
+    /** Whether an open session's client has said that it is done with this command and all before it. None of them is applied from now on. */
+    public boolean hasReleased(long session, long number) {
+        Session known = sessions.find(session);
+        return known != null && known.results.isReleased(number);
+    }
+
     /** Of messages that wait for one client. */
     public int messageQueueBytes() {
         return config.messages().queueBytes();

@@ -23,13 +23,15 @@ final class Sessions {
     /** A busy client makes its slots again after each time. */
     private static final long TRIM_INTERVAL_MS = 60_000;
 
+    private static final int MAX_TRIMMED_ON_RELEASE = 64;
+
     private final Long2ObjectHashMap<Session> byId = new Long2ObjectHashMap<>();
     /**
      * Every open session, by the time at which it would have ended when it was queued. A command only moves that time on, so it does not touch
      * the queue: a session that reaches the head and is still alive is queued again.
      */
     private final PriorityQueue<Session> byEnd =
-            new PriorityQueue<>(Comparator.comparingLong(session -> session.queuedEndMs));
+            new PriorityQueue<>(1, Comparator.comparingLong(session -> session.queuedEndMs));
 
     private final BlockPool pool = new BlockPool();
 
@@ -97,17 +99,17 @@ final class Sessions {
         if (nowMs - trimmedAtMs >= TRIM_INTERVAL_MS) {
             trimmedAtMs = nowMs;
             visits += byId.size();
-            byId.values().forEach(session -> session.results.trim());
+            byEnd.forEach(session -> session.results.trim());
         }
         nextLookMs = Math.min(nextEndMs(), trimmedAtMs + TRIM_INTERVAL_MS);
         return byId.size() < before;
     }
 
-    /** Gives up the blocks that are kept for future results, and the spare slots of the session that was used last. */
+    /** Gives up the blocks that are kept for future results, and spare slots. Of very many sessions only {@link #reach} trims, now and then. */
     void releaseBuffers() {
         pool.clear();
-        if (recent != null) {
-            recent.results.trim();
+        if (byEnd.size() <= MAX_TRIMMED_ON_RELEASE) {
+            byEnd.forEach(session -> session.results.trim());
         }
     }
 

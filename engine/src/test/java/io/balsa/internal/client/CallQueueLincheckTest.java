@@ -56,6 +56,7 @@ public final class CallQueueLincheckTest {
     @Operation(nonParallelGroup = "loop")
     public void turnAndEnd() {
         calls.take(0, this::echo);
+        calls.releaseBuffers();
         CallsFixture.end(calls, 0);
     }
 

@@ -15,8 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Threads submit, claim and abort while a loop takes and recycles requests: no command is lost, doubled, damaged or reordered. */
 @Timeout(120)
@@ -28,14 +29,18 @@ class CallQueueStressTest {
     private final CallsFixture queue = new CallsFixture(CallsFixture.limits().maxPendingCalls(MAX_PENDING));
     private volatile boolean isStopped;
 
-    @Test
-    void eachThreadGetsTheResultsOfItsCommandsInOrder() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void eachThreadGetsTheResultsOfItsCommandsInOrder(boolean releasesBuffers) {
         List<Caller> callers = IntStream.range(0, THREADS).mapToObj(Caller::new).toList();
         CompletableFuture<Void> all = CompletableFuture.allOf(callers.stream()
                 .map(caller -> CompletableFuture.runAsync(caller, Thread.ofPlatform()::start))
                 .toArray(CompletableFuture[]::new));
         try {
             while (!(all.isDone() && queue.calls.isQuiet()) && !Thread.interrupted()) {
+                if (releasesBuffers) {
+                    queue.calls.releaseBuffers();
+                }
                 if (queue.echo().isEmpty()) {
                     Thread.yield();
                 }

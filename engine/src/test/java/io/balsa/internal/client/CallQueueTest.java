@@ -5,6 +5,7 @@ import static io.balsa.internal.client.CallsFixture.TIMEOUT_NS;
 import static io.balsa.internal.client.CallsFixture.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.api.CommandClaim;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.codec.RequestKind;
@@ -12,7 +13,10 @@ import io.balsa.config.LimitsConfig;
 import io.balsa.spi.CommandBatch;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -217,5 +221,58 @@ class CallQueueTest {
 
         assertThat(queue.take()).isEmpty();
         assertThat(queue.outcomes.told).containsExactly("1 not DEADLINE", "2 not DEADLINE");
+    }
+
+    /** A leader drops a sending whose generation is not above the last one of its slot. */
+    @Test
+    void generationsOfASlotKeepRisingWhenBuffersAreReleased() {
+        CallsFixture fixture = new CallsFixture(CallsFixture.limits());
+        Random random = new Random(1);
+        Map<Integer, Integer> generations = new HashMap<>();
+        for (int round = 0; round < 200; round++) {
+            for (int reads = random.nextInt(40); reads > 0; reads--) {
+                assertThat(fixture.call(CallForms.QUERY, reads, "r", CallsFixture.TIMEOUT_NS))
+                        .isTrue();
+            }
+            for (Request request : fixture.take()) {
+                if (random.nextBoolean()) {
+                    fixture.calls.renew(request);
+                }
+                long token = request.token();
+                int generation = (int) (token >>> Integer.SIZE);
+                Integer before = generations.put((int) token, generation);
+                assertThat(before == null || generation - before > 0).isTrue();
+                fixture.calls.releaseBuffers();
+                assertThat(fixture.calls.find(token)).isSameAs(request);
+                CallsFixture.echo(fixture.calls, request);
+            }
+            fixture.calls.releaseBuffers();
+        }
+    }
+
+    @Test
+    void releasingBuffersKeepsQueuedCallsAndOpenClaims() {
+        CallsFixture fixture = new CallsFixture(CallsFixture.limits());
+        CommandClaim claim = new CommandClaim();
+        fixture.submit(1, "a");
+        fixture.claim(2, "b", claim);
+        fixture.calls.releaseBuffers();
+        claim.commit();
+        assertThat(fixture.echo()).containsExactly(List.of("a", "b"));
+    }
+
+    @Test
+    void releasingBuffersDoesNotWaitForACallerThatHoldsTheLock() {
+        CallQueue calls = new CallQueue(CallsFixture.limits().build(), () -> 0);
+        Request pooled = calls.spare();
+        pooled.kind = CallForms.SUBMIT;
+        calls.recycle(pooled);
+        long stamp = calls.lock();
+        calls.releaseBuffers();
+        calls.unlock(stamp);
+        assertThat(calls.spare()).isSameAs(pooled);
+        calls.recycle(pooled);
+        calls.releaseBuffers();
+        assertThat(calls.spare()).isNotSameAs(pooled);
     }
 }

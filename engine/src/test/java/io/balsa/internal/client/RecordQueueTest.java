@@ -79,4 +79,25 @@ class RecordQueueTest {
             queue.release(longest);
         }
     }
+
+    @Test
+    void returnsItsBufferOnlyWhenEmptyAndPositionsGoOn() {
+        BufferPool pool = new BufferPool(1 << 20);
+        RecordQueue queue = new RecordQueue(64, 4096, pool);
+        long before = -1;
+        for (int length = 4; length < 1000; length += 37) {
+            long first = queue.claim(length);
+            queue.buffer().putInt(queue.offset(first), length);
+            long second = queue.claim(length);
+            assertThat(first).isGreaterThan(before);
+            queue.release(second);
+            queue.releaseBuffers();
+            assertThat(queue.buffer().getInt(queue.offset(first))).isEqualTo(length);
+            queue.release(first);
+            queue.releaseBuffers();
+            assertThat(queue.buffer().capacity()).isZero();
+            before = second;
+        }
+        assertThat(pool.idleBytes()).isPositive();
+    }
 }

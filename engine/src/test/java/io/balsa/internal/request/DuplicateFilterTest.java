@@ -13,7 +13,7 @@ class DuplicateFilterTest {
     private final DuplicateFilter filter = new DuplicateFilter();
 
     private boolean isNew(long session, int call, int sending) {
-        return filter.isNewSending(session, (long) sending << Integer.SIZE | call & 0xffff_ffffL);
+        return filter.isNewSending(session, (long) sending << Integer.SIZE | call & 0xffff_ffffL, 1);
     }
 
     /** Beside a map that remembers everything. Numbers of calls come in any order, and damaged frames name impossible ones. */
@@ -51,5 +51,22 @@ class DuplicateFilterTest {
         assertThat(isNew(8, 3, 1)).isFalse();
         assertThat(isNew(7, 3, 2)).isFalse();
         assertThat(isNew(8, 3, 2)).isTrue();
+    }
+
+    @Test
+    void shrinkingForgetsOnlyCommandsThatTheSessionHasReleased() {
+        for (int call = 0; call < 100; call++) {
+            assertThat(filter.isNewSending(7, call, call + 1)).isTrue();
+        }
+        filter.shrink((session, number) -> session == 7 && number < 99);
+        assertThat(filter.isNewSending(7, 98, 99)).isFalse();
+        assertThat(filter.isNewSending(7, 100, 101)).isTrue();
+
+        filter.shrink((session, number) -> session == 7 && number < 101);
+
+        assertThat(filter.isNewSending(7, 100, 101)).as("the last is kept").isFalse();
+        assertThat(filter.isNewSending(7, 98, 99))
+                .as("the state machine skips it")
+                .isTrue();
     }
 }

@@ -17,6 +17,7 @@ import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.MessageTaker;
 import io.balsa.internal.client.SessionMessage;
 import io.balsa.internal.eventloop.Clocks;
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.spi.NodeIdentity;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -28,8 +29,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** In steady state nothing is allocated: callers, three loops, core, network, all in one thread that is measured. */
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
 @Timeout(120)
 class LoopAllocationTest {
     private static final int BATCH = 64;
@@ -47,20 +52,22 @@ class LoopAllocationTest {
     private final LongSupplier queriesToLeader = () -> run(leader(), false);
     private final LongSupplier queriesToFollower = () -> run((leader() + 1) % 3, false);
 
-    LoopAllocationTest() {
+    LoopAllocationTest(boolean isElastic) {
+        BufferPool pool = isElastic ? new BufferPool(1 << 20) : BufferPool.NONE;
         RingNetwork network = new RingNetwork();
         List<Member> members = List.of(new Member(1, "a:1", 1), new Member(2, "b:1", 1), new Member(3, "c:1", 1));
         for (int id = 1; id <= 3; id++) {
             NodeLoop loop = new NodeLoop(new LoopSetup(
-                    new NodeIdentity("allocation", 0, id),
-                    Membership.of(members),
-                    TestConfigs.raft(),
-                    TestConfigs.limits(),
-                    new CountingJournal(),
-                    network.open(id),
-                    io.balsa.internal.statemachine.Service.of(new Service()),
-                    new RaftListener() {},
-                    Clocks.ofSystem()));
+                            new NodeIdentity("allocation", 0, id),
+                            Membership.of(members),
+                            TestConfigs.raft(),
+                            TestConfigs.limits(),
+                            new CountingJournal(),
+                            network.open(id),
+                            io.balsa.internal.statemachine.Service.of(new Service()),
+                            new RaftListener() {},
+                            Clocks.ofSystem())
+                    .withPool(pool));
             loop.deliverTo(tally);
             loops.add(loop);
             calls.add(loop.pendingCalls().forms());

@@ -20,6 +20,7 @@ import io.balsa.internal.client.ClusterCalls;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.membership.OfflineLog;
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.snapshot.SnapshotRestore;
 import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.statemachine.Service;
@@ -74,6 +75,7 @@ final class TurnedCluster {
     private final Map<Integer, List<ClockEvent>> clockEvents = new TreeMap<>();
     private final RaftConfig raft;
     private final LimitsConfig limits;
+    private final BufferPool pool;
     private final int size;
     private int lives;
     private long operatorMs = Duration.ofDays(20_000).toMillis();
@@ -101,16 +103,17 @@ final class TurnedCluster {
             this.transport = aroundTransports.apply(network.transport(id));
             Service service = Service.of(adder);
             this.loop = new NodeLoop(new LoopSetup(
-                    new NodeIdentity("test", 0, id),
-                    initial,
-                    raft,
-                    limits,
-                    journal,
-                    transport,
-                    service,
-                    listeners.apply(id),
-                    skewed(id, clock.clocks(31L * id + 1009L * lives++)),
-                    setup(id, journal, service)));
+                            new NodeIdentity("test", 0, id),
+                            initial,
+                            raft,
+                            limits,
+                            journal,
+                            transport,
+                            service,
+                            listeners.apply(id),
+                            skewed(id, clock.clocks(31L * id + 1009L * lives++)),
+                            setup(id, journal, service))
+                    .withPool(pool));
             this.calls = loop.pendingCalls().forms();
             this.cluster = new ClusterCalls(calls);
         }
@@ -154,6 +157,11 @@ final class TurnedCluster {
     }
 
     TurnedCluster(int size, RaftConfig raft, LimitsConfig limits) {
+        this(size, raft, limits, BufferPool.NONE);
+    }
+
+    TurnedCluster(int size, RaftConfig raft, LimitsConfig limits, BufferPool pool) {
+        this.pool = pool;
         this.size = size;
         this.raft = raft;
         this.limits = limits;

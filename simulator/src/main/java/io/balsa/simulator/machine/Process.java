@@ -9,6 +9,7 @@ import io.balsa.config.SessionConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.eventloop.Clocks;
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.runtime.LoopSetup;
 import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.internal.snapshot.SnapshotRestore;
@@ -37,7 +38,8 @@ public final class Process {
             SimStore store,
             SimSnapshots snapshots,
             DiskPace pace,
-            VirtualClock clock) {}
+            VirtualClock clock,
+            BufferPool pool) {}
 
     /** What a node is told at the beginning of a life. {@code snapshots}: null for a node that keeps none. */
     public record Settings(
@@ -76,16 +78,17 @@ public final class Process {
         Service service = Service.of(listeners.stateMachine(), settings.sessions());
         try {
             NodeLoop loop = new NodeLoop(new LoopSetup(
-                    settings.identity(),
-                    settings.members(),
-                    settings.raft(),
-                    settings.limits(),
-                    new ObservedJournal(journal, listeners.journal(), settings.storesBatches()),
-                    transport,
-                    service,
-                    listeners.listener(),
-                    clocks,
-                    snapshots(journal, settings, service, tasks)));
+                            settings.identity(),
+                            settings.members(),
+                            settings.raft(),
+                            settings.limits(),
+                            new ObservedJournal(journal, listeners.journal(), settings.storesBatches()),
+                            transport,
+                            service,
+                            listeners.listener(),
+                            clocks,
+                            snapshots(journal, settings, service, tasks))
+                    .withPool(machine.pool()));
             return new Process(loop, transport, new Helpers(threads, tasks), journal);
         } catch (RuntimeException failure) {
             transport.close();

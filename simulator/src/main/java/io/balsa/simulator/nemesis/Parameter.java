@@ -90,7 +90,9 @@ public enum Parameter {
     /** 1: the state machine discards its state before it reads another member's snapshot. */
     DISCARDS_STATE(0, 0, 1),
     /** So many nodes, from node 1 on, have a journal that stores no batches until they are upgraded. */
-    OLD_NODES(0, 0, 7);
+    OLD_NODES(0, 0, 7),
+    /** Of the turns: the node or client releases its buffers afterwards. 0: loops are not elastic. Never drawn. */
+    RELEASE_PERCENT(0, 0, 100);
 
     /** Drawn apart from all others: what else a seed gives does not depend on them. */
     static final Set<Parameter> OF_SNAPSHOTS =
@@ -109,6 +111,7 @@ public enum Parameter {
         APART.add(PROVISIONING);
         APART.add(DISCARDS_STATE);
         APART.add(OLD_NODES);
+        APART.add(RELEASE_PERCENT);
     }
 
     private static final double SIMPLE = 0.4;

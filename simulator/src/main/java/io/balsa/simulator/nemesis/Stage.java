@@ -111,12 +111,13 @@ public final class Stage {
         bursts = performer;
     }
 
-    /** Before the first step: the nodes that the plan wants old start again, with journals that store no batches. */
-    public void startOldNodes() {
+    /** Before the first step: the nodes that the plan wants elastic, or old with journals that store no batches, start again as such. */
+    public void restartNodes() {
         for (Node node : simulation.nodes()) {
-            if (node.id() <= plan.get(Parameter.OLD_NODES)) {
+            boolean isOld = node.id() <= plan.get(Parameter.OLD_NODES);
+            if (isOld || plan.get(Parameter.RELEASE_PERCENT) != 0) {
                 node.crash();
-                node.storage().storesBatches(false);
+                node.storage().storesBatches(!isOld);
                 start(node);
             }
         }

@@ -109,6 +109,9 @@ public final class Run {
         if (parameters.get(Parameter.MESSAGES) != 0) {
             simulation.hearing.begin();
         }
+        if (parameters.get(Parameter.RELEASE_PERCENT) != 0) {
+            simulation.lender.begin(parameters.get(Parameter.RELEASE_PERCENT));
+        }
         tell.andThen(onBegin).accept(simulation);
         jury.watch(simulation);
         Judge judge = new Judge(simulation, jury);
@@ -119,7 +122,7 @@ public final class Run {
         load.include(bursts.clients());
         Stage stage = new Stage(simulation, parameters);
         stage.onBurst(burst -> bursts.perform(burst, stage));
-        stage.startOldNodes();
+        stage.restartNodes();
         stage.slowSnapshots();
         for (Plan.Timed timed : plan.actions()) {
             simulation.at(timed.atMs() * Stage.MS, () -> perform(stage, timed.action()));
