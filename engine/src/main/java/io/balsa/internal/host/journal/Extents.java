@@ -12,6 +12,7 @@ import java.util.Arrays;
  * more. Every extent starts at the first index of an entry.
  */
 final class Extents {
+    /** Part of the format, as is the choice of what to merge: a replay must arrive at the same extents as the writer did. */
     private static final int MAX_COUNT = 16;
 
     private static final int FIRST_INDEX = 0;

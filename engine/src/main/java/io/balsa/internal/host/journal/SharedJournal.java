@@ -96,6 +96,9 @@ public final class SharedJournal implements AutoCloseable {
     private final Map<Integer, Deletion> deletionsByGroup = new ConcurrentHashMap<>();
     private volatile Thread pollingThread = Thread.currentThread();
     private @Nullable RuntimeException failure;
+    /** Whether the last flush left a whole round in the buffer. Compaction and scans pause, because they would add to it. */
+    private boolean isBacklogged;
+
     private boolean isClosed;
 
     private SharedJournal(Journal underlying, Settings settings, Tombstones tombstones, LogSize size) {
@@ -269,7 +272,7 @@ public final class SharedJournal implements AutoCloseable {
     public int flush() {
         requireUsable();
         try {
-            int work = quota.isBacklogged() ? 0 : compactor.step();
+            int work = isBacklogged ? 0 : compactor.step();
             while (!dirty.isEmpty()) {
                 GroupJournal group = dirty.remove();
                 syncing.add(group);
@@ -278,7 +281,8 @@ public final class SharedJournal implements AutoCloseable {
             }
             work += writer.flush(false);
             quota.endRound();
-            if (!quota.isBacklogged()) {
+            isBacklogged = writer.bufferedBytes() >= settings.roundBytes();
+            if (!isBacklogged) {
                 work += scanner.startScan(writer.appendedBlock(), compactor.scanBytes());
             }
             return work + signalled.size() + (quota.canAdmitRefused() ? 1 : 0);

@@ -77,11 +77,6 @@ final class WriteQuota {
         reservedBytes = 0;
     }
 
-    /** Whether the underlying journal has fallen behind by a whole round. */
-    boolean isBacklogged() {
-        return writer.bufferedBytes() >= roundBytes;
-    }
-
     /** The last append of a round may exceed the limit, so that a long one needs no more room than a short one. */
     private boolean hasRoom() {
         return writer.bufferedBytes() + reservedBytes < roundBytes;

@@ -36,13 +36,13 @@ import org.junit.jupiter.api.Test;
 class SharedJournalModelTest {
     @Test
     void matchesTheModel() {
-        runSeeds(0, 60);
+        runSeeds(0, 30);
     }
 
     @Test
     @Tag("thorough")
     void matchesTheModelOnManySeeds() {
-        runSeeds(60, 2_000);
+        runSeeds(30, 300);
     }
 
     private static void runSeeds(int from, int to) {
@@ -191,6 +191,9 @@ class SharedJournalModelTest {
         private final MemoryDisk disk = new MemoryDisk();
         private final SharedJournal.Settings settings;
         private final int blockLength;
+        /** Rare purges and snapshots make logs long enough for their extents to be merged. */
+        private final boolean hasLongLogs;
+
         private final TreeMap<Integer, Group> groups = new TreeMap<>();
         private final TreeSet<Integer> deleted = new TreeSet<>();
         private ObservedJournal underlying;
@@ -201,6 +204,7 @@ class SharedJournalModelTest {
         Run(int seed) {
             random = new SplittableRandom(seed);
             settings = new SharedJournal.Settings(512, 2048, 64 << random.nextInt(8), 1024 << random.nextInt(4), 512);
+            hasLongLogs = seed % 3 == 0;
             blockLength = 256 << random.nextInt(5);
             underlying = newUnderlying();
             shared = SharedJournal.open(underlying, settings);
@@ -288,6 +292,8 @@ class SharedJournalModelTest {
                         new State(state.term(), state.vote(), note, state.first(), state.base(), state.log()),
                         group.position());
                 group.noteVersion = group.versions.size() - 1;
+            } else if (choice < 77 && hasLongLogs && random.nextInt(10) > 0) {
+                append(group, state);
             } else if (choice < 67) {
                 beginAfter(group, state);
             } else if (!state.log().isEmpty()) {

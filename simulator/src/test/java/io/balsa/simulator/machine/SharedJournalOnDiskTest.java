@@ -1,0 +1,75 @@
+package io.balsa.simulator.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.internal.host.journal.SharedJournal;
+import io.balsa.journal.JournalConfig;
+import io.balsa.journal.RecordJournal;
+import io.balsa.spi.EntryBatch;
+import io.balsa.spi.Journal;
+import io.balsa.spi.NodeIdentity;
+import io.balsa.spi.Recovered;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/** The journal of a host on a simulated disk, without threads, through power cuts that hit its compaction. */
+class SharedJournalOnDiskTest implements SharedJournal.Events {
+    private static final NodeIdentity HOST = new NodeIdentity("shared", Integer.MAX_VALUE, 1);
+    private static final int RECORD_LENGTH = JournalConfig.MIN_RECORD_LENGTH;
+    private static final JournalConfig CONFIG =
+            JournalConfig.of(Path.of("unused")).withSizes(JournalConfig.MAX_SEGMENT_SIZE, RECORD_LENGTH, RECORD_LENGTH);
+    private static final SharedJournal.Settings SETTINGS = new SharedJournal.Settings(1024, 4096, 4096, 8192, 1024);
+
+    private final Chance chance = new Chance(1);
+    private final EventQueue time = new EventQueue();
+    private final DiskFaults faults = new DiskFaults(chance);
+    private final SimStore store = new SimStore(chance, faults, 2 * RECORD_LENGTH);
+    private final SimSnapshots snapshots = new SimSnapshots(chance, faults);
+    private long durableIndex;
+
+    @Test
+    void nothingDurableIsLost() {
+        for (int start = 0; start < 100; start++) {
+            SimJournalThreads threads = new SimJournalThreads(time, store, new DiskPace(chance), () -> {});
+            Journal underlying = new RecordJournal(store, HOST, CONFIG, threads, () -> snapshots);
+            SharedJournal shared = SharedJournal.open(underlying, SETTINGS, threads::finishTasks);
+            Journal idle = shared.open(1);
+            assertThat(idle.snapshots()).isSameAs(snapshots.ofGroup(1));
+            if (start == 0) {
+                EntryBatch.from(1).commands(1, "a", "b").appendTo(idle);
+            } else {
+                assertThat(idle.recovered().lastIndex()).isEqualTo(2);
+            }
+            write(shared, shared.open(2));
+            threads.kill();
+            store.losePower(PageCache.values()[chance.below(PageCache.values().length)]);
+        }
+
+        assertThat(store.segments().getFirst()).as("the oldest file").isGreaterThan(100);
+    }
+
+    private void write(SharedJournal shared, Journal busy) {
+        Recovered recovered = busy.recovered();
+        assertThat(recovered.lastIndex()).isGreaterThanOrEqualTo(durableIndex);
+        long index = recovered.lastIndex();
+        for (long rounds = chance.between(50, 150); rounds > 0; rounds--) {
+            shared.poll(this);
+            durableIndex = shared.isSyncing() ? durableIndex : index;
+            if (chance.happens(0.3)) {
+                EntryBatch.from(++index).commands(1, "x".repeat(400)).appendTo(busy);
+                busy.purgeBefore(index);
+            }
+            shared.flush();
+            Event next = time.take();
+            if (next != null) {
+                next.happen();
+            }
+        }
+    }
+
+    @Override
+    public void onProgress(int groupId) {}
+
+    @Override
+    public void onSnapshotWanted(int groupId) {}
+}
