@@ -300,6 +300,20 @@
         <field name="timeMs" id="1" type="int64" description="The clock that the leader writes to the log, since the epoch"/>
     </sbe:message>
 
+    <!-- Between hosts of many groups. The envelope has the catalogue's group id, and the incarnation of the host's directory. -->
+
+    <sbe:message name="HostHeartbeat" id="28" sinceVersion="6" description="Stands in for the heartbeats of all sleeping groups; serves liveness only">
+        <field name="givenUp" id="1" type="int32" description="A group whose replica has ended on the sender; 0 for none. Successive heartbeats name all in turn"/>
+        <field name="fit" id="2" type="uint8" description="0 while the sender closes or its journal is stalled: it should not lead"/>
+        <field name="hearsReceiver" id="3" type="uint8" description="0 when the sender has had no heartbeat from the receiver for an election timeout"/>
+    </sbe:message>
+
+    <sbe:message name="GroupSleep" id="29" sinceVersion="6" description="The leader of a group sends no heartbeats until its next append">
+        <field name="term" id="1" type="int64"/>
+        <field name="index" id="2" type="int64" description="The end of its log, which is committed"/>
+        <field name="groupId" id="3" type="int32"/>
+    </sbe:message>
+
     <!-- Payloads of requests and replies of kind CLUSTER: no messageHeader -->
 
     <sbe:message name="ClusterRequest" id="18">

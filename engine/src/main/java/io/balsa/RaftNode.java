@@ -28,6 +28,7 @@ import io.balsa.internal.platform.JvmFlags;
 import io.balsa.internal.platform.WaitingThreads;
 import io.balsa.internal.runtime.ListenerThread;
 import io.balsa.internal.runtime.LoopSetup;
+import io.balsa.internal.runtime.NodeHandle;
 import io.balsa.internal.runtime.NodeThreads;
 import io.balsa.internal.runtime.RoleLog;
 import io.balsa.internal.snapshot.SnapshotRestore;
@@ -62,10 +63,10 @@ import org.jspecify.annotations.Nullable;
 public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
 
-    private final NodeThreads threads;
+    private final NodeHandle threads;
     private final ClusterCalls cluster;
 
-    private RaftNode(NodeThreads threads) {
+    RaftNode(NodeHandle threads) {
         this.threads = threads;
         this.cluster = new ClusterCalls(threads.calls());
     }

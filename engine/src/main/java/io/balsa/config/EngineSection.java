@@ -15,7 +15,8 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
             new EngineSection<>("balsa.limits", LimitsConfig.class),
             new EngineSection<>("balsa.loop", LoopConfig.class),
             new EngineSection<>("balsa.snapshots", SnapshotConfig.class),
-            new EngineSection<>("balsa.sessions", SessionConfig.class));
+            new EngineSection<>("balsa.sessions", SessionConfig.class),
+            new EngineSection<>("balsa.host", HostConfig.class));
 
     private static final long US = 1_000;
     private static final long MS = 1_000 * US;
@@ -43,6 +44,7 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                     case "balsa.loop" -> loop(in);
                     case "balsa.snapshots" -> snapshots(in);
                     case "balsa.sessions" -> sessions(in);
+                    case "balsa.host" -> host(in);
                     default -> throw new IllegalStateException(path + " is not a section of the engine");
                 });
     }
@@ -186,5 +188,22 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                 in.bytes("max-result-bytes", 64 * KIB, Long.MAX_VALUE / 2),
                 new SessionConfig.Messages((int) in.bytes("max-message-length", 64, 64 * MIB), (int)
                         in.powerOfTwoBytes("message-queue-bytes", 64 * KIB, GIB)));
+    }
+
+    private static HostConfig host(SectionReader in) {
+        return new HostConfig(
+                in.integer("replicas", 1, 99),
+                in.integer("max-groups", 1, 100_000_000),
+                in.durationNs("sleep-after", MS, DAY),
+                in.integer("wake-rate", 1, 10_000_000),
+                (int) in.bytes("max-inbox-bytes", 64 * KIB, 512 * MIB),
+                in.bytes("max-idle-buffer-bytes", 0, 64L * GIB),
+                in.integer("background-threads", 1, 1024),
+                new HostConfig.Journal(
+                        (int) in.bytes("group-round-bytes", KIB, 256 * MIB),
+                        (int) in.bytes("round-bytes", KIB, 256 * MIB),
+                        (int) in.bytes("read-bytes", KIB, 64 * MIB),
+                        in.bytes("retained-bytes", KIB, 1L << 50),
+                        in.bytes("snapshot-bytes", KIB, 1L << 50)));
     }
 }

@@ -120,6 +120,12 @@ public final class Members {
         return roles.leader.transfer().begin(target);
     }
 
+    /** Whether a member answers this leader and has kept up, so that a {@link #transfer} to it would be quick. */
+    public boolean mayFollow(int member) {
+        checkLeads();
+        return roles.leader.transfer().isReady(member);
+    }
+
     /** This node shuts down. It still votes and replicates, but does not campaign, not even when a leader hands over to it. */
     public void declineLeadership() {
         state.isStopping = true;

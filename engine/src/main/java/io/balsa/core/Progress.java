@@ -157,6 +157,19 @@ final class Progress {
         }
     }
 
+    /** The member is silent: it gets no entries until it has answered an append without any. */
+    void awaitAnswer() {
+        if (state != PeerState.SNAPSHOT) {
+            becomeProbe(state == PeerState.PROBE ? nextIndex : matchIndex + 1);
+            probeUnderWay = true;
+        }
+    }
+
+    /** The heartbeat of its host stands in for the one that was due. */
+    void skipHeartbeat(long nowNs) {
+        sentAtNs = nowNs;
+    }
+
     void onSentNews(long commitIndex, long readRound) {
         sentCommit = commitIndex;
         sentRound = readRound;

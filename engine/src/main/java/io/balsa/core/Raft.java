@@ -269,6 +269,15 @@ public final class Raft {
         return members;
     }
 
+    /**
+     * For a group whose host stands in for its heartbeats.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public Quiescence quiescence(Quiescence.Hosts hosts) {
+        return new Quiescence(state, roles, hosts);
+    }
+
     /** Why this node campaigns or does not. */
     public Candidacy candidacy() {
         return candidacy;

@@ -224,6 +224,11 @@ final class RaftState {
         timer.reset(nowNs, stepsBelowHighestPriority);
     }
 
+    /** As if the leader had been heard at that time. */
+    void resetElectionTimerFrom(long heardAtNs) {
+        timer.reset(heardAtNs, stepsBelowHighestPriority);
+    }
+
     void hastenElectionTimer() {
         timer.hasten(nowNs, stepsBelowHighestPriority, HEARTBEATS_OF_GRACE * config.heartbeatIntervalNs());
     }

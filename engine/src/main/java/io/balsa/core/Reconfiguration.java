@@ -98,7 +98,7 @@ final class Reconfiguration {
         return readmission;
     }
 
-    private boolean isUnderWay() {
+    boolean isUnderWay() {
         return wanted != null || state.configurations.membership().isJoint() || isEnding();
     }
 

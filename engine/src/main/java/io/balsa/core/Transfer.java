@@ -90,6 +90,12 @@ final class Transfer {
         return null;
     }
 
+    /** Whether a transfer to that member could begin, and commands would not wait long for it. */
+    boolean isReady(int member) {
+        Progress peer = progress.find(member);
+        return peer != null && mayFollow(peer) && hasKeptUp(peer);
+    }
+
     /** Whether enough members answer to elect anybody. */
     boolean isMajorityPresent() {
         return state.quorum().reached(present) >= 1;

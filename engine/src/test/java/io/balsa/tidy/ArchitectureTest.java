@@ -43,7 +43,8 @@ class ArchitectureTest {
                 + " internal.peer internal.statemachine",
         "internal.request, api codec config spi core metrics node internal.platform internal.eventloop"
                 + " internal.membership internal.wire internal.peer internal.client internal.statemachine",
-        "internal.runtime, api codec config spi core metrics node internal"
+        "internal.runtime, api codec config spi core metrics node internal",
+        "internal.host, api codec config spi core metrics node internal"
     })
     void importsRunOneWay(String name, String allowed) {
         String[] packages =
@@ -91,11 +92,11 @@ class ArchitectureTest {
     }
 
     @Test
-    void anEmbedderStartsFromTwoClasses() {
+    void anEmbedderStartsFromThreeClasses() {
         assertThat(ENGINE.stream()
                         .filter(type -> type.getPackageName().equals("io.balsa") && type.isTopLevelClass())
                         .map(JavaClass::getSimpleName))
-                .containsExactlyInAnyOrder("RaftNode", "RaftClient", "package-info");
+                .containsExactlyInAnyOrder("RaftNode", "RaftHost", "RaftClient", "package-info");
     }
 
     private static String packages(String names) {

@@ -73,6 +73,12 @@ public final class OwnSession {
         return mayProbe;
     }
 
+    /** Whether it has a request to make, now or after a pause. */
+    public boolean hasWork() {
+        return (isWanted && id == 0 && !isWithout)
+                || (id != 0 && calls.unknownOutcomes().hasUnsettled());
+    }
+
     public boolean isOpen() {
         return id != 0;
     }

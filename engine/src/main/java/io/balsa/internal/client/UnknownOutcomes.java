@@ -94,6 +94,11 @@ public final class UnknownOutcomes {
         return new Doubt(0);
     }
 
+    /** Loop thread. */
+    boolean hasUnsettled() {
+        return !unsettled.isEmpty();
+    }
+
     /** The next one that the cluster is to be asked about, or null. Loop thread. */
     public @Nullable Doubt next() {
         return unsettled.poll();

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Carrier {
     private static final String LOGGER = "io.balsa.loop";
-    private static final @Nullable Hook HOOK = Hook.find();
+    static final @Nullable Hook HOOK = Hook.find();
     private static final AtomicBoolean IS_FALLBACK_LOGGED = new AtomicBoolean();
 
     private final Thread platform;
@@ -73,14 +73,11 @@ final class Carrier {
     }
 
     /**
+     * @param hook null to run the loop on the platform thread
      * @param name of both threads
      * @param warnAfterNs a loop that is blocked for so long is logged, with its stack
      * @param onBlocked takes the nanoseconds for which the loop was blocked, before the loop goes on
      */
-    Carrier(String name, Runnable body, long warnAfterNs, LongConsumer onBlocked) {
-        this(HOOK, name, body, warnAfterNs, onBlocked);
-    }
-
     Carrier(@Nullable Hook hook, String name, Runnable body, long warnAfterNs, LongConsumer onBlocked) {
         this.warnAfterNs = warnAfterNs;
         this.onBlocked = onBlocked;
@@ -88,10 +85,11 @@ final class Carrier {
         loop = hook == null ? platform : hook.newThread(task -> schedule(task, hook.defaultScheduler()), name, body);
     }
 
-    void start() {
+    /** @param isExpected whether it is no news that the loop runs on the platform thread */
+    void start(boolean isExpected) {
         if (loop != platform) {
             loop.start();
-        } else if (!IS_FALLBACK_LOGGED.getAndSet(true)) {
+        } else if (!isExpected && !IS_FALLBACK_LOGGED.getAndSet(true)) {
             System.getLogger(LOGGER)
                     .log(
                             System.Logger.Level.WARNING,
@@ -209,16 +207,22 @@ final class Carrier {
         }
     }
 
+    /** For the log: where a thread is blocked. */
+    static Exception stackOf(Thread blocked) {
+        Exception where = new IllegalStateException("blocked here");
+        where.setStackTrace(blocked.getStackTrace());
+        return where;
+    }
+
     private void warn() {
         try {
-            Exception where = new IllegalStateException("blocked here");
-            where.setStackTrace(loop.getStackTrace());
+
             warnings.failed(
                     loop.getName() + " has been blocked for " + warnAfterNs / 1_000_000
                             + " ms, and sends no heartbeats or replies meanwhile. Move blocking work out of the state"
                             + " machine and the outcome handlers",
                     ++longBlocks,
-                    where);
+                    stackOf(loop));
         } catch (OutOfMemoryError e) {
             // The loop needs its carrier more than the warning.
         }

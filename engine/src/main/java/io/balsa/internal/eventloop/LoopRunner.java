@@ -5,6 +5,7 @@ import io.balsa.internal.platform.CpuPin;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemNanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ public final class LoopRunner implements Wakeup {
     private final NanoClock clock;
     private final long closeTimeoutNs;
     private final Carrier carrier;
+    private final boolean isCarrier;
     private final Runnable yielding = Thread::yield;
     private final Runnable sleeping = this::sleepOnCarrier;
     private final AtomicBoolean isAsleep = new AtomicBoolean();
@@ -54,16 +56,35 @@ public final class LoopRunner implements Wakeup {
             long closeTimeoutNs,
             long warnAfterNs,
             Owner owner) {
+        this(false, name, loop, config, clock, closeTimeoutNs, warnAfterNs, owner);
+    }
+
+    /** For a loop that is itself the carrier of {@link LoopThread}s, and so runs on the platform thread. */
+    public static LoopRunner ofCarrier(String name, Loop loop, LoopConfig config, long closeTimeoutNs, Owner owner) {
+        return new LoopRunner(true, name, loop, config, SystemNanoClock.INSTANCE, closeTimeoutNs, 0, owner);
+    }
+
+    private LoopRunner(
+            boolean isCarrier,
+            String name,
+            Loop loop,
+            LoopConfig config,
+            NanoClock clock,
+            long closeTimeoutNs,
+            long warnAfterNs,
+            Owner owner) {
+        this.isCarrier = isCarrier;
         this.loop = loop;
         this.config = config;
         this.rest = new IdleSleep(config);
         this.clock = clock;
         this.closeTimeoutNs = closeTimeoutNs;
-        this.carrier = new Carrier(name, () -> run(owner), warnAfterNs, owner::onBlocked);
+        this.carrier =
+                new Carrier(isCarrier ? null : Carrier.HOOK, name, () -> run(owner), warnAfterNs, owner::onBlocked);
     }
 
     public void start() {
-        carrier.start();
+        carrier.start(isCarrier && Carrier.HOOK != null);
     }
 
     /** Whether the loop has started and not ended. */

@@ -4,6 +4,7 @@ import io.balsa.api.Member;
 import io.balsa.api.MemberStatus;
 import io.balsa.api.Membership;
 import io.balsa.api.RaftListener;
+import io.balsa.core.Quiescence;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +106,15 @@ public final class FailureDetector {
             entry.isTold = true;
             hasChanged = true;
             listener.onMember(entry.id, false);
+        }
+    }
+
+    /** The group has no heartbeats: a member that answered counts as heard when its host was. */
+    public void onHostsHeard(Quiescence.Hosts hosts) {
+        for (Entry entry : entries) {
+            if (entry.answers && hosts.heardAtNs(entry.id) - entry.heardAtNs > 0) {
+                entry.heardAtNs = hosts.heardAtNs(entry.id);
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.balsa.internal.platform;
 
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -23,5 +24,18 @@ public final class WaitingThreads {
                 TimeUnit.MILLISECONDS,
                 new SynchronousQueue<>(),
                 Thread.ofPlatform().daemon().name(name).factory());
+    }
+
+    /** As {@link #named(String)}, with at most so many threads; further tasks wait. */
+    public static Executor named(String name, int threads) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                threads,
+                threads,
+                IDLE_MS,
+                TimeUnit.MILLISECONDS,
+                new LinkedBlockingQueue<>(),
+                Thread.ofPlatform().daemon().name(name).factory());
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 }

@@ -113,6 +113,11 @@ public final class Answers {
         }
     }
 
+    /** Whether every reply has left. */
+    public boolean isFlushed() {
+        return unsent.isEmpty();
+    }
+
     private @Nullable ReplyBatch batchFor(Requester requester) {
         ReplyBatch batch = requester.kind == Requester.CLIENT
                 ? clients.find(requester.source)

@@ -149,6 +149,11 @@ public final class Clients {
         }
     }
 
+    /** Whether every hello is answered. */
+    public boolean areWelcomed() {
+        return owed == 0;
+    }
+
     private int maxBatchLength() {
         return context.isLeader() ? context.raft().maxBatchLength() : 0;
     }

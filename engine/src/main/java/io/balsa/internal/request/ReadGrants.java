@@ -117,4 +117,9 @@ public final class ReadGrants {
         reply.wrap(frame, Envelope.LENGTH).correlationId(question).readIndex(readIndex);
         link.send(frame, 0, reply.limit());
     }
+
+    /** Whether no question waits. */
+    public boolean isEmpty() {
+        return oldest == next;
+    }
 }

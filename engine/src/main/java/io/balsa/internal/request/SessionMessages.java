@@ -132,6 +132,11 @@ public final class SessionMessages implements Outbox {
         }
     }
 
+    /** Whether every message has left. */
+    public boolean isFlushed() {
+        return unsent.isEmpty();
+    }
+
     private void compareOwn() {
         long sent = own.isOpen() ? messagesTo(own.id()) : 0;
         if (sent == ENDED) {

@@ -5,6 +5,7 @@ import io.balsa.api.NodeStatus;
 import io.balsa.api.Reason;
 import io.balsa.codec.EntryType;
 import io.balsa.config.LimitsConfig;
+import io.balsa.core.Quiescence;
 import io.balsa.core.Raft;
 import io.balsa.core.Setup;
 import io.balsa.internal.client.CallForms;
@@ -42,6 +43,7 @@ import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.statemachine.GuardedStateMachine;
 import io.balsa.internal.statemachine.ResultBuffer;
 import io.balsa.internal.statemachine.Service;
+import io.balsa.metrics.NodeMetrics;
 import io.balsa.node.Counter;
 import io.balsa.node.Counters;
 import io.balsa.node.LoopCounters;
@@ -87,7 +89,7 @@ public final class NodeLoop implements Loop, JournalEvents {
     private final Applier applier;
     private final CallIntake intake;
     final FrameRouter router;
-    final StatusBoard statusBoard;
+    private final StatusBoard statusBoard;
     private final @Nullable NodeSnapshots snapshots;
     private final Departure departure;
     private final Service service;
@@ -331,14 +333,14 @@ public final class NodeLoop implements Loop, JournalEvents {
     }
 
     /** Sets what wakes a sleeping loop when a background task has ended. Before the first turn. */
-    void onTaskDone(Runnable wake) {
+    public void onTaskDone(Runnable wake) {
         if (snapshots != null) {
             snapshots.tasks().onResult(wake);
         }
     }
 
     /** Code on the loop was blocked for so long. */
-    void onBlocked(long ns) {
+    public void onBlocked(long ns) {
         counters.add(Counter.BLOCKED_NS, ns);
     }
 
@@ -424,6 +426,44 @@ public final class NodeLoop implements Loop, JournalEvents {
     @Override
     public boolean isQuiet() {
         return pendingCalls.isQuiet() && pending.size() == 0 && cluster.isQuiet() && resignation.isOver();
+    }
+
+    /** Whether only a frame, a call, the journal, a background task or a timer of the state machine can give this loop work. */
+    public boolean isIdle() {
+        return pendingCalls.isQuiet()
+                && pendingCalls.completions().isEmpty()
+                && !session.hasWork()
+                && pending.size() == 0
+                && cluster.isQuiet()
+                && queries.waiting() == 0
+                && grants.isEmpty()
+                && answers.isFlushed()
+                && messages.isFlushed()
+                && clients.areWelcomed()
+                && applier.appliedIndex() == raft.commitIndex()
+                && service.isBetweenEntries()
+                && (snapshots == null || snapshots.isIdle());
+    }
+
+    /** On a leader, milliseconds until the state machine's next timer is due; else, and without one, {@link Long#MAX_VALUE}. */
+    public long msUntilTimer() {
+        long dueMs = service.nextTimerMs();
+        return dueMs == Long.MAX_VALUE || !context.isLeader() ? Long.MAX_VALUE : dueMs - clock.nowMs();
+    }
+
+    /** The group has no heartbeats, and those between its hosts stand in for them. Before a turn. */
+    public void onHostsHeard(Quiescence.Hosts hosts) {
+        failureDetector.onHostsHeard(hosts);
+    }
+
+    /** Where other threads ask for the status. */
+    public StatusBoard statusBoard() {
+        return statusBoard;
+    }
+
+    /** The numbers of this moment. Any thread. */
+    public NodeMetrics metrics(NodeStatus status) {
+        return new MetricList(status, this).read();
     }
 
     @Override

@@ -103,6 +103,11 @@ final class NodeSnapshots implements SnapshotFetch.Target {
         return work;
     }
 
+    /** Whether no snapshot is being sent or fetched. One that is being written needs no turn until it is done. */
+    boolean isIdle() {
+        return source.isIdle() && fetch.isIdle();
+    }
+
     /** Nodes write one after the other, so that most of them are undisturbed at any time, and the leader last. */
     private int turnPercent() {
         if (context.isLeader()) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The threads of one node and their end: one that turns the loop, one that tells callers, one for the listener. Any thread may
  * call.
  */
-public final class NodeThreads {
+public final class NodeThreads implements NodeHandle {
     private static final System.Logger LOG = System.getLogger("io.balsa.turn.NodeThreads");
     /** Calls under way, journal, transport, and one more. */
     private static final int STEPS_OF_CLOSE = 4;
@@ -101,11 +101,13 @@ public final class NodeThreads {
         runner.start();
     }
 
+    @Override
     public CallForms calls() {
         return calls;
     }
 
     /** Has a snapshot taken soon. */
+    @Override
     public void takeSnapshot() {
         loop.wantSnapshot();
         runner.wake();
@@ -122,38 +124,45 @@ public final class NodeThreads {
     }
 
     /** Last index that the newest snapshot reflects; 0 for none. */
+    @Override
     public long snapshotIndex() {
         return loop.snapshotIndex();
     }
 
+    @Override
     public Counters counters() {
         return loop.counters();
     }
 
     /** The numbers of this moment. Asks the loop, as {@link #status} does. */
+    @Override
     public NodeMetrics metrics() {
-        return new MetricList(status(), loop).read();
+        return loop.metrics(status());
     }
 
     /** Asks the loop while it runs. */
+    @Override
     public NodeStatus status() {
         runner.checkMayWait();
-        StatusBoard board = loop.statusBoard;
+        StatusBoard board = loop.statusBoard();
         return runner.isAlive() ? board.ask(runner) : board.latest();
     }
 
     /** Blocks until everything has stopped. @return the cause, or null after {@link #close} */
+    @Override
     public @Nullable Throwable awaitStop() throws InterruptedException {
         runner.checkMayWait();
         stopped.await();
         return runner.failure();
     }
 
+    @Override
     public boolean isStopped() {
         return stopped.getCount() == 0;
     }
 
     /** Stops and waits, a bounded time. */
+    @Override
     public void close() {
         runner.stop();
         if (runner.isOnLoop()) {

@@ -336,4 +336,9 @@ public final class SnapshotFetch {
             Warnings.closeOrWarn(LOG, tasks, present.file());
         }
     }
+
+    /** Whether no snapshot is being fetched or installed. */
+    public boolean isIdle() {
+        return state == State.IDLE;
+    }
 }

@@ -299,4 +299,9 @@ public final class SnapshotSource {
         }
         return isOver;
     }
+
+    /** Whether no member fetches a snapshot. */
+    public boolean isIdle() {
+        return pieces.isEmpty();
+    }
 }

@@ -122,6 +122,10 @@ public final class ReceivedFrame {
         return header.receiver();
     }
 
+    public int groupId() {
+        return header.groupId();
+    }
+
     public long clusterId() {
         return header.clusterId();
     }

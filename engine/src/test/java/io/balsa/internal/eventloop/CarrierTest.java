@@ -188,7 +188,7 @@ class CarrierTest {
         };
         made.complete(new Carrier(
                 hasHook ? Carrier.Hook.find() : null, "loop", loop, NEVER_NS, ns -> blocks.incrementAndGet()));
-        made.resultNow().start();
+        made.resultNow().start(false);
         ended.join();
     }
 }

@@ -1,0 +1,123 @@
+package io.balsa.core;
+
+import io.balsa.api.PeerState;
+import io.balsa.api.RoleName;
+import io.balsa.internal.membership.Quorum;
+
+/**
+ * What the core knows about whether its group may stop heartbeats, and how heartbeats between hosts stand in for them (Rule 39). These move
+ * only timers: they commit nothing, confirm no read and renew no lease. Called between turns of {@link Raft}.
+ *
+ * @hidden Internal, not part of the API.
+ */
+public final class Quiescence {
+    /** Election timeouts after which a replica that does not answer, on a host that does, no longer keeps its group awake. */
+    private static final int SILENT_TIMEOUTS = 4;
+
+    private final RaftState state;
+    private final Roles roles;
+    private final Hosts hosts;
+    private final Quorum.Score upScore;
+
+    /** The liveness of the hosts on which the members run. A member's id is that of its host. */
+    public interface Hosts {
+        /** Whether the host was heard within an election timeout. True for this one. */
+        boolean isUp(int id);
+
+        /** When it was heard last. */
+        long heardAtNs(int id);
+    }
+
+    Quiescence(RaftState state, Roles roles, Hosts hosts) {
+        this.state = state;
+        this.roles = roles;
+        this.hosts = hosts;
+        this.upScore = id -> hosts.isUp(id) ? 1 : 0;
+    }
+
+    /** Whether the hosts that are up could elect a leader. */
+    public boolean isQuorumUp() {
+        return state.quorum().reached(upScore) >= 1;
+    }
+
+    /** Whether this node leads, and has nothing to send to any member that answers. */
+    public boolean isLeaderSettled() {
+        if (roles.present() != RoleName.LEADER
+                || roles.leader.transfer().isUnderWay()
+                || roles.leader.reconfiguration().isUnderWay()
+                || !isLogSettledAt(state.log.lastIndex())) {
+            return false;
+        }
+        for (Progress peer : roles.leader.progress().all()) {
+            boolean answers = hosts.isUp(peer.id)
+                    && state.nowNs() - peer.heardAtNs() < SILENT_TIMEOUTS * state.config.electionTimeoutNs();
+            if (answers && !hasEverything(peer)) {
+                return false;
+            }
+        }
+        return isQuorumUp();
+    }
+
+    /** Leader: whether a member has everything, or there is no such member. */
+    public boolean isLeaderSettledFor(int member) {
+        Progress peer = roles.leader.progress().find(member);
+        return peer == null || hasEverything(peer);
+    }
+
+    private boolean hasEverything(Progress peer) {
+        return peer.state() == PeerState.REPLICATE
+                && peer.matchIndex() == state.log.lastIndex()
+                && peer.sentCommit() == state.commitIndex();
+    }
+
+    /** A settled leader stops its heartbeats. It would otherwise read and send entries for a silent member in every turn. */
+    public void pauseSilentMembers() {
+        for (Progress peer : roles.leader.progress().all()) {
+            if (!hasEverything(peer)) {
+                peer.awaitAnswer();
+            }
+        }
+    }
+
+    /** Whether this node follows that leader in that term, and its log ends at that index, committed. */
+    public boolean isFollowerSettled(int leader, long term, long index) {
+        return roles.present() == RoleName.FOLLOWER
+                && state.leaderId() == leader
+                && state.term() == term
+                && isLogSettledAt(index);
+    }
+
+    private boolean isLogSettledAt(long index) {
+        return state.log.lastIndex() == index && state.commitIndex() == index && state.log.durableIndex() >= index;
+    }
+
+    /** Whether only a message can give this node a part in the group: it is no voter yet, or the others refuse its data. */
+    public boolean isPassive() {
+        return !state.own.isAsking() && !state.bootstrap.isWaiting() && !state.mayCampaign();
+    }
+
+    /**
+     * Leader: a member that has everything counts as heard when its host was.
+     *
+     * @param skipsHeartbeats whether the next heartbeats are due an interval after {@code nowNs}, and not at once
+     */
+    public void resumeLeader(long nowNs, boolean skipsHeartbeats) {
+        for (Progress peer : roles.leader.progress().all()) {
+            if (hasEverything(peer) && hosts.heardAtNs(peer.id) - peer.heardAtNs() > 0) {
+                peer.onHeard(hosts.heardAtNs(peer.id), 0);
+            }
+            if (skipsHeartbeats) {
+                peer.skipHeartbeat(nowNs);
+            }
+        }
+    }
+
+    /** Follower: the leader counts as heard when its host was. */
+    public void resumeFollower() {
+        long heardAtNs = hosts.heardAtNs(state.leaderId());
+        if (!state.timer.hasContactWithin(heardAtNs, 1)) {
+            state.timer.onContact(heardAtNs);
+            state.resetElectionTimerFrom(heardAtNs);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.balsa.internal.host;
+
+import io.balsa.api.Member;
+import io.balsa.api.Membership;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a group was created with. It never changes.
+ *
+ * @param type chosen by the embedder, to pick the state machine
+ * @param founders the hosts of its first voters; the first is its preferred leader
+ */
+public record GroupSpec(int id, String name, String type, List<Integer> founders) {
+    private static final int PREFERRED = Member.DEFAULT_PRIORITY + 1;
+
+    public GroupSpec {
+        founders = List.copyOf(founders);
+    }
+
+    /**
+     * A member of a group. Hosts are reached at their addresses in the catalogue, so the one here is only a name, and does not go stale when
+     * a host moves.
+     */
+    public static Member member(int host, int priority) {
+        return new Member(host, "host-" + host + ":1", priority);
+    }
+
+    /** What a host with an empty log takes for the members. One that is no founder waits to be added. */
+    Membership initialMembers(int self) {
+        List<Member> voters = founders.stream()
+                .map(host -> member(host, host.equals(founders.getFirst()) ? PREFERRED : Member.DEFAULT_PRIORITY))
+                .toList();
+        List<Member> joining = founders.contains(self) ? List.of() : List.of(member(self, Member.DEFAULT_PRIORITY));
+        return new Membership(voters, List.of(), joining);
+    }
+
+    void writeTo(DataOutput out) throws IOException {
+        out.writeInt(id);
+        out.writeUTF(name);
+        out.writeUTF(type);
+        writeIds(founders, out);
+    }
+
+    static GroupSpec readFrom(DataInput in) throws IOException {
+        return new GroupSpec(in.readInt(), in.readUTF(), in.readUTF(), readIds(in));
+    }
+
+    static void writeIds(List<Integer> ids, DataOutput out) throws IOException {
+        out.writeInt(ids.size());
+        for (int id : ids) {
+            out.writeInt(id);
+        }
+    }
+
+    static List<Integer> readIds(DataInput in) throws IOException {
+        List<Integer> ids = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            ids.add(in.readInt());
+        }
+        return List.copyOf(ids);
+    }
+}

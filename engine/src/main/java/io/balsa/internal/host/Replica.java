@@ -1,0 +1,320 @@
+package io.balsa.internal.host;
+
+import io.balsa.api.Membership;
+import io.balsa.api.RemovedException;
+import io.balsa.api.RoleName;
+import io.balsa.api.StateMachine;
+import io.balsa.config.BalsaConfig;
+import io.balsa.core.Raft;
+import io.balsa.internal.eventloop.LoopThread;
+import io.balsa.internal.runtime.LoopSetup;
+import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.snapshot.SnapshotRestore;
+import io.balsa.internal.snapshot.SnapshotSetup;
+import io.balsa.internal.statemachine.Service;
+import io.balsa.spi.Journal;
+import io.balsa.spi.NodeIdentity;
+import io.balsa.spi.SnapshotStore;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** This host's replica of one group, from its start to its end. Shard thread and its own, which never run at the same time. */
+public final class Replica extends RunQueue.Item {
+    private static final long FIRST_TICK_NS = 250_000;
+    /** Ticks in a heartbeat interval while the replica is awake and has no work. */
+    private static final int TICKS_PER_HEARTBEAT = 4;
+    /** A sleeping leader looks at its wall clock this often while a timer is set, because the clock may jump. */
+    private static final long LONGEST_TIMER_SLEEP_MS = 60_000;
+
+    private static final long NS_PER_MS = 1_000_000;
+
+    enum State {
+        /** Waits for its first, paced turn. */
+        NEW,
+        /** Its state machine is made and restored in the background. */
+        RESTORING,
+        RUNNING,
+        ENDED
+    }
+
+    final GroupSpec spec;
+    final GroupTransport transport;
+    /** Completed when the loop exists, and exceptionally if it never will. */
+    final CompletableFuture<ReplicaHandle> started = new CompletableFuture<>();
+
+    private final Shard shard;
+    private final Journal journal;
+    private final Membership initialMembers;
+    private final Supplier<StateMachine> stateMachine;
+    private State state = State.NEW;
+    private @Nullable LoopThread thread;
+    private @Nullable NodeLoop loop;
+    private @Nullable ReplicaHandle handle;
+    private @Nullable GroupSleep sleep;
+    private @Nullable Throwable failure;
+    private boolean areNotesDurable;
+    private boolean mustEnd;
+    private boolean isStopping;
+    private long stopByNs;
+    private boolean isAsleep;
+    private long tickNs;
+    private long placeAtNs;
+    private int work;
+    /** Set by the shard while a turn is blocked. */
+    long blockedSinceNs;
+
+    boolean isBlocked;
+    boolean isBlockReported;
+
+    /** What the background makes of the snapshots. */
+    private record Restored(Service service, @Nullable SnapshotSetup snapshots) {}
+
+    Replica(
+            Shard shard,
+            GroupSpec spec,
+            Journal journal,
+            Membership initialMembers,
+            Supplier<StateMachine> stateMachine) {
+        this.shard = shard;
+        this.spec = spec;
+        this.journal = journal;
+        this.initialMembers = initialMembers;
+        this.stateMachine = stateMachine;
+        this.transport = new GroupTransport(
+                shard.setup.transport(),
+                shard.pool,
+                shard.hostConfig.maxInboxBytes(),
+                isCatalogue() ? shard.hosts::connect : members -> {});
+    }
+
+    public GroupSpec spec() {
+        return spec;
+    }
+
+    /** Null until it has started. */
+    public @Nullable NodeLoop loop() {
+        return loop;
+    }
+
+    public boolean isAsleep() {
+        return isAsleep;
+    }
+
+    public boolean hasEnded() {
+        return state == State.ENDED;
+    }
+
+    /** What ended it; null while it runs, or when it was closed. */
+    public @Nullable Throwable failure() {
+        return failure;
+    }
+
+    boolean isCatalogue() {
+        return spec.id() == Catalogue.GROUP_ID;
+    }
+
+    /** Whether it runs, and leads. */
+    boolean leads() {
+        return state == State.RUNNING && loop != null && loop.raft().role() == RoleName.LEADER;
+    }
+
+    @Nullable
+    GroupSleep sleep() {
+        return state == State.RUNNING ? sleep : null;
+    }
+
+    LoopThread thread() {
+        return Objects.requireNonNull(thread);
+    }
+
+    /** Takes the next step. @return false when its turn is blocked */
+    boolean resume() {
+        if (state == State.NEW && !mustEnd) {
+            state = State.RESTORING;
+            SnapshotStore store = journal.snapshots();
+            shard.tasks.submit(() -> restore(store), this::begin, this::endUnstarted);
+        } else if (state == State.NEW) {
+            endUnstarted(null);
+        }
+        return state != State.RUNNING && !isBlocked || thread().resume();
+    }
+
+    /** In the background: this runs the embedder's code, and reads a file. */
+    private Restored restore(@Nullable SnapshotStore store) {
+        BalsaConfig config = shard.setup.config();
+        Service service = Service.of(stateMachine.get(), config.sessions());
+        if (store == null) {
+            return new Restored(service, null);
+        }
+        var head = SnapshotRestore.newest(store, journal.recovered().firstIndex(), service);
+        return new Restored(service, new SnapshotSetup(store, head, config.snapshots(), shard.setup.background()));
+    }
+
+    private void begin(Restored restored) {
+        if (mustEnd) {
+            endUnstarted(null);
+            return;
+        }
+        try {
+            loop = newLoop(restored);
+        } catch (RuntimeException e) {
+            endUnstarted(e);
+            return;
+        }
+        long nowNs = shard.nowNs();
+        sleep = new GroupSleep(loop, shard.hosts, shard.hostConfig.sleepAfterNs(), nowNs);
+        placeAtNs = nowNs;
+        String name = isCatalogue() ? "balsa-catalogue" : "balsa-group-" + spec.name();
+        thread = new LoopThread(shard.setup.isVirtual(), name, this::turn, () -> shard.signal(this));
+        ReplicaHandle made = new ReplicaHandle(shard, this, loop);
+        handle = made;
+        state = State.RUNNING;
+        shard.queue.add(this);
+        shard.setup.completers().execute(() -> started.complete(made));
+    }
+
+    private NodeLoop newLoop(Restored restored) {
+        BalsaConfig config = shard.setup.config();
+        NodeIdentity identity = new NodeIdentity(config.cluster().name(), spec.id(), shard.hosts.self());
+        return new NodeLoop(new LoopSetup(
+                        identity,
+                        initialMembers,
+                        isCatalogue() ? config.raft() : shard.groupConfig,
+                        config.limits(),
+                        journal,
+                        transport,
+                        restored.service(),
+                        shard.setup.listeners().apply(spec.id()),
+                        shard.setup.clocks(),
+                        restored.snapshots())
+                .withPool(shard.pool));
+    }
+
+    /** On its own thread. @return false after the last turn */
+    private boolean turn() {
+        NodeLoop running = Objects.requireNonNull(loop);
+        try {
+            long nowNs = shard.nowNs();
+            // Nothing is sent in an incarnation that a restart would not know.
+            areNotesDurable = areNotesDurable || journal.hasKeptNotes();
+            if (areNotesDurable && !mustEnd) {
+                turn(running, Objects.requireNonNull(sleep), nowNs);
+            }
+            if (!mustEnd && !(isStopping && (running.isQuiet() || nowNs - stopByNs >= 0))) {
+                return true;
+            }
+        } catch (Throwable e) {
+            failure = e;
+        }
+        end(running);
+        return false;
+    }
+
+    private void turn(NodeLoop running, GroupSleep sleeping, long nowNs) {
+        sleeping.beforeTurn(nowNs);
+        work = running.turn();
+        Raft raft = running.raft();
+        boolean isMisplaced = !isCatalogue() && raft.takesCommands() && shard.placement.isDue(raft);
+        if (isMisplaced && nowNs - placeAtNs >= 0) {
+            shard.placement.step(raft);
+            // Commands wait during a transfer, so one that fails is not repeated at once.
+            boolean hasBegun = !raft.takesCommands();
+            placeAtNs = nowNs
+                    + (hasBegun ? 4 * shard.groupConfig.electionTimeoutNs() : shard.groupConfig.heartbeatIntervalNs());
+            work++;
+        }
+        boolean hasSentAppend = transport.takeSentAppend();
+        isAsleep = !isCatalogue()
+                && !isStopping
+                && !transport.hasFrames()
+                && sleeping.afterTurn(nowNs, hasSentAppend, isMisplaced);
+        if (isAsleep) {
+            running.releaseBuffers();
+        }
+        shard.onTurn(running.isLively());
+        schedule(running, nowNs);
+    }
+
+    private void schedule(NodeLoop running, long nowNs) {
+        if (isAsleep) {
+            long timerMs = running.msUntilTimer();
+            if (timerMs == Long.MAX_VALUE) {
+                shard.queue.cancelTimer(this);
+            } else {
+                shard.queue.addAt(this, nowNs + Math.clamp(timerMs, 1, LONGEST_TIMER_SLEEP_MS) * NS_PER_MS);
+            }
+        } else if (work > 0 && running.isLively() || transport.hasFrames()) {
+            tickNs = 0;
+            shard.queue.add(this);
+        } else {
+            long longestNs = shard.groupConfig.heartbeatIntervalNs() / TICKS_PER_HEARTBEAT;
+            tickNs = work > 0 && !running.isIdle()
+                    ? FIRST_TICK_NS
+                    : Math.clamp(4 * tickNs, Math.min(FIRST_TICK_NS, longestNs), longestNs);
+            shard.queue.addAt(this, nowNs + tickNs);
+        }
+    }
+
+    /** Hands leadership over and finishes the calls in flight, within the close timeout; then ends. */
+    void stop() {
+        if (loop == null) {
+            abort();
+        } else if (!isStopping && state == State.RUNNING) {
+            isStopping = true;
+            stopByNs = shard.nowNs() + shard.setup.config().limits().closeTimeoutNs();
+            loop.refuseCalls();
+            loop.onStopping();
+            shard.queue.add(this);
+        }
+    }
+
+    /** Ends with the next turn. */
+    void abort() {
+        mustEnd = true;
+        shard.queue.add(this);
+    }
+
+    /** The host ends: no step follows this one. */
+    void endWithHost(@Nullable Throwable cause) {
+        mustEnd = true;
+        if (state == State.RUNNING) {
+            failure = cause;
+        }
+        if (state == State.RESTORING) {
+            endUnstarted(null);
+        } else if (!resume()) {
+            transport.close();
+            journal.close();
+            thread().abandon();
+        }
+    }
+
+    private void end(NodeLoop running) {
+        try {
+            running.refuseCalls();
+            running.finish(failure == null || failure instanceof RemovedException);
+        } catch (Throwable e) {
+            failure = failure == null ? e : failure;
+        }
+        state = State.ENDED;
+        isAsleep = false;
+        Objects.requireNonNull(handle).onEnded(failure);
+    }
+
+    private void endUnstarted(@Nullable Throwable cause) {
+        if (state == State.ENDED) {
+            return;
+        }
+        failure = cause;
+        state = State.ENDED;
+        transport.close();
+        journal.close();
+        Throwable why = cause != null
+                ? cause
+                : new IllegalStateException("group " + spec.name() + " was deleted, or its host was closed");
+        shard.setup.completers().execute(() -> started.completeExceptionally(why));
+        shard.queue.add(this);
+    }
+}

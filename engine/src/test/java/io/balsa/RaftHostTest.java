@@ -1,0 +1,160 @@
+package io.balsa;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.api.Command;
+import io.balsa.api.Outcome;
+import io.balsa.api.ResultWriter;
+import io.balsa.api.StateMachine;
+import io.balsa.internal.runtime.RingNetwork;
+import io.balsa.node.Counter;
+import io.balsa.testing.MemoryJournal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.agrona.DirectBuffer;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Hosts on their own threads. */
+@Timeout(120)
+class RaftHostTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final byte[] ADD = {1};
+    private static final byte[] BLOCK = {2};
+
+    private final RingNetwork network = new RingNetwork();
+    private final List<RaftHost> hosts = new ArrayList<>();
+    private final CompletableFuture<Void> released = new CompletableFuture<>();
+
+    private final class Count implements StateMachine {
+        private long value;
+
+        @Override
+        public void apply(Command command, ResultWriter result) {
+            if (command.buffer().getByte(command.offset()) == BLOCK[0]) {
+                released.join();
+            }
+            result.putLong(Thread.currentThread().isVirtual() ? ++value : -1);
+        }
+
+        @Override
+        public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
+            result.putLong(value);
+        }
+    }
+
+    @AfterEach
+    void close() {
+        released.complete(null);
+        hosts.forEach(RaftHost::close);
+    }
+
+    private void start(int size, String settings) {
+        for (int id = 1; id <= size; id++) {
+            String patient = "balsa.limits.submit-timeout = 60s, balsa.limits.max-result-length = 256KiB\n";
+            hosts.add(RaftHost.builder(new ThreadedCluster(patient + settings).config(id, size))
+                    .journal((identity, config) -> new MemoryJournal())
+                    .transport((identity, config) -> network.open(identity.nodeId()))
+                    .stateMachines(group -> {
+                        if (!group.type().equals("count")) {
+                            throw new IllegalArgumentException("no such type");
+                        }
+                        return new Count();
+                    })
+                    .start());
+        }
+    }
+
+    private RaftNode create(String name) {
+        hosts.getFirst().createGroup(name, "count").join();
+        return hosts.getLast().node(name).join();
+    }
+
+    @Test
+    void everyGroupHasItsOwnStateOnAVirtualThread() {
+        start(3, "");
+        List<RaftNode> nodes =
+                IntStream.range(0, 20).mapToObj(i -> create("g" + i)).toList();
+        for (int round = 1; round <= 2; round++) {
+            assertThat(nodes.stream().map(node -> node.submit(ADD)).toList())
+                    .extracting(call -> call.join().asLong())
+                    .containsOnly((long) round);
+        }
+        assertThat(hosts.get(1).groups().join()).hasSize(20);
+        assertThat(nodes.getFirst().status().membership().voters()).hasSize(3);
+        assertThat(nodes.getFirst().metrics().values()).isNotEmpty();
+
+        assertThat(hosts.get(1).deleteGroup("g0").join()).isTrue();
+        Awaitility.await().atMost(PATIENCE).until(nodes.getFirst()::isStopped);
+        assertThat(nodes.getFirst().submit(ADD).join()).isInstanceOf(Outcome.NotAppended.class);
+        assertThatThrownBy(() -> hosts.getLast().node("g0").join()).hasMessageContaining("create it first");
+    }
+
+    @Test
+    void aBlockedStateMachineHoldsUpOnlyItsGroupAndIsNamed() {
+        start(3, "");
+        RaftNode slow = create("slow");
+        RaftNode other = create("other");
+        CompletableFuture<Outcome> blocked = slow.submit(BLOCK);
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .until(() ->
+                        hosts.stream().anyMatch(host -> host.status().blocked().equals(List.of("slow"))));
+
+        for (int i = 1; i <= 100; i++) {
+            assertThat(other.submitAndWait(ADD, PATIENCE).asLong()).isEqualTo(i);
+        }
+        assertThat(blocked).isNotDone();
+        released.complete(null);
+        assertThat(blocked.join().asLong()).isEqualTo(1);
+    }
+
+    @Test
+    void aHostClosesAlthoughAGroupIsBlockedWhoseCallerIsToldLater() throws InterruptedException {
+        start(1, "balsa.limits.close-timeout = 200ms");
+        RaftNode slow = create("slow");
+        CompletableFuture<Outcome> blocked = slow.submit(BLOCK);
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .until(() -> !hosts.getFirst().status().blocked().isEmpty());
+
+        hosts.getFirst().close();
+        assertThat(hosts.getFirst().awaitStop()).isNull();
+        released.complete(null);
+        assertThat(blocked.join()).isNotInstanceOf(Outcome.NotAppended.class);
+        slow.awaitStop();
+    }
+
+    @Test
+    void aHostThatClosesHandsItsLeadershipsOver() {
+        start(
+                3,
+                "balsa.raft.election-timeout = 20s, balsa.raft.journal-stall-limit = 60s, balsa.limits.close-timeout ="
+                        + " 60s");
+        hosts.getFirst().createGroup("a", "count", List.of(1, 2, 3)).join();
+        RaftNode node = hosts.getLast().node("a").join();
+        assertThat(node.submit(ADD).join().asLong()).isEqualTo(1);
+
+        hosts.getFirst().close();
+
+        assertThat(node.status().term()).isEqualTo(2);
+        assertThat(node.submit(ADD).join().asLong()).isEqualTo(2);
+        assertThat(node.counters().get(Counter.APPLIED)).isPositive();
+    }
+
+    @Test
+    void aGroupWhoseStateMachineCannotBeMadeIsStoppedAndTheHostGoesOn() {
+        start(1, "");
+        hosts.getFirst().createGroup("odd", "unknown").join();
+        assertThatThrownBy(() -> hosts.getFirst().node("odd").join()).hasRootCauseMessage("no such type");
+        assertThat(hosts.getFirst().status().stopped()).containsExactly("odd");
+        assertThat(create("fine").submit(ADD).join().asLong()).isEqualTo(1);
+        assertThatThrownBy(() -> hosts.getFirst().drain(7, true)).hasMessageContaining("the hosts are [1]");
+    }
+}
