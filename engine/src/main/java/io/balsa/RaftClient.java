@@ -16,6 +16,7 @@ import io.balsa.config.LoopConfig;
 import io.balsa.config.SessionConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.Client;
+import io.balsa.internal.client.ClientHandle;
 import io.balsa.internal.client.ClientSettings;
 import io.balsa.internal.client.ClusterCalls;
 import io.balsa.internal.client.PlainCalls;
@@ -38,11 +39,11 @@ import org.jspecify.annotations.Nullable;
  * it later. Queries change nothing, and are retried too.
  */
 public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
-    private final Client client;
+    private final ClientHandle client;
     private final CallForms forms;
     private final ClusterCalls cluster;
 
-    private RaftClient(Client client) {
+    RaftClient(ClientHandle client) {
         this.client = client;
         this.forms = client.pendingCalls().forms();
         this.cluster = new ClusterCalls(forms);
@@ -344,10 +345,34 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
          * @throws IllegalArgumentException if a setting is missing or invalid; the message says which
          */
         public RaftClient start() {
-            Supplier<? extends ClientTransport> opener = transport;
-            if (clusterName == null || opener == null) {
+            Supplier<? extends ClientTransport> opener = transports();
+            ClientSettings settings = settings();
+            return Interrupts.without(() -> {
+                ClientTransport made = opener.get();
+                return new RaftClient(isPolled ? Client.polled(settings, made) : Client.start(settings, made));
+            });
+        }
+
+        void requireShareable() {
+            if (isPolled || messages != null) {
+                throw new IllegalArgumentException(
+                        "a client of hosts is not polled and has no message listener; leave out .polled() and"
+                                + " .messages(...)");
+            }
+        }
+
+        Supplier<? extends ClientTransport> transports() {
+            return required(transport);
+        }
+
+        private static <T> T required(@Nullable T setting) {
+            if (setting == null) {
                 throw new IllegalArgumentException("a client needs .cluster(name) and .transport(factory)");
             }
+            return setting;
+        }
+
+        ClientSettings settings() {
             LoopConfig loop = LoopConfig.builder()
                     .profile(profile)
                     .parkMaxNs(PARK_MAX.toNanos())
@@ -355,11 +380,7 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
                     .build();
             ClientSettings.Messages heard =
                     messages == null ? null : new ClientSettings.Messages(messages, messageQueueBytes);
-            ClientSettings settings = new ClientSettings(clusterName, groupId, addresses, limits(), loop, times, heard);
-            return Interrupts.without(() -> {
-                ClientTransport made = opener.get();
-                return new RaftClient(isPolled ? Client.polled(settings, made) : Client.start(settings, made));
-            });
+            return new ClientSettings(required(clusterName), groupId, addresses, limits(), loop, times, heard);
         }
 
         /** Of a node's limits a client needs only some; it has no clients, results or reads of its own to limit. */

@@ -228,7 +228,7 @@ public final class RaftHost implements AutoCloseable {
         threads.close();
     }
 
-    private static Group groupOf(Catalogue.Entry entry) {
+    static Group groupOf(Catalogue.Entry entry) {
         return new Group(entry.spec().id(), entry.spec().name(), entry.spec().type(), entry.hosts());
     }
 

@@ -92,11 +92,11 @@ class ArchitectureTest {
     }
 
     @Test
-    void anEmbedderStartsFromThreeClasses() {
+    void anEmbedderStartsFromANodeAHostOrTheirClients() {
         assertThat(ENGINE.stream()
                         .filter(type -> type.getPackageName().equals("io.balsa") && type.isTopLevelClass())
                         .map(JavaClass::getSimpleName))
-                .containsExactlyInAnyOrder("RaftNode", "RaftHost", "RaftClient", "package-info");
+                .containsExactlyInAnyOrder("RaftNode", "RaftHost", "RaftHostClient", "RaftClient", "package-info");
     }
 
     private static String packages(String names) {

@@ -14,7 +14,7 @@ import org.agrona.concurrent.SystemNanoClock;
 import org.jspecify.annotations.Nullable;
 
 /** A running remote client: its event loop, turned by a thread of its own or by the caller, and the threads that complete calls. */
-public final class Client implements AutoCloseable {
+public final class Client implements ClientHandle {
     private static final System.Logger LOG = System.getLogger("io.balsa.client.ThreadedClient");
     /** Close timeouts that {@link #close} waits: for calls in flight, for the transport, and one more. */
     private static final int STEPS_OF_CLOSE = 3;
@@ -101,17 +101,12 @@ public final class Client implements AutoCloseable {
         }
     }
 
-    /** Where callers place calls. */
+    @Override
     public PendingCalls pendingCalls() {
         return pendingCalls;
     }
 
-    /**
-     * One turn of the loop.
-     *
-     * @throws IllegalStateException when the loop has a thread of its own
-     * @throws RuntimeException what ended the loop; every call is completed by then
-     */
+    @Override
     public int poll() {
         PolledLoop loop = polled();
         try {
@@ -121,7 +116,7 @@ public final class Client implements AutoCloseable {
         }
     }
 
-    /** As {@link #poll()}; where there is nothing to do, waits up to {@code ns}, and up to a millisecond more, until there is. */
+    @Override
     public int poll(long ns) {
         PolledLoop loop = polled();
         try {
@@ -139,7 +134,6 @@ public final class Client implements AutoCloseable {
         return polled;
     }
 
-    /** Takes no more calls, gives those in flight the close timeout to end, and completes the rest with what is known. Idempotent. */
     @Override
     public void close() {
         if (runner != null ? stop(runner) : stop(polled())) {

@@ -7,9 +7,11 @@ import io.balsa.internal.wire.FrameSink;
 import io.balsa.spi.Arrivals;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.NodeIdentity;
+import java.util.List;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One turn of a client: hear the node, look after the connection, take what callers placed, send it together. Batching is what
@@ -25,6 +27,7 @@ public final class ClientLoop implements Loop {
     private final OwnMessages messages = new OwnMessages();
     private final Sender sender;
     private final FrameSink sink = new ToNode();
+    private final NodeAddresses addresses;
     private final LeaderSearch search;
     private final NodeConnection connection;
     private final IncomingFrames incoming;
@@ -54,7 +57,7 @@ public final class ClientLoop implements Loop {
         this.maxPayloadLength = settings.limits().maxCommandLength();
         this.framesPerTurn = settings.limits().framesPerTurn();
         Envelope envelope = new Envelope(new NodeIdentity(settings.clusterName(), settings.groupId(), 0), 0);
-        NodeAddresses addresses = new NodeAddresses(settings.addresses());
+        addresses = new NodeAddresses(settings.addresses());
         own = new OwnSession(pendingCalls);
         sender = new Sender(pendingCalls, own, envelope, session, settings.limits());
         search = new LeaderSearch(addresses);
@@ -128,6 +131,28 @@ public final class ClientLoop implements Loop {
     @Override
     public boolean isLively() {
         return calledWithin(LIVELY_NS) || !pendingCalls.isQuiet() || connection.isSearching();
+    }
+
+    /** Whether only a call or a frame can give this loop work. Without turns it sends no keep-alives, which nodes do not require. */
+    public boolean isIdle() {
+        return pendingCalls.isQuiet()
+                && pendingCalls.completions().isEmpty()
+                && !own.hasWork()
+                && !calledWithin(LIVELY_NS);
+    }
+
+    /** The members that nodes have reported. */
+    public List<Integer> memberIds() {
+        return addresses.ids();
+    }
+
+    /** Of a member; null when no node has reported it. */
+    public @Nullable String addressOf(int member) {
+        return addresses.of(member);
+    }
+
+    public boolean isMemberAddress(String address) {
+        return addresses.isReported(address);
     }
 
     private boolean calledWithin(long ns) {

@@ -43,6 +43,14 @@ final class NodeAddresses {
         return byId.get(nodeId);
     }
 
+    List<Integer> ids() {
+        return byId.keySet().stream().sorted().toList();
+    }
+
+    boolean isReported(String address) {
+        return reported.contains(address);
+    }
+
     /** How many addresses there are to try. */
     int size() {
         return addresses.size();

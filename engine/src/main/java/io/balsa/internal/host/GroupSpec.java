@@ -7,6 +7,8 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * What a group was created with. It never changes.
@@ -15,6 +17,7 @@ import java.util.List;
  * @param founders the hosts of its first voters; the first is its preferred leader
  */
 public record GroupSpec(int id, String name, String type, List<Integer> founders) {
+    private static final Pattern HOST_NAME = Pattern.compile("host-([0-9]{1,9}):1");
     private static final int PREFERRED = Member.DEFAULT_PRIORITY + 1;
 
     public GroupSpec {
@@ -27,6 +30,12 @@ public record GroupSpec(int id, String name, String type, List<Integer> founders
      */
     public static Member member(int host, int priority) {
         return new Member(host, "host-" + host + ":1", priority);
+    }
+
+    /** The host that the address of a {@link #member} names; 0 for a real address. */
+    static int hostOf(String address) {
+        Matcher name = HOST_NAME.matcher(address);
+        return name.matches() ? Integer.parseInt(name.group(1)) : 0;
     }
 
     /** What a host with an empty log takes for the members. One that is no founder waits to be added. */

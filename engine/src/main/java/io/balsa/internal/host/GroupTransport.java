@@ -6,44 +6,27 @@ import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportHandler;
-import java.util.Objects;
 import java.util.function.Consumer;
-import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A group's view of the host's transport. Frames leave directly, and the shard flushes them for all groups at once. Received frames wait in
- * an inbox, whose buffer is borrowed only while there are any.
+ * an inbox.
  */
 final class GroupTransport implements Transport {
     static final int PEER = 1;
     static final int CLIENT = 2;
     static final int CLIENT_GONE = 3;
 
-    private static final int KIND_OFFSET = 4;
-    private static final int LINK_OFFSET = 8;
-    private static final int HEADER_LENGTH = 16;
-    private static final int LEAST_BYTES = 1024;
-
     private final Transport shared;
-    private final BufferPool pool;
-    private final int maxInboxBytes;
+    private final FrameInbox inbox;
     private final Consumer<Membership> onConnect;
-    // Two buffers, because the shard adds frames while a handler that is suspended reads an earlier one.
-    private @Nullable UnsafeBuffer filling;
-    private int filled;
-    private @Nullable UnsafeBuffer reading;
-    private int readAt;
-    private int readEnd;
     private boolean hasSentAppend;
     private boolean isClosed;
 
     GroupTransport(Transport shared, BufferPool pool, int maxInboxBytes, Consumer<Membership> onConnect) {
         this.shared = shared;
-        this.pool = pool;
-        this.maxInboxBytes = maxInboxBytes;
+        this.inbox = new FrameInbox(pool, maxInboxBytes);
         this.onConnect = onConnect;
     }
 
@@ -54,30 +37,11 @@ final class GroupTransport implements Transport {
 
     /** Adds to the inbox. @return false when that is full: the frame is lost, as on a network */
     boolean offer(int kind, long link, DirectBuffer frame, int offset, int length) {
-        int end = filled + BitUtil.align(HEADER_LENGTH + length, Long.BYTES);
-        if (isClosed || (filled > 0 && end > maxInboxBytes && kind != CLIENT_GONE)) {
-            return false;
-        }
-        UnsafeBuffer inbox = filling;
-        if (inbox == null || inbox.capacity() < end) {
-            UnsafeBuffer larger = pool.take(Math.max(end, LEAST_BYTES));
-            if (inbox != null) {
-                larger.putBytes(0, inbox, 0, filled);
-                pool.give(inbox);
-            }
-            inbox = larger;
-            filling = larger;
-        }
-        inbox.putInt(filled, length);
-        inbox.putInt(filled + KIND_OFFSET, kind);
-        inbox.putLong(filled + LINK_OFFSET, link);
-        inbox.putBytes(filled + HEADER_LENGTH, frame, offset, length);
-        filled = end;
-        return true;
+        return !isClosed && inbox.offer(kind, link, frame, offset, length);
     }
 
     boolean hasFrames() {
-        return filling != null || reading != null;
+        return !inbox.isEmpty();
     }
 
     /** Whether the group has sent AppendEntries since this was asked last. */
@@ -89,33 +53,15 @@ final class GroupTransport implements Transport {
 
     @Override
     public int poll(TransportHandler handler, int limit) {
-        int count = 0;
-        for (; count < limit && hasFrames(); count++) {
-            deliverNext(handler);
-        }
-        return count;
+        return inbox.poll(handler, limit, GroupTransport::deliver);
     }
 
-    private void deliverNext(TransportHandler handler) {
-        if (reading == null) {
-            reading = filling;
-            readAt = 0;
-            readEnd = filled;
-            filling = null;
-            filled = 0;
-        }
-        UnsafeBuffer inbox = Objects.requireNonNull(reading);
-        int at = readAt;
-        int length = inbox.getInt(at);
-        readAt += BitUtil.align(HEADER_LENGTH + length, Long.BYTES);
-        switch (inbox.getInt(at + KIND_OFFSET)) {
-            case PEER -> handler.onPeerFrame(inbox, at + HEADER_LENGTH, length);
-            case CLIENT -> handler.onClientFrame(inbox.getLong(at + LINK_OFFSET), inbox, at + HEADER_LENGTH, length);
-            default -> handler.onClientGone(inbox.getLong(at + LINK_OFFSET));
-        }
-        if (readAt == readEnd) {
-            reading = null;
-            pool.give(inbox);
+    private static void deliver(
+            TransportHandler handler, FrameInbox inbox, DirectBuffer frame, int offset, int length) {
+        switch (inbox.kind()) {
+            case PEER -> handler.onPeerFrame(frame, offset, length);
+            case CLIENT -> handler.onClientFrame(inbox.link(), frame, offset, length);
+            default -> handler.onClientGone(inbox.link());
         }
     }
 
@@ -162,11 +108,9 @@ final class GroupTransport implements Transport {
         return shared.maxFrameLength();
     }
 
-    /** The buffers are left to the garbage collector: a suspended handler may still read one. */
     @Override
     public void close() {
         isClosed = true;
-        filling = null;
-        filled = 0;
+        inbox.discard();
     }
 }

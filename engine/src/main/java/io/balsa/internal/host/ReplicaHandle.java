@@ -2,8 +2,6 @@ package io.balsa.internal.host;
 
 import io.balsa.api.NodeStatus;
 import io.balsa.internal.client.CallForms;
-import io.balsa.internal.client.Completer;
-import io.balsa.internal.client.Completions;
 import io.balsa.internal.eventloop.Wakeup;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.runtime.NodeHandle;
@@ -11,11 +9,10 @@ import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.metrics.NodeMetrics;
 import io.balsa.node.Counters;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** The side of a {@link Replica} that callers see. It has no thread: one is started while there are futures to complete. Any thread. */
-public final class ReplicaHandle implements NodeHandle, Wakeup, Completions.Consumer {
+/** The side of a {@link Replica} that callers see.  Any thread. */
+public final class ReplicaHandle implements NodeHandle, Wakeup {
     /** Close timeouts that {@link #close} waits: for calls in flight, and one more. */
     private static final int STEPS_OF_CLOSE = 2;
 
@@ -23,8 +20,7 @@ public final class ReplicaHandle implements NodeHandle, Wakeup, Completions.Cons
     private final Replica replica;
     private final NodeLoop loop;
     private final CountDownLatch stopped = new CountDownLatch(1);
-    /** Turns that resolved calls since the completer began; 0 while there is none. */
-    private final AtomicInteger unseenTurns = new AtomicInteger();
+    private final OnDemandCompleter completer;
 
     private volatile @Nullable Throwable failure;
 
@@ -32,18 +28,20 @@ public final class ReplicaHandle implements NodeHandle, Wakeup, Completions.Cons
         this.shard = shard;
         this.replica = replica;
         this.loop = loop;
-        loop.pendingCalls().connect(this, this);
+        completer = new OnDemandCompleter(
+                loop.pendingCalls().completions(),
+                shard.setup.completers(),
+                shard.setup.config().limits().backlogs().maxCompleterThreads());
+        loop.pendingCalls().connect(this, completer);
         loop.onTaskDone(this::wake);
     }
 
     void onEnded(@Nullable Throwable cause) {
         failure = cause;
         stopped.countDown();
-        Completions completions = loop.pendingCalls().completions();
-        onReady();
-        if (shard.setup.isVirtual() && !completions.isEmpty()) {
-            // No turn notices a chain that blocks any more.
-            new Completer(completions, shard.setup.completers(), shard.maxSpareCompleters()).end();
+        completer.onReady();
+        if (shard.setup.isVirtual()) {
+            completer.watchToTheEnd();
         }
     }
 
@@ -60,26 +58,6 @@ public final class ReplicaHandle implements NodeHandle, Wakeup, Completions.Cons
                             + " wait for that loop, forever: use a form of the call that does not wait, or another"
                             + " thread");
         }
-    }
-
-    @Override
-    public void onReady() {
-        if (unseenTurns.getAndIncrement() == 0) {
-            shard.setup.completers().execute(this::complete);
-        }
-    }
-
-    private void complete() {
-        int seen;
-        do {
-            seen = unseenTurns.get();
-            loop.pendingCalls().completions().drain();
-        } while (!unseenTurns.compareAndSet(seen, 0));
-    }
-
-    @Override
-    public void onStuck() {
-        shard.runSpareCompleter(loop.pendingCalls().completions());
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.balsa.api.RemovedException;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.HostConfig;
 import io.balsa.config.RaftConfig;
-import io.balsa.internal.client.Completions;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.internal.eventloop.Loop;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.agrona.LangUtil;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -64,7 +62,7 @@ public final class Shard implements Loop {
     private final Map<String, Integer> idsByName = new HashMap<>();
     private final List<Replica> blocked = new ArrayList<>();
     private final ConcurrentLinkedQueue<Runnable> posted = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger spareCompleters = new AtomicInteger();
+
     private final FailureLog log = new FailureLog(LOGGER);
 
     private final Events events = new Events();
@@ -392,25 +390,6 @@ public final class Shard implements Loop {
     /** Between rounds. */
     public HostSummary summarize() {
         return HostSummary.of(this, catalogue, turns, router.dropped());
-    }
-
-    int maxSpareCompleters() {
-        return setup.config().limits().backlogs().maxCompleterThreads();
-    }
-
-    /** A chain of a future blocks the thread that completes those of its group. */
-    void runSpareCompleter(Completions completions) {
-        if (spareCompleters.incrementAndGet() > maxSpareCompleters()) {
-            spareCompleters.decrementAndGet();
-            return;
-        }
-        setup.completers().execute(() -> {
-            try {
-                completions.drain();
-            } finally {
-                spareCompleters.decrementAndGet();
-            }
-        });
     }
 
     @Override

@@ -1,0 +1,61 @@
+package io.balsa.internal.host;
+
+import io.balsa.internal.client.Completer;
+import io.balsa.internal.client.Completions;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Completes the futures of one group, on a thread that exists only while there are any. */
+final class OnDemandCompleter implements Completions.Consumer {
+    /** Turns that resolved calls since the thread began; 0 while there is none. */
+    private final AtomicInteger unseenTurns = new AtomicInteger();
+
+    private final AtomicInteger spares = new AtomicInteger();
+    private final Completions completions;
+    private final Executor threads;
+    private final int maxSpares;
+
+    /** @param maxSpares further threads while chains of futures block the first */
+    OnDemandCompleter(Completions completions, Executor threads, int maxSpares) {
+        this.completions = completions;
+        this.threads = threads;
+        this.maxSpares = maxSpares;
+    }
+
+    @Override
+    public void onReady() {
+        if (unseenTurns.getAndIncrement() == 0) {
+            threads.execute(this::complete);
+        }
+    }
+
+    private void complete() {
+        int seen;
+        do {
+            seen = unseenTurns.get();
+            completions.drain();
+        } while (!unseenTurns.compareAndSet(seen, 0));
+    }
+
+    @Override
+    public void onStuck() {
+        if (spares.incrementAndGet() > maxSpares) {
+            spares.decrementAndGet();
+            return;
+        }
+        threads.execute(() -> {
+            try {
+                completions.drain();
+            } finally {
+                spares.decrementAndGet();
+            }
+        });
+    }
+
+    /** The loop has ended, so no turn notices a chain that blocks. This starts a thread that does, and that may wait. */
+    void watchToTheEnd() {
+        if (!completions.isEmpty()) {
+            new Completer(completions, threads, maxSpares).end();
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.balsa.server.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.RaftClient;
+import io.balsa.RaftHost;
+import io.balsa.RaftHostClient;
+import io.balsa.api.Command;
+import io.balsa.api.Outcome;
+import io.balsa.api.Reason;
+import io.balsa.api.ResultWriter;
+import io.balsa.api.StateMachine;
+import io.balsa.config.BalsaConfig;
+import io.balsa.journal.ChronicleJournal;
+import io.balsa.server.cluster.FreePorts;
+import io.balsa.transport.aeron.AeronClientTransport;
+import io.balsa.transport.aeron.AeronTransport;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.agrona.DirectBuffer;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One client and many groups, over real UDP and real journals. */
+@Timeout(180)
+class HostClientTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final byte[] ONE = {1};
+    private static final int GROUPS = 30;
+
+    @TempDir
+    Path directory;
+
+    private final List<RaftHost> hosts = new ArrayList<>();
+    private final AtomicInteger links = new AtomicInteger();
+    private List<String> addresses = List.of();
+
+    private static final class Counter implements StateMachine {
+        private long value;
+
+        @Override
+        public void apply(Command command, ResultWriter result) {
+            result.putLong(++value);
+        }
+
+        @Override
+        public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
+            result.putLong(value);
+        }
+    }
+
+    @AfterEach
+    void close() {
+        hosts.parallelStream().forEach(RaftHost::close);
+    }
+
+    @Test
+    void allGroupsAreReachedOverOneLinkForEachHostAcrossARestart() throws IOException {
+        addresses = FreePorts.udp(3).stream().map(port -> "127.0.0.1:" + port).toList();
+        IntStream.rangeClosed(1, 3).forEach(id -> hosts.add(start(id)));
+        IntStream.range(0, GROUPS)
+                .mapToObj(i -> hosts.getFirst().createGroup("g" + i, "counter"))
+                .toList()
+                .forEach(CompletableFuture::join);
+
+        List<RaftClient> groups;
+        try (RaftHostClient client = RaftHostClient.start(settings())) {
+            groups = client.groups().join().stream()
+                    .map(group -> client.group(group.name()).join())
+                    .toList();
+            assertThat(groups).hasSize(GROUPS);
+            addToAll(groups, 1);
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .until(() -> hosts.getFirst().status().asleep() == GROUPS);
+            addToAll(groups, 2);
+
+            hosts.getFirst().close();
+            addToAll(groups, 3);
+            hosts.set(0, start(1));
+            hosts.get(1).close();
+            addToAll(groups, 4);
+
+            assertThat(groups)
+                    .extracting(group -> group.query(ONE).join().asLong())
+                    .containsOnly(4L);
+            assertThat(links.get()).isLessThanOrEqualTo(3);
+            assertThatThrownBy(() -> client.group("none").join()).hasMessageContaining("there is no group none");
+            groups.getFirst().close();
+            assertThat(client.group("g0").join().submit(ONE).join().asLong()).isEqualTo(5);
+        }
+        assertThat(groups.getLast().submit(ONE).join()).isEqualTo(new Outcome.NotAppended(Reason.CLOSED));
+    }
+
+    @Test
+    void settingsThatItCannotShareAreRefused() {
+        addresses = List.of("127.0.0.1:1");
+        assertThatThrownBy(() -> RaftHostClient.start(settings().polled())).hasMessageContaining("leave out .polled()");
+        assertThat(links).hasValue(0);
+    }
+
+    private static void addToAll(List<RaftClient> groups, long expected) {
+        assertThat(groups.stream().map(group -> group.submit(ONE)).toList())
+                .extracting(call -> call.join().asLong())
+                .containsOnly(expected);
+    }
+
+    private RaftClient.Builder settings() {
+        return RaftClient.builder(addresses.subList(0, 1))
+                .cluster("hosts")
+                .submitTimeout(PATIENCE)
+                .transport(() -> {
+                    links.incrementAndGet();
+                    return AeronClientTransport.open();
+                });
+    }
+
+    private RaftHost start(int id) {
+        StringBuilder members = new StringBuilder();
+        for (int member = 1; member <= addresses.size(); member++) {
+            members.append("{ id = %d, address = \"%s\" }%n".formatted(member, addresses.get(member - 1)));
+        }
+        return RaftHost.builder(BalsaConfig.parse("""
+            balsa.cluster { name = hosts, members = [ %s ] }
+            balsa.node.id = %d
+            balsa.journal.directory = "%s"
+            balsa.limits.submit-timeout = 60s
+            """.formatted(members, id, directory.resolve("host-" + id)), "hosts"))
+                .journal(ChronicleJournal::open)
+                .transport(AeronTransport::open)
+                .stateMachines(group -> new Counter())
+                .start();
+    }
+}
