@@ -32,11 +32,12 @@ class BudgetTest {
     /** The reply or the error of a script, whose every command runs {@code onCommand}. */
     private String run(String script, Runnable onCommand, BooleanSupplier isKilled) {
         ReplyWriter out = new ReplyWriter();
-        Commands commands = (words, version) -> {
-            onCommand.run();
-            return OK;
-        };
         try (Budget budget = new Budget(Long.MAX_VALUE, MEMORY, capacity, isKilled)) {
+            // A command that waits gives up the processor, or a script that runs meanwhile would wait forever.
+            Commands commands = (words, version) -> budget.await(() -> {
+                onCommand.run();
+                return OK;
+            });
             new Run(budget, commands).execute(Script.compile(script.getBytes(ISO_8859_1)), List.of(), List.of(), out);
             return new String(out.toByteArray(), ISO_8859_1).strip();
         } catch (ScriptException e) {

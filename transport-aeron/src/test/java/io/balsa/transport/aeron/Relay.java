@@ -33,8 +33,11 @@ final class Relay implements AutoCloseable {
     private final ArrayDeque<Datagram> forward = new ArrayDeque<>();
     private final ArrayDeque<Datagram> backward = new ArrayDeque<>();
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 16).order(ByteOrder.LITTLE_ENDIAN);
+    /** Stands still while the process is paused, as the driver's does. Otherwise a pause would shorten the round trip that the driver sees. */
+    private final TurnClock clock = new TurnClock();
+
     private LongPredicate loses = number -> false;
-    private long freeAtNs = System.nanoTime();
+    private long freeAtNs = clock.nanoTime();
     private long dataDatagrams;
     private long offeredBytes;
     private long droppedDatagrams;
@@ -79,7 +82,7 @@ final class Relay implements AutoCloseable {
 
     void turn() {
         try {
-            long nowNs = System.nanoTime();
+            long nowNs = clock.advance();
             for (SocketAddress from = receive(front); from != null; from = receive(front)) {
                 onForward(backs.computeIfAbsent(from, _ -> open()), nowNs);
             }
