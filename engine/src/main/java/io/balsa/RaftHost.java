@@ -11,10 +11,12 @@ import io.balsa.config.HostConfig;
 import io.balsa.internal.host.Catalogue;
 import io.balsa.internal.host.CatalogueCalls;
 import io.balsa.internal.host.GroupSpec;
+import io.balsa.internal.host.HostMetrics;
 import io.balsa.internal.host.HostSummary;
 import io.balsa.internal.host.HostThreads;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.JvmFlags;
+import io.balsa.metrics.NodeMetrics;
 import io.balsa.spi.Journal;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
@@ -208,6 +210,16 @@ public final class RaftHost implements AutoCloseable {
                 now.isDrained(),
                 now.turns(),
                 now.framesDropped());
+    }
+
+    /** The metrics of this host, summed over its replicas. Their number does not depend on that of the groups. Wakes no group. */
+    public NodeMetrics metrics() {
+        return HostMetrics.of(threads.summary());
+    }
+
+    /** Whether the host has stopped, because it was closed or has failed. */
+    public boolean isStopped() {
+        return catalogueNode.isStopped();
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.balsa.micrometer;
 
+import io.balsa.RaftHost;
 import io.balsa.RaftNode;
 import io.balsa.metrics.Durations;
 import io.balsa.metrics.Metric;
@@ -18,6 +19,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramIterationValue;
@@ -38,7 +41,8 @@ public final class BalsaMetrics implements MeterBinder, AutoCloseable {
             .mapToObj(micros -> Duration.ofNanos(micros * 1_000))
             .toArray(Duration[]::new);
 
-    private final RaftNode node;
+    private final Supplier<NodeMetrics> source;
+    private final BooleanSupplier isStopped;
     private final Tags tags;
     private volatile boolean isClosed;
 
@@ -49,7 +53,28 @@ public final class BalsaMetrics implements MeterBinder, AutoCloseable {
 
     /** @param tags of every meter, for example the name of the cluster where a process runs several nodes */
     public BalsaMetrics(RaftNode node, Tags tags) {
-        this.node = node;
+        this.source = node::metrics;
+        this.isStopped = node::isStopped;
+        this.tags = tags;
+    }
+
+    /**
+     * The meters of a host, whose number does not depend on that of its groups.
+     *
+     * @hidden A preview, not part of the API yet.
+     */
+    public BalsaMetrics(RaftHost host) {
+        this(host, Tags.empty());
+    }
+
+    /**
+     * The meters of a host, each with these tags.
+     *
+     * @hidden A preview, not part of the API yet.
+     */
+    public BalsaMetrics(RaftHost host, Tags tags) {
+        this.source = host::metrics;
+        this.isStopped = host::isStopped;
         this.tags = tags;
     }
 
@@ -57,7 +82,7 @@ public final class BalsaMetrics implements MeterBinder, AutoCloseable {
     public void bindTo(MeterRegistry registry) {
         Bound bound = bind(registry);
         Thread.ofVirtual().name("balsa-metrics").start(() -> {
-            while (!isClosed && !node.isStopped()) {
+            while (!isClosed && !isStopped.getAsBoolean()) {
                 LockSupport.parkNanos(PAUSE_NS);
                 bound.update();
             }
@@ -91,7 +116,7 @@ public final class BalsaMetrics implements MeterBinder, AutoCloseable {
 
         /** Refreshes the meters from the node. */
         public void update() {
-            NodeMetrics present = node.metrics();
+            NodeMetrics present = source.get();
             lock.lock();
             try {
                 round++;
@@ -117,12 +142,12 @@ public final class BalsaMetrics implements MeterBinder, AutoCloseable {
             Reading reading = new Reading();
             reading.value = metric.value();
             Meter meter = metric.kind() == Metric.Kind.COUNTER
-                    ? FunctionCounter.builder(metric.name(), reading, source -> source.value)
+                    ? FunctionCounter.builder(metric.name(), reading, read -> read.value)
                             .tags(all)
                             .baseUnit(unit)
                             .description(metric.help())
                             .register(registry)
-                    : Gauge.builder(metric.name(), reading, source -> source.value)
+                    : Gauge.builder(metric.name(), reading, read -> read.value)
                             .tags(all)
                             .baseUnit(unit)
                             .description(metric.help())

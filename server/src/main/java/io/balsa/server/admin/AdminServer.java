@@ -2,7 +2,9 @@ package io.balsa.server.admin;
 
 import static io.balsa.server.admin.HttpPort.TEXT;
 
+import io.balsa.RaftHost;
 import io.balsa.RaftNode;
+import io.balsa.micrometer.BalsaMetrics;
 import io.balsa.server.admin.HttpPort.Answer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.io.IOException;
@@ -38,8 +40,17 @@ public final class AdminServer implements AutoCloseable {
      */
     public static AdminServer open(AdminConfig config, RaftNode node, NodeNews news, MeterBinder others)
             throws IOException {
-        AdminServer opened =
-                new AdminServer(listen(config), config, new MetricsPage(node, others), new Health(node, news));
+        return open(config, new MetricsPage(new BalsaMetrics(node), others), new NodeHealth(node, news));
+    }
+
+    /** The same for a host. The events are those of its catalogue. */
+    public static AdminServer open(AdminConfig config, RaftHost host, NodeNews news, MeterBinder others)
+            throws IOException {
+        return open(config, new MetricsPage(new BalsaMetrics(host), others), new HostHealth(host, news));
+    }
+
+    private static AdminServer open(AdminConfig config, MetricsPage metrics, Health health) throws IOException {
+        AdminServer opened = new AdminServer(listen(config), config, metrics, health);
         opened.port.start();
         return opened;
     }

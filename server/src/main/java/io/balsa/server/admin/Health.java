@@ -1,61 +1,14 @@
 package io.balsa.server.admin;
 
-import io.balsa.RaftNode;
-import io.balsa.api.NodeStatus;
-import io.balsa.node.Counter;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a node lives, and whether it is ready for clients. Any thread. */
-final class Health {
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(2);
-    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
-
-    private final RaftNode node;
-    private final NodeNews news;
-
-    Health(RaftNode node, NodeNews news) {
-        this.node = node;
-        this.news = news;
-    }
-
-    /** Why a restart would help, or null. A node without a leader lives: a restart would only make it worse. */
+/** What {@code /livez} and {@code /readyz} report. Any thread. */
+interface Health {
+    /** Why a restart would help, or null. */
     @Nullable
-    String whyDead() {
-        if (node.isStopped()) {
-            return "the node has stopped";
-        }
-        long turns = node.counters().get(Counter.TURNS);
-        long deadlineNs = System.nanoTime() + PATIENCE_NS;
-        // The loop may sleep, and wakes to answer this.
-        node.status();
-        while (node.counters().get(Counter.TURNS) == turns) {
-            if (System.nanoTime() - deadlineNs > 0) {
-                return "the node's loop stands still: the state machine or the machine holds it up";
-            }
-            LockSupport.parkNanos(PAUSE_NS);
-        }
-        return null;
-    }
+    String whyDead();
 
     /** Why clients should go elsewhere, or null. */
     @Nullable
-    String whyNotReady() {
-        String dead = whyDead();
-        if (dead != null) {
-            return dead;
-        }
-        NodeStatus status = node.status();
-        if (news.refusedBy() != null) {
-            return "the other members do not listen to this node; its log says why";
-        }
-        if (status.leaderId() == 0) {
-            return "there is no leader, or this node does not hear it";
-        }
-        return news.isCatchingUp()
-                ? "the node catches up: " + status.appliedIndex() + " of " + status.commitIndex()
-                        + " entries are applied"
-                : null;
-    }
+    String whyNotReady();
 }

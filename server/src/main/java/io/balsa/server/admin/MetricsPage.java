@@ -1,6 +1,5 @@
 package io.balsa.server.admin;
 
-import io.balsa.RaftNode;
 import io.balsa.micrometer.BalsaMetrics;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
@@ -19,22 +18,22 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The numbers of node, server and JVM in the text format of Prometheus. Made when it is asked for first: a node that nobody measures pays
+ * The numbers of node or host, server and JVM in the text format of Prometheus. Made when it is asked for first: a node that nobody measures pays
  * nothing. Any thread.
  */
 final class MetricsPage implements AutoCloseable {
     /** Names that Prometheus's own check objects to; others tell the same. */
     private static final Set<String> UNCONVENTIONAL = Set.of("process.cpu.time", "system.cpu.count");
 
-    private final RaftNode node;
+    private final BalsaMetrics engine;
     private final MeterBinder server;
     private final JvmGcMetrics collector = new JvmGcMetrics();
     private final ReentrantLock lock = new ReentrantLock();
     private @Nullable PrometheusMeterRegistry registry;
     private BalsaMetrics.@Nullable Bound bound;
 
-    MetricsPage(RaftNode node, MeterBinder server) {
-        this.node = node;
+    MetricsPage(BalsaMetrics engine, MeterBinder server) {
+        this.engine = engine;
         this.server = server;
     }
 
@@ -46,7 +45,7 @@ final class MetricsPage implements AutoCloseable {
             if (present == null || numbers == null) {
                 present = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
                 present.config().meterFilter(MeterFilter.deny(id -> UNCONVENTIONAL.contains(id.getName())));
-                numbers = new BalsaMetrics(node).bind(present);
+                numbers = engine.bind(present);
                 bindOthers(present);
                 registry = present;
                 bound = numbers;

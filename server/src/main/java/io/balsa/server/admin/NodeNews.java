@@ -13,6 +13,7 @@ public final class NodeNews implements RaftListener {
     private final Map<Integer, Refusal> refused = new ConcurrentHashMap<>();
     private volatile @Nullable Refusal refusedBy;
     private volatile boolean isCatchingUp;
+    private volatile boolean hasLeader;
     private final int nodeId;
     private boolean wasMember;
     private volatile boolean isLeaving;
@@ -37,6 +38,11 @@ public final class NodeNews implements RaftListener {
         return isCatchingUp;
     }
 
+    /** Whether a leader is known. */
+    boolean hasLeader() {
+        return hasLeader;
+    }
+
     /** Whether the node was removed from its cluster, or is about to be. */
     public boolean isLeaving() {
         return isLeaving;
@@ -52,6 +58,7 @@ public final class NodeNews implements RaftListener {
 
     @Override
     public void onLeader(int leaderId, long term) {
+        hasLeader = leaderId != 0;
         if (leaderId != 0) {
             refusedBy = null;
         }

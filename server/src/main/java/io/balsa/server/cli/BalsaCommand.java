@@ -23,6 +23,7 @@ import picocli.CommandLine.IVersionProvider;
         versionProvider = BalsaCommand.Version.class,
         subcommands = {
             NodeCommand.class,
+            HostCommand.class,
             DemoCommand.class,
             ChaosCommand.class,
             JournalCommand.class,

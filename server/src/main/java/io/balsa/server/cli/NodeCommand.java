@@ -29,23 +29,33 @@ final class NodeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        try (RunningNode node = open()) {
-            StopOnSignal.install(node);
-            Throwable cause = node.awaitStop();
-            if (cause == null) {
-                return ExitCode.OK;
-            }
-            OutOfMemory.endIfCausedBy(cause);
-            LOG.log(System.Logger.Level.ERROR, "the node stopped: " + describe(cause), cause);
-            return ExitCode.SOFTWARE;
+        try (RunningNode node = open(file, RunningNode::start)) {
+            StopOnSignal.install(node::close, node.closeLimit());
+            return exitCode("node", node.awaitStop());
         }
     }
 
-    private RunningNode open() {
+    /** Starts a node or a host. */
+    @FunctionalInterface
+    interface Starter<T> {
+        T start(BalsaConfig config) throws IOException;
+    }
+
+    /** @param cause what stopped the node or host; null when it was closed */
+    static int exitCode(String what, @Nullable Throwable cause) {
+        if (cause == null) {
+            return ExitCode.OK;
+        }
+        OutOfMemory.endIfCausedBy(cause);
+        LOG.log(System.Logger.Level.ERROR, "the " + what + " stopped: " + describe(cause), cause);
+        return ExitCode.SOFTWARE;
+    }
+
+    static <T> T open(Path file, Starter<T> starter) {
         ChronicleJournal.preload();
         BalsaConfig config = NodeFile.loadOwn(file);
         try {
-            return RunningNode.start(config);
+            return starter.start(config);
         } catch (JournalException
                 | TransportException
                 | IOException

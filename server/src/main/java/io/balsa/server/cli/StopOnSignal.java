@@ -1,12 +1,11 @@
 package io.balsa.server.cli;
 
-import io.balsa.server.node.RunningNode;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Closes a node when the process is told to end, and ends the process without it when closing takes too long: whatever hangs
+ * Closes a node or host when the process is told to end, and ends the process without it when closing takes too long: whatever hangs
  * then, the journal recovers from a process that was killed.
  */
 final class StopOnSignal {
@@ -14,16 +13,16 @@ final class StopOnSignal {
 
     private StopOnSignal() {}
 
-    static void install(RunningNode node) {
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> close(node, node.closeLimit()), "balsa-stop"));
+    static void install(Runnable close, Duration limit) {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> close(close, limit), "balsa-stop"));
     }
 
-    private static void close(RunningNode node, Duration limit) {
+    private static void close(Runnable close, Duration limit) {
         CountDownLatch closed = new CountDownLatch(1);
         Thread watchdog = new Thread(() -> haltUnless(closed, limit), "balsa-stop-limit");
         watchdog.setDaemon(true);
         watchdog.start();
-        node.close();
+        close.run();
         closed.countDown();
     }
 

@@ -1,0 +1,80 @@
+package io.balsa.server.admin;
+
+import io.balsa.RaftHost;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The health of a host. A few broken groups do not count: they are broken on every host, and would take all of them out of service. Any
+ * thread.
+ */
+final class HostHealth implements Health {
+    private static final long PATIENCE_SECONDS = 2;
+    private static final String STOPPED = "the host has stopped";
+    private static final String STANDS_STILL =
+            "the host's shard stands still: a state machine that computes, or the machine, holds it up";
+
+    private final RaftHost host;
+    private final NodeNews news;
+    private final ReentrantLock lock = new ReentrantLock();
+    private @Nullable CompletableFuture<RaftHost.Status> question;
+
+    HostHealth(RaftHost host, NodeNews news) {
+        this.host = host;
+        this.news = news;
+    }
+
+    @Override
+    public @Nullable String whyDead() {
+        if (host.isStopped()) {
+            return STOPPED;
+        }
+        return status() == null ? STANDS_STILL : null;
+    }
+
+    @Override
+    public @Nullable String whyNotReady() {
+        if (host.isStopped()) {
+            return STOPPED;
+        }
+        RaftHost.Status status = status();
+        if (status == null) {
+            return STANDS_STILL;
+        }
+        if (news.refusedBy() != null) {
+            return "the other hosts do not listen to this one; its log says why";
+        }
+        if (status.replicas() == 0) {
+            return news.hasLeader() ? null : "the catalogue has no leader, or this host does not hear it";
+        }
+        int unhealthy = status.leaderless().size()
+                + status.blocked().size()
+                + status.stopped().size();
+        return 2L * unhealthy > status.replicas()
+                ? "most of its " + status.replicas() + " replicas do not work: "
+                        + status.leaderless().size() + " leaderless, "
+                        + status.blocked().size() + " blocked, "
+                        + status.stopped().size() + " stopped"
+                : null;
+    }
+
+    /** Null when the shard does not answer in time. Probes share an open question, so that they do not pile up behind it. */
+    private RaftHost.@Nullable Status status() {
+        CompletableFuture<RaftHost.Status> open;
+        lock.lock();
+        try {
+            if (question == null || question.isDone()) {
+                question = CompletableFuture.supplyAsync(host::status, Thread::startVirtualThread);
+            }
+            open = question;
+        } finally {
+            lock.unlock();
+        }
+        return open.copy()
+                .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .exceptionally(late -> null)
+                .join();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.balsa.server.host;
+
+import org.jspecify.annotations.NullMarked;
