@@ -51,7 +51,10 @@ class HostProcessTest {
             group.takeSnapshot();
             Awaitility.await().atMost(PATIENCE).until(() -> group.snapshotIndex() > 0);
         }
+        readsItBackFromAProcess(file, address);
+    }
 
+    private void readsItBackFromAProcess(Path file, String address) throws Exception {
         Path log = directory.resolve("host.log");
         Process process = launch(file, log);
         try (RaftHostClient client = RaftHostClient.start(RaftClient.builder(List.of(address))
