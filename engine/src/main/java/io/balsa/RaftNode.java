@@ -6,7 +6,6 @@ import static io.balsa.internal.client.CallForms.SUBMIT;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.CommandClaim;
 import io.balsa.api.Freshness;
-import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.MessageListener;
@@ -30,7 +29,7 @@ import io.balsa.internal.runtime.ListenerThread;
 import io.balsa.internal.runtime.LoopSetup;
 import io.balsa.internal.runtime.NodeHandle;
 import io.balsa.internal.runtime.NodeThreads;
-import io.balsa.internal.runtime.RoleLog;
+import io.balsa.internal.runtime.ShardThreads;
 import io.balsa.internal.snapshot.SnapshotRestore;
 import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.statemachine.Service;
@@ -344,28 +343,16 @@ public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
                 Service service) {
             ClusterConfig cluster = config.cluster();
             NodeIdentity identity = new NodeIdentity(cluster.name(), cluster.groupId(), cluster.nodeId());
-            Journal opened = openJournal.apply(identity, config);
-            try {
-                Transport connected = openTransport.apply(identity, config);
-                try {
-                    return start(identity, opened, connected, service);
-                } catch (RuntimeException | Error e) {
-                    connected.close();
-                    throw e;
-                }
-            } catch (RuntimeException | Error e) {
-                opened.close();
-                throw e;
-            }
+            return ShardThreads.open(
+                    identity,
+                    config,
+                    openJournal,
+                    openTransport,
+                    (opened, connected) -> start(identity, opened, connected, service));
         }
 
         private RaftNode start(NodeIdentity identity, Journal opened, Transport connected, Service service) {
-            ListenerThread events = new ListenerThread(
-                    new RoleLog(identity, listener),
-                    Thread.ofVirtual()
-                            .name("balsa-listener-" + identity.nodeId())
-                            .factory(),
-                    config.limits().backlogs().maxListenerEvents());
+            ListenerThread events = ShardThreads.listener(identity, config, listener);
             Membership initial = config.cluster().initialMembers();
             SnapshotSetup snapshots = snapshots(opened, service);
             if (service.isUsed(used) && (snapshots == null || snapshots.restored() == null)) {
@@ -385,50 +372,7 @@ public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
                     events,
                     Clocks.ofSystem(),
                     snapshots);
-            NodeThreads threads = new NodeThreads(
-                    setup, config.loop().idleAtMost(config.raft().heartbeatIntervalNs() / 4), events);
-            if (messages != null) {
-                threads.deliverTo(messages, config.sessions().messages().queueBytes());
-            }
-            compare(initial, threads, identity.nodeId());
-            threads.start();
-            return new RaftNode(threads);
-        }
-
-        /** The file is right about members until they were changed through the cluster, and always about where this node listens. */
-        private static void compare(Membership file, NodeThreads threads, int nodeId) {
-            Membership inForce = threads.status().membership();
-            Member known = inForce.find(nodeId);
-            Member self = file.find(nodeId);
-            if (!threads.haveMembersChanged() && !inForce.equals(file)) {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "balsa.cluster.members does not say any more who is a member: the journal of node {0} has {1},"
-                                + " the file {2}",
-                        nodeId,
-                        inForce,
-                        file);
-            } else if (threads.isRelocated()) {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "the cluster has moved: node {0} takes the addresses in balsa.cluster.members in place of"
-                            + " those in its journal, and calls {1}. The next leader writes them to the log. If none"
-                            + " is elected, see that the file of each node lists every member at its new address, and"
-                            + " give members that have not moved a new address too (another port is enough)",
-                        nodeId,
-                        inForce.all().stream()
-                                .map(member -> member.id() + "=" + member.address())
-                                .toList());
-            } else if (known != null && self != null && !known.address().equals(self.address())) {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "node {0} listens at {1}, but the other members look for it at {2}: correct its file, or move"
-                            + " the member with changeMembers (balsa member add). If a majority has moved, list every"
-                            + " member at its new address in balsa.cluster.members of each node, and restart them",
-                        nodeId,
-                        self.address(),
-                        known.address());
-            }
+            return new RaftNode(NodeThreads.start(config, setup, events, messages));
         }
 
         /** Restores the newest snapshot: a node that starts applies only what came after it. */

@@ -49,6 +49,7 @@ public final class Completer implements Runnable, Completions.Consumer {
     }
 
     /** Ends {@link #run} once everybody is told. The loop has turned for the last time. */
+    @Override
     public void end() {
         if (!ended) {
             ended = true;
@@ -72,6 +73,7 @@ public final class Completer implements Runnable, Completions.Consumer {
     }
 
     /** Waits until the loop has ended and everybody is told, at most so long. Who is being told does not wait for itself. */
+    @Override
     public void awaitEnd(long timeoutNs) {
         if (telling.contains(Thread.currentThread())) {
             return;

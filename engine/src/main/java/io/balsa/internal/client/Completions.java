@@ -24,6 +24,12 @@ public final class Completions {
 
         /** Calls wait and nobody takes them: whoever drains is held up by what was chained to a future. */
         default void onStuck() {}
+
+        /** The loop has turned for the last time. */
+        default void end() {}
+
+        /** Waits at most so long until every call is completed after {@link #end}. */
+        default void awaitEnd(long timeoutNs) {}
     }
 
     private final CallQueue queue;

@@ -40,4 +40,13 @@ public final class ClosingSteps {
             throw error;
         }
     }
+
+    /** What made a loop end says more than what went wrong while it did. */
+    static Throwable firstOf(@Nullable Throwable first, Throwable later) {
+        // The JVM may throw the same error twice when it has no memory for another.
+        if (first != null && first != later) {
+            first.addSuppressed(later);
+        }
+        return first == null ? later : first;
+    }
 }

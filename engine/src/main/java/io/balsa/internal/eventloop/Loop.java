@@ -2,7 +2,7 @@ package io.balsa.internal.eventloop;
 
 import io.balsa.spi.Arrivals;
 
-/** What a {@link LoopRunner} or a {@link PolledLoop} turns. All methods are called by its thread, unless they say otherwise. */
+/** What a {@link LoopRunner}, a {@link LoopThread} or a {@link PolledLoop} turns. All methods are called by its thread, unless they say otherwise. */
 public interface Loop {
     /**
      * One turn. An interrupted thread, or one that user code interrupts meanwhile, is interrupted afterwards, and nothing below
@@ -26,6 +26,14 @@ public interface Loop {
 
     /** The loop was told to stop: it turns until it {@link #isQuiet}, for a limited time. */
     default void onStopping() {}
+
+    /** Code on the loop was blocked for so long. On its shard, before the turn goes on. */
+    default void onBlocked(long ns) {}
+
+    /** Of a shard: whether the calling thread runs a turn that the shard waits for. Any thread. */
+    default boolean isCurrent() {
+        return false;
+    }
 
     /** Where to wait for what others send. Any thread. */
     Arrivals arrivals();

@@ -5,25 +5,21 @@ import io.balsa.internal.platform.CpuPin;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.SystemNanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a loop on a virtual thread with a {@link Carrier} of its own, until it is stopped or a turn fails.
+ * The platform thread of a shard, which is the carrier of its {@link LoopThread}s. It turns the shard until that is stopped or fails.
  *
- * <p>A loop without work stays awake for some turns, then sleeps until something arrives, it is woken, or a time is over. Its carrier yields
+ * <p>A loop without work stays awake for some turns, then sleeps until something arrives, it is woken, or a time is over. It yields
  * the processor between those turns, and after a {@link BusyStretch}. It must sleep in the end, because a yield does not let every thread run:
  * on Linux a kernel thread that submits a sync may wait for some 5 ms behind one that yields all the time.
  */
-public final class LoopRunner implements Wakeup {
+public final class LoopRunner implements LoopControl {
     private final Loop loop;
     private final LoopConfig config;
     private final NanoClock clock;
     private final long closeTimeoutNs;
-    private final Carrier carrier;
-    private final boolean isCarrier;
-    private final Runnable yielding = Thread::yield;
-    private final Runnable sleeping = this::sleepOnCarrier;
+    private final Thread thread;
     private final AtomicBoolean isAsleep = new AtomicBoolean();
 
     private volatile boolean stopping;
@@ -33,21 +29,22 @@ public final class LoopRunner implements Wakeup {
 
     private long sleepNs;
 
-    /** What the owner of a loop hears of it. */
-    @FunctionalInterface
-    public interface Owner {
-        /** The loop has ended and closed everything below it. On its thread. */
-        void afterLoop();
-
-        /** Code on the loop was blocked for so long. Never at the same time as a turn. */
-        default void onBlocked(long ns) {}
-    }
-
     /**
      * @param name of the thread
      * @param closeTimeoutNs how long calls in flight may take to end after {@link #stop}
-     * @param warnAfterNs a loop that is blocked for so long is logged
+     * @param afterLoop runs on the thread once the shard has ended and closed everything below it
      */
+    public LoopRunner(
+            String name, Loop shard, LoopConfig config, NanoClock clock, long closeTimeoutNs, Runnable afterLoop) {
+        this.loop = shard;
+        this.config = config;
+        this.rest = new IdleSleep(config);
+        this.clock = clock;
+        this.closeTimeoutNs = closeTimeoutNs;
+        this.thread = Thread.ofPlatform().daemon().name(name).unstarted(() -> run(afterLoop));
+    }
+
+    /** For one loop, which gets a virtual thread of the same name. @param warnAfterNs a loop that is blocked for so long is logged */
     public LoopRunner(
             String name,
             Loop loop,
@@ -55,44 +52,21 @@ public final class LoopRunner implements Wakeup {
             NanoClock clock,
             long closeTimeoutNs,
             long warnAfterNs,
-            Owner owner) {
-        this(false, name, loop, config, clock, closeTimeoutNs, warnAfterNs, owner);
-    }
-
-    /** For a loop that is itself the carrier of {@link LoopThread}s, and so runs on the platform thread. */
-    public static LoopRunner ofCarrier(String name, Loop loop, LoopConfig config, long closeTimeoutNs, Owner owner) {
-        return new LoopRunner(true, name, loop, config, SystemNanoClock.INSTANCE, closeTimeoutNs, 0, owner);
-    }
-
-    private LoopRunner(
-            boolean isCarrier,
-            String name,
-            Loop loop,
-            LoopConfig config,
-            NanoClock clock,
-            long closeTimeoutNs,
-            long warnAfterNs,
-            Owner owner) {
-        this.isCarrier = isCarrier;
-        this.loop = loop;
-        this.config = config;
-        this.rest = new IdleSleep(config);
-        this.clock = clock;
-        this.closeTimeoutNs = closeTimeoutNs;
-        this.carrier =
-                new Carrier(isCarrier ? null : Carrier.HOOK, name, () -> run(owner), warnAfterNs, owner::onBlocked);
+            Runnable afterLoop) {
+        this(
+                name,
+                new SingleLoopShard(name, loop, clock, closeTimeoutNs, warnAfterNs),
+                config,
+                clock,
+                closeTimeoutNs,
+                afterLoop);
     }
 
     public void start() {
-        carrier.start(isCarrier && Carrier.HOOK != null);
+        thread.start();
     }
 
-    /** Whether the loop has started and not ended. */
-    public boolean isAlive() {
-        return carrier.isAlive();
-    }
-
-    private void run(Owner owner) {
+    private void run(Runnable afterLoop) {
         boolean inGoodOrder = false;
         try {
             if (config.cpu() >= 0) {
@@ -107,11 +81,11 @@ public final class LoopRunner implements Wakeup {
         } catch (Throwable e) {
             failure = e;
         } finally {
-            end(inGoodOrder, owner);
+            end(inGoodOrder, afterLoop);
         }
     }
 
-    /** Stops: calls under way may still end, within the limit. Any thread; does not wait. */
+    @Override
     public void stop() {
         loop.refuseCalls();
         stopping = true;
@@ -127,43 +101,22 @@ public final class LoopRunner implements Wakeup {
     public void wake() {
         if (isAsleep.get() && isAsleep.compareAndSet(true, false)) {
             loop.arrivals().wake();
-            carrier.unpark();
+            LockSupport.unpark(thread);
         }
     }
 
     @Override
-    public void checkMayWait() {
-        if (isOnLoop()) {
-            throw new IllegalStateException(
-                    "a state machine or an outcome handler runs on the loop, and what it calls here would wait for the"
-                            + " loop, forever: use a form of the call that does not wait, or another thread");
-        }
-    }
-
-    /** Whether the present thread is the loop's own. */
     public boolean isOnLoop() {
-        return carrier.isOnLoop();
+        return Thread.currentThread() == thread || loop.isCurrent();
     }
 
-    private void end(boolean inGoodOrder, Owner owner) {
-        carrier.allowBlocking();
+    private void end(boolean inGoodOrder, Runnable afterLoop) {
         try {
             loop.finish(inGoodOrder);
         } catch (Throwable e) {
-            failedAtTheEnd(e);
+            failure = ClosingSteps.firstOf(failure, e);
         } finally {
-            owner.afterLoop();
-        }
-    }
-
-    /** What made the loop end says more than what went wrong while it did. */
-    private void failedAtTheEnd(Throwable e) {
-        Throwable first = failure;
-        if (first == null) {
-            failure = e;
-        } else if (first != e) {
-            // The JVM may throw the same error twice when it has no memory for another.
-            first.addSuppressed(e);
+            afterLoop.run();
         }
     }
 
@@ -190,7 +143,7 @@ public final class LoopRunner implements Wakeup {
             letOthersRun();
         } else if (sleepNs > 0) {
             // Not even the turn after it was said that this loop sleeps found anything.
-            carrier.runUnmounted(sleeping);
+            sleep();
             stretch.begin(clock.nanoTime());
             stayAwake();
         } else {
@@ -214,13 +167,13 @@ public final class LoopRunner implements Wakeup {
 
     /** Yields at once: where loops share a processor, each spin keeps waiting the one that has work. */
     private void pause(long nowNs) {
-        carrier.runUnmounted(yielding);
+        Thread.yield();
         long resumedNs = clock.nanoTime();
         stretch.begin(resumedNs);
         rest.onYield(nowNs, resumedNs);
     }
 
-    private void sleepOnCarrier() {
+    private void sleep() {
         if (!isAsleep.get() || loop.arrivals().await(sleepNs)) {
             return;
         }

@@ -2,95 +2,231 @@ package io.balsa.internal.eventloop;
 
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The virtual thread of one loop among many that share a carrier. It runs only inside {@link #resume}, on the platform thread that calls
- * that, one turn at a time. A turn that blocks gives the carrier back, and goes on in a later {@code resume}.
+ * The virtual thread of one event loop, from its first turn until it has finished. It runs only inside {@link #resume}, on the shard that calls
+ * that, one turn at a time. A turn that blocks gives the shard back, and goes on in a later {@code resume}. The shard must take no lock that a
+ * loop can hold, not even a logger's.
+ *
+ * <p>On the JDK's scheduler a datagram wakes a poller, which wakes a worker, which runs the loop. A shard waits on its sockets itself, so the
+ * kernel wakes exactly the thread that goes on with the loop. Shard thread, unless a method says otherwise.
  */
 public final class LoopThread {
-    private final BooleanSupplier turn;
-    private final Runnable onRunnable;
+    static final String LOGGER = "io.balsa.loop";
+    private static final AtomicBoolean IS_FALLBACK_LOGGED = new AtomicBoolean();
+
+    private final Loop loop;
+    private final Owner owner;
+    private final NanoClock clock;
     /** Null where turns are plain calls. */
     private final @Nullable Thread thread;
 
+    /** Mounts the thread, and returns when it yields, blocks or ends. The JDK submits the same object each time. */
     private volatile @Nullable Runnable continuation;
+
     private volatile boolean isBetweenTurns = true;
     private volatile boolean isAbandoned;
-    private @Nullable OutOfMemoryError outOfMemory;
-    private @Nullable Thread caller;
+    private volatile @Nullable Thread caller;
+    private Phase phase = Phase.RUNNING;
+    private boolean mustStop;
+    private long stopByNs;
+    private boolean mustEnd;
+    private boolean inGoodOrder = true;
+    private @Nullable Throwable failure;
+    private boolean isBlocked;
+    private boolean isBlockReported;
+    private long blockedSinceNs;
+    private long countedUntilNs;
 
-    /**
-     * @param isVirtual false for plain calls, as in the simulator and on a JVM that does not let Balsa schedule virtual threads
-     * @param turn returns false after the last one
-     * @param onRunnable a turn that had blocked can go on. Any thread; must not block
-     */
-    public LoopThread(boolean isVirtual, String name, BooleanSupplier turn, Runnable onRunnable) {
-        this.turn = turn;
-        this.onRunnable = onRunnable;
-        Carrier.Hook hook = isVirtual ? Carrier.HOOK : null;
+    private enum Phase {
+        RUNNING,
+        /** Takes no new calls, and brings those in flight to their end. */
+        STOPPING,
+        /** Closes its resources, and is expected to block. */
+        FINISHING,
+        ENDED
+    }
+
+    /** The shard's side of a loop. */
+    public interface Owner {
+        /** Turns the loop once. On its thread. */
+        void takeTurn();
+
+        /** A turn that had blocked can go on. Any thread; must not block. */
+        void onRunnable();
+
+        /** The loop has finished, by this failure or none. On its thread. */
+        default void onEnded(@Nullable Throwable failure) {}
+    }
+
+    /** @param isVirtual false for plain calls, as in the simulator */
+    public LoopThread(boolean isVirtual, String name, Loop loop, NanoClock clock, Owner owner) {
+        this(isVirtual ? orFallback(SchedulerHook.OF_THIS_JVM) : null, name, loop, clock, owner);
+    }
+
+    LoopThread(@Nullable SchedulerHook hook, String name, Loop loop, NanoClock clock, Owner owner) {
+        this.loop = loop;
+        this.clock = clock;
+        this.owner = owner;
         thread = hook == null ? null : hook.newThread(task -> schedule(task, hook.defaultScheduler()), name, this::run);
         if (thread != null) {
             thread.start();
         }
     }
 
+    /** Logs once that there is no hook. */
+    static @Nullable SchedulerHook orFallback(@Nullable SchedulerHook hook) {
+        if (hook == null && !IS_FALLBACK_LOGGED.getAndSet(true)) {
+            System.getLogger(LOGGER)
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "event loops run on platform threads, because this JVM does not let Balsa schedule virtual"
+                                    + " ones. A blocked loop is not reported, and holds up the other groups of its"
+                                    + " host. Use JDK 25 with the flags of jvm.args");
+        }
+        return hook;
+    }
+
     /** Runs the next turn, or more of the one that blocked. @return false when it is blocked */
     public boolean resume() {
         if (thread == null) {
             caller = Thread.currentThread();
-            var unused = turn.getAsBoolean();
+            if (phase != Phase.ENDED) {
+                step();
+            }
             return true;
+        }
+        if (isBlocked && phase.compareTo(Phase.FINISHING) < 0) {
+            long nowNs = clock.nanoTime();
+            loop.onBlocked(nowNs - countedUntilNs);
+            countedUntilNs = nowNs;
         }
         isBetweenTurns = false;
         Objects.requireNonNull(continuation).run();
-        if (outOfMemory != null) {
-            throw outOfMemory;
+        boolean wasBlocked = isBlocked;
+        isBlocked = !isBetweenTurns && thread.isAlive();
+        if (isBlocked) {
+            countedUntilNs = clock.nanoTime();
+            blockedSinceNs = wasBlocked ? blockedSinceNs : countedUntilNs;
         }
-        return isBetweenTurns || !thread.isAlive();
+        isBlockReported &= isBlocked;
+        return !isBlocked;
     }
 
-    /** The carrier ends although the turn is blocked. The JDK's scheduler runs what is left. */
+    /** From the next turn on a leader hands over, and calls in flight get so long to finish. Then the loop ends. */
+    public void stop(long timeoutNs) {
+        if (!mustStop) {
+            mustStop = true;
+            stopByNs = clock.nanoTime() + timeoutNs;
+        }
+    }
+
+    /** The loop ends in place of its next turn. @param isOrderly false after a failure of the shard: then nothing more is sent */
+    public void abort(boolean isOrderly) {
+        mustEnd = true;
+        inGoodOrder &= isOrderly;
+    }
+
+    /** The shard ends although the turn is blocked. The JDK's scheduler runs what is left. */
     public void abandon() {
         isAbandoned = true;
-        if (Carrier.HOOK != null && continuation != null) {
-            Carrier.HOOK.defaultScheduler().execute(continuation);
+        if (SchedulerHook.OF_THIS_JVM != null && continuation != null) {
+            SchedulerHook.OF_THIS_JVM.defaultScheduler().execute(continuation);
         }
     }
 
-    /** Whether the calling thread is the one that runs the turns. */
+    public boolean hasEnded() {
+        return phase == Phase.ENDED;
+    }
+
+    /** What ended the loop; null while it runs, or when it was stopped. */
+    public @Nullable Throwable failure() {
+        return failure;
+    }
+
+    /** Whether the calling thread is the one that runs the turns. Any thread. */
     public boolean isCurrent() {
         return Thread.currentThread() == (thread == null ? caller : thread);
     }
 
-    /** For the log: where the turn is blocked. */
-    public Exception whereBlocked() {
-        return Carrier.stackOf(Objects.requireNonNull(thread));
+    /** Where the turn is blocked, once for each turn that has been for so long; otherwise null. */
+    public @Nullable Exception reportBlock(long afterNs) {
+        if (!isBlocked || isBlockReported || phase == Phase.FINISHING || clock.nanoTime() - blockedSinceNs < afterNs) {
+            return null;
+        }
+        isBlockReported = true;
+        Exception where = new IllegalStateException("blocked here");
+        where.setStackTrace(Objects.requireNonNull(thread).getStackTrace());
+        return where;
+    }
+
+    /** Whether the turn is still blocked after {@link #reportBlock} has reported it. */
+    public boolean isBlockReported() {
+        return isBlockReported;
     }
 
     @SuppressWarnings("ThreadPriorityCheck") // the yield of a virtual thread is the way to its scheduler
     private void run() {
-        while (turn.getAsBoolean()) {
+        for (step(); phase != Phase.ENDED; step()) {
+            // The thread is the loop's own: an interrupt, even by the state machine, means nothing to it.
             Thread.interrupted();
             isBetweenTurns = true;
             try {
                 Thread.yield();
             } catch (OutOfMemoryError e) {
-                outOfMemory = e;
-                return;
+                isBetweenTurns = false;
+                failure = e;
+                mustEnd = true;
             }
         }
     }
 
-    /** As in {@link Carrier}, threads that inherit this scheduler go to the JDK's. */
+    private void step() {
+        try {
+            if (mustStop && phase == Phase.RUNNING) {
+                phase = Phase.STOPPING;
+                loop.refuseCalls();
+                loop.onStopping();
+            }
+            if (!mustEnd) {
+                owner.takeTurn();
+            }
+            if (!mustEnd && !(phase == Phase.STOPPING && (loop.isQuiet() || clock.nanoTime() - stopByNs >= 0))) {
+                return;
+            }
+        } catch (Throwable e) {
+            failure = e;
+        }
+        finish();
+    }
+
+    private void finish() {
+        phase = Phase.FINISHING;
+        try {
+            loop.refuseCalls();
+            loop.finish(inGoodOrder && failure == null);
+        } catch (Throwable e) {
+            failure = ClosingSteps.firstOf(failure, e);
+        } finally {
+            phase = Phase.ENDED;
+            owner.onEnded(failure);
+        }
+    }
+
+    /**
+     * A virtual thread inherits the scheduler of the one that creates it. Those that a state machine or a handler creates must neither take
+     * the shard's processor nor end with it, so they go to the JDK's scheduler. Any thread.
+     */
     private void schedule(Runnable task, Executor others) {
         if (continuation == null) {
             continuation = task;
         } else if (task != continuation || isAbandoned) {
             others.execute(task);
         } else if (!isBetweenTurns) {
-            onRunnable.run();
+            owner.onRunnable();
         }
     }
 }

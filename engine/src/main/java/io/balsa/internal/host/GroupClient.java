@@ -44,7 +44,8 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
         completer = new OnDemandCompleter(
                 calls.completions(),
                 shard.completers,
-                settings.limits().backlogs().maxCompleterThreads());
+                settings.limits().backlogs().maxCompleterThreads(),
+                true);
         inbox = new FrameInbox(shard.pool, settings.limits().submitRingBytes());
         loop = new ClientLoop(settings, new SharedLink(), calls, shard.clock, id);
         calls.connect(this, completer);
@@ -84,8 +85,7 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
             loop.refuseCalls();
             loop.finish(inGoodOrder);
         } finally {
-            completer.onReady();
-            completer.watchToTheEnd();
+            completer.end();
             stopped.countDown();
         }
     }

@@ -33,7 +33,7 @@ public record HostSummary(
                         .filter(replica -> !replica.hasEnded() && !hasLeader(replica, shard.hosts))
                         .toList()),
                 names(all.stream()
-                        .filter(replica -> replica.isBlocked && replica.isBlockReported)
+                        .filter(replica -> replica.isBlocked && replica.thread().isBlockReported())
                         .toList()),
                 names(all.stream().filter(Replica::hasEnded).toList()),
                 shard.hosts.down(),

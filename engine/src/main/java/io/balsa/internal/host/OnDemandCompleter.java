@@ -14,12 +14,17 @@ final class OnDemandCompleter implements Completions.Consumer {
     private final Completions completions;
     private final Executor threads;
     private final int maxSpares;
+    private final boolean mayWait;
 
-    /** @param maxSpares further threads while chains of futures block the first */
-    OnDemandCompleter(Completions completions, Executor threads, int maxSpares) {
+    /**
+     * @param maxSpares further threads while chains of futures block the first
+     * @param mayWait whether {@code threads} are real ones, and not the simulator's
+     */
+    OnDemandCompleter(Completions completions, Executor threads, int maxSpares, boolean mayWait) {
         this.completions = completions;
         this.threads = threads;
         this.maxSpares = maxSpares;
+        this.mayWait = mayWait;
     }
 
     @Override
@@ -52,9 +57,11 @@ final class OnDemandCompleter implements Completions.Consumer {
         });
     }
 
-    /** The loop has ended, so no turn notices a chain that blocks. This starts a thread that does, and that may wait. */
-    void watchToTheEnd() {
-        if (!completions.isEmpty()) {
+    /** No turn notices a chain that blocks from now on. This starts a thread that does, and that may wait. */
+    @Override
+    public void end() {
+        onReady();
+        if (mayWait && !completions.isEmpty()) {
             new Completer(completions, threads, maxSpares).end();
         }
     }

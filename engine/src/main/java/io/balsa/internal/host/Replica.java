@@ -1,13 +1,15 @@
 package io.balsa.internal.host;
 
 import io.balsa.api.Membership;
-import io.balsa.api.RemovedException;
 import io.balsa.api.RoleName;
 import io.balsa.api.StateMachine;
 import io.balsa.config.BalsaConfig;
+import io.balsa.config.LimitsConfig;
 import io.balsa.core.Raft;
+import io.balsa.internal.eventloop.LoopControl;
 import io.balsa.internal.eventloop.LoopThread;
 import io.balsa.internal.runtime.LoopSetup;
+import io.balsa.internal.runtime.NodeHandle;
 import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.internal.snapshot.SnapshotRestore;
 import io.balsa.internal.snapshot.SnapshotSetup;
@@ -42,7 +44,7 @@ public final class Replica extends RunQueue.Item {
     final GroupSpec spec;
     final GroupTransport transport;
     /** Completed when the loop exists, and exceptionally if it never will. */
-    final CompletableFuture<ReplicaHandle> started = new CompletableFuture<>();
+    final CompletableFuture<NodeHandle> started = new CompletableFuture<>();
 
     private final Shard shard;
     private final Journal journal;
@@ -51,22 +53,19 @@ public final class Replica extends RunQueue.Item {
     private State state = State.NEW;
     private @Nullable LoopThread thread;
     private @Nullable NodeLoop loop;
-    private @Nullable ReplicaHandle handle;
+    private @Nullable NodeHandle handle;
     private @Nullable GroupSleep sleep;
     private @Nullable Throwable failure;
     private boolean areNotesDurable;
     private boolean mustEnd;
     private boolean isStopping;
-    private long stopByNs;
+
     private boolean isAsleep;
     private long tickNs;
     private long placeAtNs;
     private int work;
     /** Set by the shard while a turn is blocked. */
-    long blockedSinceNs;
-
     boolean isBlocked;
-    boolean isBlockReported;
 
     /** What the background makes of the snapshots. */
     private record Restored(Service service, @Nullable SnapshotSetup snapshots) {}
@@ -167,19 +166,30 @@ public final class Replica extends RunQueue.Item {
         sleep = new GroupSleep(loop, shard.hosts, shard.hostConfig.sleepAfterNs(), nowNs);
         placeAtNs = nowNs;
         String name = isCatalogue() ? "balsa-catalogue" : "balsa-group-" + spec.name();
-        thread = new LoopThread(shard.setup.isVirtual(), name, this::turn, () -> shard.signal(this));
-        ReplicaHandle made = new ReplicaHandle(shard, this, loop);
+        Control control = new Control();
+        thread = new LoopThread(
+                shard.setup.isVirtual(), name, loop, shard.setup.clocks().monotonic(), control);
+        LimitsConfig limits = shard.setup.config().limits();
+        OnDemandCompleter completer = new OnDemandCompleter(
+                loop.pendingCalls().completions(),
+                shard.setup.completers(),
+                limits.backlogs().maxCompleterThreads(),
+                shard.setup.isVirtual());
+        NodeHandle made = new NodeHandle(identity(), loop, control, completer, limits.closeTimeoutNs());
         handle = made;
         state = State.RUNNING;
         shard.queue.add(this);
         shard.setup.completers().execute(() -> started.complete(made));
     }
 
+    private NodeIdentity identity() {
+        return new NodeIdentity(shard.setup.config().cluster().name(), spec.id(), shard.hosts.self());
+    }
+
     private NodeLoop newLoop(Restored restored) {
         BalsaConfig config = shard.setup.config();
-        NodeIdentity identity = new NodeIdentity(config.cluster().name(), spec.id(), shard.hosts.self());
         return new NodeLoop(new LoopSetup(
-                        identity,
+                        identity(),
                         initialMembers,
                         isCatalogue() ? config.raft() : shard.groupConfig,
                         config.limits(),
@@ -190,26 +200,6 @@ public final class Replica extends RunQueue.Item {
                         shard.setup.clocks(),
                         restored.snapshots())
                 .withPool(shard.pool));
-    }
-
-    /** On its own thread. @return false after the last turn */
-    private boolean turn() {
-        NodeLoop running = Objects.requireNonNull(loop);
-        try {
-            long nowNs = shard.nowNs();
-            // Nothing is sent in an incarnation that a restart would not know.
-            areNotesDurable = areNotesDurable || journal.hasKeptNotes();
-            if (areNotesDurable && !mustEnd) {
-                turn(running, Objects.requireNonNull(sleep), nowNs);
-            }
-            if (!mustEnd && !(isStopping && (running.isQuiet() || nowNs - stopByNs >= 0))) {
-                return true;
-            }
-        } catch (Throwable e) {
-            failure = e;
-        }
-        end(running);
-        return false;
     }
 
     private void turn(NodeLoop running, GroupSleep sleeping, long nowNs) {
@@ -263,9 +253,7 @@ public final class Replica extends RunQueue.Item {
             abort();
         } else if (!isStopping && state == State.RUNNING) {
             isStopping = true;
-            stopByNs = shard.nowNs() + shard.setup.config().limits().closeTimeoutNs();
-            loop.refuseCalls();
-            loop.onStopping();
+            thread().stop(shard.setup.config().limits().closeTimeoutNs());
             shard.queue.add(this);
         }
     }
@@ -273,6 +261,9 @@ public final class Replica extends RunQueue.Item {
     /** Ends with the next turn. */
     void abort() {
         mustEnd = true;
+        if (thread != null) {
+            thread.abort(true);
+        }
         shard.queue.add(this);
     }
 
@@ -281,6 +272,7 @@ public final class Replica extends RunQueue.Item {
         mustEnd = true;
         if (state == State.RUNNING) {
             failure = cause;
+            thread().abort(cause == null);
         }
         if (state == State.RESTORING) {
             endUnstarted(null);
@@ -289,18 +281,6 @@ public final class Replica extends RunQueue.Item {
             journal.close();
             thread().abandon();
         }
-    }
-
-    private void end(NodeLoop running) {
-        try {
-            running.refuseCalls();
-            running.finish(failure == null || failure instanceof RemovedException);
-        } catch (Throwable e) {
-            failure = failure == null ? e : failure;
-        }
-        state = State.ENDED;
-        isAsleep = false;
-        Objects.requireNonNull(handle).onEnded(failure);
     }
 
     private void endUnstarted(@Nullable Throwable cause) {
@@ -316,5 +296,53 @@ public final class Replica extends RunQueue.Item {
                 : new IllegalStateException("group " + spec.name() + " was deleted, or its host was closed");
         shard.setup.completers().execute(() -> started.completeExceptionally(why));
         shard.queue.add(this);
+    }
+
+    /** Connects the loop's thread and its callers to the shard. */
+    private final class Control implements LoopThread.Owner, LoopControl {
+        @Override
+        public void takeTurn() {
+            // Nothing is sent in an incarnation that a restart would not know.
+            areNotesDurable = areNotesDurable || journal.hasKeptNotes();
+            if (areNotesDurable) {
+                turn(Objects.requireNonNull(loop), Objects.requireNonNull(sleep), shard.nowNs());
+            }
+        }
+
+        @Override
+        public void onRunnable() {
+            wake();
+        }
+
+        @Override
+        public void onEnded(@Nullable Throwable cause) {
+            failure = failure == null ? cause : failure;
+            state = State.ENDED;
+            isAsleep = false;
+            Objects.requireNonNull(handle).onEnded(failure);
+        }
+
+        @Override
+        public void wake() {
+            shard.signal(Replica.this);
+        }
+
+        @Override
+        public void stop() {
+            shard.post(Replica.this::stop);
+        }
+
+        @Override
+        public boolean isOnLoop() {
+            return thread().isCurrent();
+        }
+
+        /** The simulator has one thread for everything, and waits for nothing. */
+        @Override
+        public void checkMayWait() {
+            if (shard.setup.isVirtual()) {
+                LoopControl.super.checkMayWait();
+            }
+        }
     }
 }

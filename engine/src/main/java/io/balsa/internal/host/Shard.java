@@ -11,6 +11,7 @@ import io.balsa.internal.eventloop.Loop;
 import io.balsa.internal.host.journal.SharedJournal;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.platform.FailureLog;
+import io.balsa.internal.runtime.NodeHandle;
 import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.spi.Arrivals;
 import io.balsa.spi.Journal;
@@ -186,7 +187,7 @@ public final class Shard implements Loop {
         work += transport.flushEarly();
         work += journal.flush();
         work += transport.flush();
-        reportBlocked(nowNs);
+        reportBlocked();
         return work + queue.size();
     }
 
@@ -250,27 +251,24 @@ public final class Shard implements Loop {
 
     private void onBlocked(Replica replica, boolean isBlocked) {
         replica.isBlocked = isBlocked;
-        NodeLoop loop = replica.loop();
         if (isBlocked) {
-            replica.blockedSinceNs = nowNs();
-            replica.isBlockReported = false;
             blocked.add(replica);
-        } else if (blocked.remove(replica) && loop != null) {
-            loop.onBlocked(nowNs() - replica.blockedSinceNs);
+        } else {
+            blocked.remove(replica);
         }
     }
 
-    private void reportBlocked(long nowNs) {
+    private void reportBlocked() {
         for (int i = 0; i < blocked.size(); i++) {
             Replica replica = blocked.get(i);
-            if (!replica.isBlockReported && nowNs - replica.blockedSinceNs >= groupConfig.heartbeatIntervalNs()) {
-                replica.isBlockReported = true;
+            Exception where = replica.thread().reportBlock(groupConfig.heartbeatIntervalNs());
+            if (where != null) {
                 log.failed(
                         "group " + replica.spec.name()
                                 + " is blocked, and sends no heartbeats or replies meanwhile. Move blocking work out"
                                 + " of its state machine and outcome handlers",
                         ++longBlocks,
-                        replica.thread().whereBlocked());
+                        where);
             }
         }
     }
@@ -359,7 +357,7 @@ public final class Shard implements Loop {
     }
 
     /** Completed once the catalogue's replica runs. Any thread. */
-    public CompletableFuture<ReplicaHandle> catalogueStarted() {
+    public CompletableFuture<NodeHandle> catalogueStarted() {
         return catalogueReplica.started;
     }
 
@@ -369,11 +367,11 @@ public final class Shard implements Loop {
     }
 
     /** The replica of a group that the catalogue here has, which starts at once if it has not yet. Any thread. */
-    public CompletableFuture<ReplicaHandle> handle(int groupId) {
+    public CompletableFuture<NodeHandle> handle(int groupId) {
         return ask(() -> {
                     Replica replica = hasEnded ? null : find(groupId);
                     if (replica == null) {
-                        return CompletableFuture.<ReplicaHandle>failedFuture(new IllegalStateException("host "
+                        return CompletableFuture.<NodeHandle>failedFuture(new IllegalStateException("host "
                                 + hosts.self() + " is closed, or has no replica of group " + groupId + " any more"));
                     }
                     queue.add(replica);

@@ -2,30 +2,104 @@ package io.balsa.internal.runtime;
 
 import io.balsa.api.NodeStatus;
 import io.balsa.internal.client.CallForms;
+import io.balsa.internal.client.Completions;
+import io.balsa.internal.eventloop.LoopControl;
+import io.balsa.internal.platform.Interrupts;
 import io.balsa.metrics.NodeMetrics;
 import io.balsa.node.Counters;
+import io.balsa.spi.NodeIdentity;
+import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@code RaftNode} needs of a running replica, which has threads of its own or is one of a host's. Any thread. */
-public interface NodeHandle {
-    CallForms calls();
+/** The side of a running group that callers see, whether its host has one group or many. Any thread. */
+public final class NodeHandle {
+    private final NodeIdentity identity;
+    private final NodeLoop loop;
+    private final LoopControl control;
+    private final Completions.Consumer completer;
+    private final long closeTimeoutNs;
+    private final CountDownLatch stopped = new CountDownLatch(1);
 
-    NodeStatus status();
+    private volatile @Nullable Throwable failure;
 
-    NodeMetrics metrics();
+    /** Connects the callers of a loop to it. Before its first turn. */
+    public NodeHandle(
+            NodeIdentity identity,
+            NodeLoop loop,
+            LoopControl control,
+            Completions.Consumer completer,
+            long closeTimeoutNs) {
+        this.identity = identity;
+        this.loop = loop;
+        this.control = control;
+        this.completer = completer;
+        this.closeTimeoutNs = closeTimeoutNs;
+        loop.pendingCalls().connect(control, completer);
+        loop.onTaskDone(control::wake);
+    }
 
-    Counters counters();
+    /** The loop has finished, by this failure or none. */
+    public void onEnded(@Nullable Throwable cause) {
+        failure = cause;
+        stopped.countDown();
+        completer.end();
+    }
 
-    void takeSnapshot();
+    public CallForms calls() {
+        return loop.pendingCalls().forms();
+    }
 
-    long snapshotIndex();
+    /** Asks the loop while it runs. */
+    public NodeStatus status() {
+        control.checkMayWait();
+        return loop.statusBoard().ask(control);
+    }
 
-    /** Blocks until the replica has stopped. @return the cause, or null after {@link #close} */
-    @Nullable
-    Throwable awaitStop() throws InterruptedException;
+    /** The numbers of this moment. Asks the loop, as {@link #status} does. */
+    public NodeMetrics metrics() {
+        return loop.metrics(status());
+    }
 
-    boolean isStopped();
+    public Counters counters() {
+        return loop.counters();
+    }
 
-    /** Stops the replica, and waits for that a bounded time. */
-    void close();
+    /** Has a snapshot taken soon. */
+    public void takeSnapshot() {
+        loop.wantSnapshot();
+        control.wake();
+    }
+
+    /** Last index that the newest snapshot reflects; 0 for none. */
+    public long snapshotIndex() {
+        return loop.snapshotIndex();
+    }
+
+    /** Blocks until the group has stopped. @return the cause, or null after {@link #close} */
+    public @Nullable Throwable awaitStop() throws InterruptedException {
+        control.checkMayWait();
+        stopped.await();
+        return failure;
+    }
+
+    public boolean isStopped() {
+        return stopped.getCount() == 0;
+    }
+
+    /** Stops the group, and waits for that a bounded time. */
+    public void close() {
+        control.stop();
+        if (control.isOnLoop()) {
+            return;
+        }
+        if (Interrupts.await(stopped, ShardThreads.STEPS_OF_CLOSE * closeTimeoutNs)) {
+            completer.awaitEnd(closeTimeoutNs);
+        } else {
+            loop.pendingCalls().close();
+            NodeThreads.LOG.log(
+                    System.Logger.Level.WARNING,
+                    "{0} does not stop: its loop is held up, perhaps by the state machine or an outcome handler",
+                    RoleLog.nameOf(identity));
+        }
+    }
 }

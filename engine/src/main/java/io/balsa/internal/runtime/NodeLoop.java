@@ -112,6 +112,7 @@ public final class NodeLoop implements Loop, JournalEvents {
     private boolean isFresh = true;
 
     public NodeLoop(LoopSetup setup) {
+
         limits = setup.limits();
         journal = setup.journal();
         transport = setup.transport();
@@ -339,7 +340,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         }
     }
 
-    /** Code on the loop was blocked for so long. */
+    @Override
     public void onBlocked(long ns) {
         counters.add(Counter.BLOCKED_NS, ns);
     }

@@ -1,220 +1,130 @@
 package io.balsa.internal.runtime;
 
+import io.balsa.api.Member;
+import io.balsa.api.Membership;
 import io.balsa.api.MessageListener;
 import io.balsa.api.NodeStatus;
-import io.balsa.config.LoopConfig;
-import io.balsa.internal.client.CallForms;
+import io.balsa.config.BalsaConfig;
 import io.balsa.internal.client.Completer;
+import io.balsa.internal.client.Completions;
 import io.balsa.internal.client.MessageThread;
-import io.balsa.internal.eventloop.LoopRunner;
-import io.balsa.internal.eventloop.StatusBoard;
-import io.balsa.internal.platform.Interrupts;
+import io.balsa.internal.eventloop.SingleLoopShard;
 import io.balsa.metrics.FlightEvents;
-import io.balsa.metrics.NodeMetrics;
-import io.balsa.node.Counters;
-import java.util.concurrent.CountDownLatch;
-import org.agrona.concurrent.NanoClock;
+import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads of one node and their end: one that turns the loop, one that tells callers, one for the listener. Any thread may
- * call.
+ * Starts a {@code RaftNode}: a host with one group. The group does not share the journal and the transport, so its files and frames carry
+ * nothing of other groups, and it needs no catalogue.
  */
-public final class NodeThreads implements NodeHandle {
-    private static final System.Logger LOG = System.getLogger("io.balsa.turn.NodeThreads");
-    /** Calls under way, journal, transport, and one more. */
-    private static final int STEPS_OF_CLOSE = 4;
+public final class NodeThreads {
+    // Released: the levels of these loggers can be set by their names.
+    static final System.Logger LOG = System.getLogger("io.balsa.turn.NodeThreads");
+    private static final System.Logger ADVICE = System.getLogger("io.balsa.RaftNode");
 
-    private final NodeLoop loop;
-    private final LoopRunner runner;
-    private final Completer completer;
-    private final CallForms calls;
-    private final ListenerThread listener;
-
-    private final Thread completerThread;
-    private final CountDownLatch stopped = new CountDownLatch(1);
-    private final String name;
-    private final long closeTimeoutNs;
-    private @Nullable MessageThread messages;
+    private NodeThreads() {}
 
     /**
-     * Makes the loop; nothing runs before {@link #start}.
-     *
      * @param listener that of the setup
+     * @param heard takes the messages of the state machine to the session of this node
      */
-    public NodeThreads(LoopSetup setup, LoopConfig config, ListenerThread listener) {
-        NanoClock clock = setup.clocks().monotonic();
+    public static NodeHandle start(
+            BalsaConfig config, LoopSetup setup, ListenerThread listener, @Nullable MessageListener heard) {
         int nodeId = setup.identity().nodeId();
-        this.name = RoleLog.nameOf(setup.identity());
-        this.closeTimeoutNs = setup.limits().closeTimeoutNs();
-        this.listener = listener;
-        this.loop = new NodeLoop(setup);
-        this.calls = loop.pendingCalls().forms();
-        this.runner = new LoopRunner(
-                "balsa-loop-" + nodeId,
+        long closeTimeoutNs = setup.limits().closeTimeoutNs();
+        NodeLoop loop = new NodeLoop(setup);
+        Completions completions = loop.pendingCalls().completions();
+        SingleLoopShard shard = new SingleLoopShard(
+                ShardThreads.threadName(config),
                 loop,
-                config,
-                clock,
+                setup.clocks().monotonic(),
                 closeTimeoutNs,
-                setup.raft().heartbeatIntervalNs(),
-                new LoopOwner());
-        this.completer = new Completer(
-                loop.pendingCalls().completions(),
+                setup.raft().heartbeatIntervalNs());
+        ShardThreads threads =
+                new ShardThreads(LOG, RoleLog.nameOf(setup.identity()), config, shard, setup.journal(), listener);
+        Completer completer = new Completer(
+                completions,
                 Thread::startVirtualThread,
                 setup.limits().backlogs().maxCompleterThreads());
-        loop.pendingCalls().connect(runner, completer);
-        setup.journal().onProgress(runner::wake);
-        loop.onTaskDone(runner::wake);
-        FlightEvents events = new FlightEvents(nodeId);
+        NodeHandle handle = new NodeHandle(setup.identity(), loop, threads.runner(), completer, closeTimeoutNs);
+        timeSyncs(setup, loop);
+        listener.onOutOfMemory(completions::ranOutOfMemory);
+        logStart(setup, loop);
+
+        Thread.ofVirtual().name("balsa-completer-" + nodeId).start(completer);
+        MessageThread messages = heard == null ? null : startMessages(config, loop, heard);
+        threads.start(failure -> {
+            if (messages != null) {
+                messages.end();
+            }
+            handle.onEnded(failure);
+        });
+        return handle;
+    }
+
+    private static void timeSyncs(LoopSetup setup, NodeLoop loop) {
+        FlightEvents events = new FlightEvents(setup.identity().nodeId());
         setup.journal().onSync(tookNs -> {
             loop.stages.syncs().record(tookNs);
             events.sync(tookNs);
         });
-        listener.onOutOfMemory(loop.pendingCalls().completions()::ranOutOfMemory);
-
-        this.completerThread =
-                Thread.ofVirtual().name("balsa-completer-" + nodeId).unstarted(completer);
     }
 
-    /** Who hears the messages of the state machine to the session of this node. Before the start. */
-    public void deliverTo(MessageListener heard, int queueBytes) {
-        MessageThread thread =
-                new MessageThread(heard, queueBytes, loop.pendingCalls().completions()::ranOutOfMemory);
+    private static MessageThread startMessages(BalsaConfig config, NodeLoop loop, MessageListener heard) {
+        MessageThread thread = new MessageThread(
+                heard,
+                config.sessions().messages().queueBytes(),
+                loop.pendingCalls().completions()::ranOutOfMemory);
         loop.deliverTo(thread);
-        messages = thread;
+        thread.start("balsa-messages-" + config.cluster().nodeId());
+        return thread;
     }
 
-    public void start() {
+    private static void logStart(LoopSetup setup, NodeLoop loop) {
+        compareMembers(setup.initialMembers(), loop, setup.identity().nodeId());
         NodeStatus status = loop.status();
         LOG.log(
-                System.Logger.Level.INFO,
+                Level.INFO,
                 "{0} starts in term {1} with entries up to {2}, durability {3}",
-                name,
+                RoleLog.nameOf(setup.identity()),
                 Long.toString(status.term()),
                 Long.toString(status.lastIndex()),
                 status.durability());
-
-        completerThread.start();
-        if (messages != null) {
-            messages.start("balsa-messages-" + loop.raft().envelope().nodeId());
-        }
-        runner.start();
     }
 
-    @Override
-    public CallForms calls() {
-        return calls;
-    }
-
-    /** Has a snapshot taken soon. */
-    @Override
-    public void takeSnapshot() {
-        loop.wantSnapshot();
-        runner.wake();
-    }
-
-    /** Whether members were changed through the cluster, as far as the journal tells. Before the start. */
-    public boolean haveMembersChanged() {
-        return loop.raft().members().haveChanged();
-    }
-
-    /** Whether the node has found that its cluster moved to the addresses of its file. Before the start. */
-    public boolean isRelocated() {
-        return loop.raft().members().isRelocated();
-    }
-
-    /** Last index that the newest snapshot reflects; 0 for none. */
-    @Override
-    public long snapshotIndex() {
-        return loop.snapshotIndex();
-    }
-
-    @Override
-    public Counters counters() {
-        return loop.counters();
-    }
-
-    /** The numbers of this moment. Asks the loop, as {@link #status} does. */
-    @Override
-    public NodeMetrics metrics() {
-        return loop.metrics(status());
-    }
-
-    /** Asks the loop while it runs. */
-    @Override
-    public NodeStatus status() {
-        runner.checkMayWait();
-        StatusBoard board = loop.statusBoard();
-        return runner.isAlive() ? board.ask(runner) : board.latest();
-    }
-
-    /** Blocks until everything has stopped. @return the cause, or null after {@link #close} */
-    @Override
-    public @Nullable Throwable awaitStop() throws InterruptedException {
-        runner.checkMayWait();
-        stopped.await();
-        return runner.failure();
-    }
-
-    @Override
-    public boolean isStopped() {
-        return stopped.getCount() == 0;
-    }
-
-    /** Stops and waits, a bounded time. */
-    @Override
-    public void close() {
-        runner.stop();
-        if (runner.isOnLoop()) {
-            return;
-        }
-        if (!Interrupts.await(stopped, STEPS_OF_CLOSE * closeTimeoutNs)) {
-            loop.pendingCalls().close();
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "{0} does not stop: its loop is held up, perhaps by the state machine or an outcome handler",
-                    name);
-            return;
-        }
-        completer.awaitEnd(closeTimeoutNs);
-    }
-
-    private final class LoopOwner implements LoopRunner.Owner {
-        @Override
-        public void afterLoop() {
-            endThreads();
-        }
-
-        @Override
-        public void onBlocked(long ns) {
-            loop.onBlocked(ns);
-        }
-    }
-
-    private void endThreads() {
-        // Each is done whatever becomes of those before it: without memory any of them may fail.
-        Throwable failure = runner.failure();
-        try {
-            log(failure);
-        } finally {
-            try {
-                listener.onStopped(failure);
-            } finally {
-                listener.end();
-                if (messages != null) {
-                    messages.end();
-                }
-                stopped.countDown();
-                completer.end();
-            }
-        }
-    }
-
-    private void log(@Nullable Throwable failure) {
-        if (failure == null) {
-            LOG.log(System.Logger.Level.INFO, "{0} is closed", name);
-        } else {
-            LOG.log(System.Logger.Level.ERROR, name + " has stopped: " + failure.getMessage(), failure);
+    /** The file is right about members until they were changed through the cluster, and always about where this node listens. */
+    private static void compareMembers(Membership file, NodeLoop loop, int nodeId) {
+        Membership inForce = loop.raft().membership();
+        Member known = inForce.find(nodeId);
+        Member self = file.find(nodeId);
+        if (!loop.raft().members().haveChanged() && !inForce.equals(file)) {
+            ADVICE.log(
+                    Level.WARNING,
+                    "balsa.cluster.members does not say any more who is a member: the journal of node {0} has {1},"
+                            + " the file {2}",
+                    nodeId,
+                    inForce,
+                    file);
+        } else if (loop.raft().members().isRelocated()) {
+            ADVICE.log(
+                    Level.WARNING,
+                    "the cluster has moved: node {0} takes the addresses in balsa.cluster.members in place of"
+                            + " those in its journal, and calls {1}. The next leader writes them to the log. If none"
+                            + " is elected, see that the file of each node lists every member at its new address, and"
+                            + " give members that have not moved a new address too (another port is enough)",
+                    nodeId,
+                    inForce.all().stream()
+                            .map(member -> member.id() + "=" + member.address())
+                            .toList());
+        } else if (known != null && self != null && !known.address().equals(self.address())) {
+            ADVICE.log(
+                    Level.WARNING,
+                    "node {0} listens at {1}, but the other members look for it at {2}: correct its file, or move"
+                            + " the member with changeMembers (balsa member add). If a majority has moved, list every"
+                            + " member at its new address in balsa.cluster.members of each node, and restart them",
+                    nodeId,
+                    self.address(),
+                    known.address());
         }
     }
 }

@@ -1,0 +1,128 @@
+package io.balsa.internal.runtime;
+
+import io.balsa.api.RaftListener;
+import io.balsa.config.BalsaConfig;
+import io.balsa.internal.eventloop.Loop;
+import io.balsa.internal.eventloop.LoopRunner;
+import io.balsa.internal.platform.Interrupts;
+import io.balsa.spi.Journal;
+import io.balsa.spi.NodeIdentity;
+import io.balsa.spi.Transport;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.agrona.concurrent.SystemNanoClock;
+import org.jspecify.annotations.Nullable;
+
+/** The start and the end of a host, with one group or many: its journal and transport, its shard's thread and its listener's. Any thread. */
+public final class ShardThreads {
+    /** Close timeouts that a close waits: for calls in flight, the journal, the transport, and one more. */
+    static final int STEPS_OF_CLOSE = 4;
+
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final System.Logger log;
+    private final String name;
+    private final ListenerThread listener;
+    private final LoopRunner runner;
+    private final long closeTimeoutNs;
+    private Consumer<@Nullable Throwable> afterEnd = failure -> {};
+
+    /** Nothing runs before {@link #start}. @param name of the host, in the log */
+    public ShardThreads(
+            System.Logger log, String name, BalsaConfig config, Loop shard, Journal journal, ListenerThread listener) {
+        this.log = log;
+        this.name = name;
+        this.listener = listener;
+        closeTimeoutNs = config.limits().closeTimeoutNs();
+        runner = new LoopRunner(
+                threadName(config),
+                shard,
+                config.loop().idleAtMost(config.raft().heartbeatIntervalNs() / 4),
+                SystemNanoClock.INSTANCE,
+                closeTimeoutNs,
+                this::afterLoop);
+        journal.onProgress(runner::wake);
+    }
+
+    /** Opens journal and transport, and makes a host of them. If anything fails, nothing is left open. */
+    public static <T> T open(
+            NodeIdentity identity,
+            BalsaConfig config,
+            BiFunction<NodeIdentity, BalsaConfig, ? extends Journal> openJournal,
+            BiFunction<NodeIdentity, BalsaConfig, ? extends Transport> openTransport,
+            BiFunction<Journal, Transport, T> host) {
+        Journal journal = openJournal.apply(identity, config);
+        Transport transport = null;
+        try {
+            transport = openTransport.apply(identity, config);
+            return host.apply(journal, transport);
+        } catch (RuntimeException | Error e) {
+            Transport opened = transport;
+            try (journal;
+                    opened) {
+                throw e;
+            }
+        }
+    }
+
+    /** Logs the events of a group, and hands them to the embedder on a thread of its own. */
+    public static ListenerThread listener(NodeIdentity identity, BalsaConfig config, RaftListener events) {
+        return new ListenerThread(
+                new RoleLog(identity, events),
+                Thread.ofVirtual().name("balsa-listener-" + identity.nodeId()).factory(),
+                config.limits().backlogs().maxListenerEvents());
+    }
+
+    static String threadName(BalsaConfig config) {
+        return "balsa-loop-" + config.cluster().nodeId();
+    }
+
+    public LoopRunner runner() {
+        return runner;
+    }
+
+    /** @param last takes the failure that ended the shard, or null, once everything else has ended */
+    public void start(Consumer<@Nullable Throwable> last) {
+        afterEnd = last;
+        runner.start();
+    }
+
+    /** Blocks until the shard has ended. @return the cause, or null after {@link #close} */
+    public @Nullable Throwable awaitStop() throws InterruptedException {
+        runner.checkMayWait();
+        stopped.await();
+        return runner.failure();
+    }
+
+    /** Stops the shard, and waits for that a bounded time. */
+    public void close() {
+        runner.stop();
+        if (!runner.isOnLoop() && !Interrupts.await(stopped, STEPS_OF_CLOSE * closeTimeoutNs)) {
+            log.log(
+                    Level.WARNING,
+                    "{0} does not stop: its shard is held up, perhaps by a state machine that computes",
+                    name);
+        }
+    }
+
+    private void afterLoop() {
+        // Each is done whatever becomes of those before it: without memory any of them may fail.
+        Throwable failure = runner.failure();
+        try {
+            if (failure == null) {
+                log.log(Level.INFO, "{0} is closed", name);
+            } else {
+                log.log(Level.ERROR, name + " has stopped: " + failure.getMessage(), failure);
+            }
+        } finally {
+            try {
+                listener.onStopped(failure);
+            } finally {
+                listener.end();
+                stopped.countDown();
+                afterEnd.accept(failure);
+            }
+        }
+    }
+}
