@@ -112,7 +112,6 @@ public final class NodeLoop implements Loop, JournalEvents {
     private boolean isFresh = true;
 
     public NodeLoop(LoopSetup setup) {
-
         limits = setup.limits();
         journal = setup.journal();
         transport = setup.transport();
