@@ -70,6 +70,18 @@ public final class Quiescence {
                 && peer.sentCommit() == state.commitIndex();
     }
 
+    /** Leader: when the next heartbeat to a host that is up is due, or {@code latestNs} if that is earlier. */
+    public long nextHeartbeatNs(long latestNs) {
+        long nextNs = latestNs;
+        for (Progress peer : roles.leader.progress().all()) {
+            long dueNs = peer.sentAtNs() + state.config.heartbeatIntervalNs();
+            if (hosts.isUp(peer.id) && dueNs - nextNs < 0) {
+                nextNs = dueNs;
+            }
+        }
+        return nextNs;
+    }
+
     /** A settled leader stops its heartbeats. It would otherwise read and send entries for a silent member in every turn. */
     public void pauseSilentMembers() {
         for (Progress peer : roles.leader.progress().all()) {

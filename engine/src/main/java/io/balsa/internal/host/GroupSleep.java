@@ -131,6 +131,11 @@ final class GroupSleep {
         return isIdle && (isQuiescent || (raft.leaderId() == 0 && (!core.isQuorumUp() || core.isPassive())));
     }
 
+    /** How long a leader that is awake needs no turn, because it only waits for a heartbeat or for its sleep; else 0 or less. */
+    long leaderRestNs(long nowNs) {
+        return loop.isIdle() && core.isLeaderSettled() ? core.nextHeartbeatNs(busyAtNs + sleepAfterNs) - nowNs : 0;
+    }
+
     private boolean afterLeaderTurn(long nowNs, boolean isIdle, boolean hasSentAppend) {
         boolean isSettled = isIdle && core.isLeaderSettled();
         if (!isSettled || (isQuiescent && hasSentAppend) || (!isQuiescent && loop.isLively())) {

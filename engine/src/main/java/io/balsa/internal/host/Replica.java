@@ -51,6 +51,7 @@ public final class Replica extends RunQueue.Item {
     private final Membership initialMembers;
     private final Supplier<StateMachine> stateMachine;
     private State state = State.NEW;
+    private @Nullable Restored restored;
     private @Nullable LoopThread thread;
     private @Nullable NodeLoop loop;
     private @Nullable NodeHandle handle;
@@ -130,10 +131,15 @@ public final class Replica extends RunQueue.Item {
 
     /** Takes the next step. @return false when its turn is blocked */
     boolean resume() {
+        Restored ready = restored;
+        if (ready != null) {
+            restored = null;
+            begin(ready);
+        }
         if (state == State.NEW && !mustEnd) {
             state = State.RESTORING;
             SnapshotStore store = journal.snapshots();
-            shard.tasks.submit(() -> restore(store), this::begin, this::endUnstarted);
+            shard.tasks.submit(() -> restore(store), this::onRestored, this::endUnstarted);
         } else if (state == State.NEW) {
             endUnstarted(null);
         }
@@ -151,13 +157,19 @@ public final class Replica extends RunQueue.Item {
         return new Restored(service, new SnapshotSetup(store, head, config.snapshots(), shard.setup.background()));
     }
 
-    private void begin(Restored restored) {
+    /** Making a loop takes as long as many turns, so it waits in the queue like one. */
+    private void onRestored(Restored result) {
+        restored = result;
+        shard.queue.add(this);
+    }
+
+    private void begin(Restored parts) {
         if (mustEnd) {
             endUnstarted(null);
             return;
         }
         try {
-            loop = newLoop(restored);
+            loop = newLoop(parts);
         } catch (RuntimeException e) {
             endUnstarted(e);
             return;
@@ -186,7 +198,7 @@ public final class Replica extends RunQueue.Item {
         return new NodeIdentity(shard.setup.config().cluster().name(), spec.id(), shard.hosts.self());
     }
 
-    private NodeLoop newLoop(Restored restored) {
+    private NodeLoop newLoop(Restored parts) {
         BalsaConfig config = shard.setup.config();
         return new NodeLoop(new LoopSetup(
                         identity(),
@@ -195,10 +207,10 @@ public final class Replica extends RunQueue.Item {
                         config.limits(),
                         journal,
                         transport,
-                        restored.service(),
+                        parts.service(),
                         shard.setup.listeners().apply(spec.id()),
                         shard.setup.clocks(),
-                        restored.snapshots())
+                        parts.snapshots())
                 .withPool(shard.pool));
     }
 
@@ -235,7 +247,36 @@ public final class Replica extends RunQueue.Item {
             } else {
                 shard.queue.addAt(this, nowNs + Math.clamp(timerMs, 1, LONGEST_TIMER_SLEEP_MS) * NS_PER_MS);
             }
-        } else if (work > 0 && running.isLively() || transport.hasFrames()) {
+        } else if (transport.hasFrames() || !rest(running, nowNs)) {
+            tick(running, nowNs);
+        }
+    }
+
+    /** Sets the timer of a replica that only waits for a known time. @return false for any other */
+    private boolean rest(NodeLoop running, long nowNs) {
+        if (isStopping || !running.isIdle()) {
+            return false;
+        }
+        long intervalNs = shard.groupConfig.heartbeatIntervalNs();
+        boolean leads = running.raft().role() == RoleName.LEADER;
+        long restNs = leads
+                ? Math.min(Objects.requireNonNull(sleep).leaderRestNs(nowNs), intervalNs)
+                : Math.min(running.raft().candidacy().patienceNs(), 2 * intervalNs);
+        if (restNs <= 0 || running.msUntilTimer() <= restNs / NS_PER_MS) {
+            return false;
+        }
+        tickNs = 0;
+        if (leads || isCatalogue()) {
+            shard.queue.addAt(this, nowNs + restNs);
+        } else {
+            // No caller waits, so a campaign begins only when the host has time to finish it.
+            shard.queue.addPacedAt(this, nowNs + restNs);
+        }
+        return true;
+    }
+
+    private void tick(NodeLoop running, long nowNs) {
+        if (work > 0 && running.isLively() || transport.hasFrames()) {
             tickNs = 0;
             shard.queue.add(this);
         } else {

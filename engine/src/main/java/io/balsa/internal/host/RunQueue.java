@@ -10,14 +10,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The order in which a shard turns its groups. One with work goes to the end of the ready queue, so a busy group cannot starve another. One
  * that waits for a timer is in a heap, and one that sleeps is nowhere. Wake-ups that concern thousands of groups at once, such as a dead
- * host, are paced, and groups with callers overtake them. Nothing is allocated in steady state. Shard thread, except {@link #signal}.
+ * host, are paced, and groups with callers overtake them. The pace falls as the wait in the ready queue grows: if that wait reached the
+ * election timeout, no election could succeed and no group would fall asleep again. Nothing is allocated in steady state. Shard thread,
+ * except {@link #signal}.
  */
 final class RunQueue<T extends RunQueue.Item> {
     private static final long SECOND_NS = 1_000_000_000;
     /** Most paced wake-ups that are saved up, as a time. */
     private static final long BURST_NS = 20_000_000;
-    /** Paced work is slowed down so much while groups wait for their turn, but never stops. */
-    private static final int BUSY_SLOWDOWN = 4;
+    /** Beyond this wait for a turn, the pace falls in proportion to the wait, down to one group in {@link #BURST_NS}. */
+    private static final long SHORT_WAIT_NS = 4_000_000;
 
     private final ArrayDeque<T> ready = new ArrayDeque<>();
     private final ArrayDeque<T> paced = new ArrayDeque<>();
@@ -28,6 +30,7 @@ final class RunQueue<T extends RunQueue.Item> {
     private @Nullable Item[] heap = new Item[16];
     private int timers;
     private long pacedUntilNs;
+    private long roundNs;
 
     /** The links of a group in these structures. */
     static class Item {
@@ -37,12 +40,15 @@ final class RunQueue<T extends RunQueue.Item> {
         private boolean isPaced;
         private int heapIndex = -1;
         private long dueNs;
+        private boolean isTimerPaced;
+        private long readyAtNs;
     }
 
     /** @param wakeRate paced wake-ups a second */
     RunQueue(int wakeRate, long nowNs) {
         paceNs = SECOND_NS / wakeRate;
         pacedUntilNs = nowNs;
+        roundNs = nowNs;
     }
 
     /** As {@link #add}, from any thread. @return false when an earlier signal still waits */
@@ -64,7 +70,16 @@ final class RunQueue<T extends RunQueue.Item> {
         Item item = group;
         if (!item.isReady) {
             item.isReady = true;
+            item.readyAtNs = roundNs;
             ready.addLast(group);
+        }
+    }
+
+    /** If the group is ready, it is the next. Takes time in proportion to the groups behind it, so it is for one that was added lately. */
+    void moveToFront(T group) {
+        Item item = group;
+        if (item.isReady && ready.removeLastOccurrence(group)) {
+            ready.addFirst(group);
         }
     }
 
@@ -82,10 +97,17 @@ final class RunQueue<T extends RunQueue.Item> {
         cancelTimer(group);
         Item item = group;
         item.dueNs = dueNs;
+        item.isTimerPaced = false;
         if (timers == heap.length) {
             heap = Arrays.copyOf(heap, 2 * timers);
         }
         siftUp(item, timers++);
+    }
+
+    /** As {@link #addPaced}, at that time. Replaces its earlier timer. */
+    void addPacedAt(T group, long dueNs) {
+        addAt(group, dueNs);
+        ((Item) group).isTimerPaced = true;
     }
 
     void cancelTimer(Item item) {
@@ -107,7 +129,8 @@ final class RunQueue<T extends RunQueue.Item> {
         if (nowNs - pacedUntilNs > BURST_NS) {
             pacedUntilNs = nowNs - BURST_NS;
         }
-        boolean hasTime = ready.isEmpty();
+        long waitNs = ready.isEmpty() ? 0 : nowNs - ((Item) ready.getFirst()).readyAtNs;
+        roundNs = nowNs;
         for (Item item = signalled.get() == null ? null : signalled.getAndSet(null); item != null; ) {
             Item next = item.nextSignalled;
             item.nextSignalled = null;
@@ -118,9 +141,13 @@ final class RunQueue<T extends RunQueue.Item> {
         while (timers > 0 && nowNs - at(0).dueNs >= 0) {
             Item first = at(0);
             cancelTimer(first);
-            add((T) first);
+            if (first.isTimerPaced) {
+                addPaced((T) first);
+            } else {
+                add((T) first);
+            }
         }
-        long stepNs = hasTime ? paceNs : Math.min(BUSY_SLOWDOWN * paceNs, BURST_NS);
+        long stepNs = Math.max(paceNs, Math.min(paceNs * Math.min(waitNs, SECOND_NS) / SHORT_WAIT_NS, BURST_NS));
         for (; !paced.isEmpty() && nowNs - pacedUntilNs >= stepNs - paceNs; pacedUntilNs += stepNs) {
             takePaced();
         }

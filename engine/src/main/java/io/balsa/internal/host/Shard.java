@@ -182,6 +182,8 @@ public final class Shard implements Loop {
         int work = receive() + journal.poll(events) + tasks.poll() + runPosted();
         hosts.poll(watchDisk(nowNs) && !isStopping);
         queue.collect(nowNs);
+        // Its calls and its heartbeats must not wait for thousands of other groups.
+        queue.moveToFront(catalogueReplica);
         work += runGroups(nowNs);
         // The followers write while this host does.
         work += transport.flushEarly();

@@ -59,6 +59,32 @@ class RunQueueTest {
         assertThat(turned).containsAll(items);
     }
 
+    @Test
+    void thePaceFallsWhileGroupsWaitLongForATurn() {
+        queue.add(new RunQueue.Item());
+        queue.collect(100 * MS);
+        items.forEach(queue::addPaced);
+        for (long nowNs = 100 * MS; nowNs < 200 * MS; nowNs += MS) {
+            queue.collect(nowNs);
+        }
+        assertThat(queue.size() - 1).isBetween(5, 7);
+    }
+
+    @Test
+    void pacedTimersThatAreDueTogetherComeAtTheRate() {
+        items.forEach(item -> queue.addPacedAt(item, 10 * MS));
+        queue.addAt(items.getLast(), 10 * MS);
+        assertThat(round(10 * MS)).hasSize(12).startsWith(items.getLast());
+    }
+
+    @Test
+    void onlyAReadyGroupMovesToTheFront() {
+        items.subList(0, 3).forEach(queue::add);
+        queue.moveToFront(items.get(1));
+        queue.moveToFront(items.get(3));
+        assertThat(round(0)).containsExactly(items.get(1), items.get(0), items.get(2));
+    }
+
     private List<RunQueue.Item> round(long nowNs) {
         queue.collect(nowNs);
         List<RunQueue.Item> turned = new ArrayList<>();

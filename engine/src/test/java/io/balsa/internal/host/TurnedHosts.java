@@ -45,6 +45,9 @@ final class TurnedHosts {
     private final SplittableRandom random = new SplittableRandom(1);
     private final int founders;
     private final String settings;
+    /** What each look at the clock takes. It stands for the work between two looks, on one processor for all hosts. */
+    long clockCostNs;
+
     private long nowNs = -3_000_000_000L;
 
     final class Host {
@@ -67,7 +70,8 @@ final class TurnedHosts {
                     transport,
                     spec -> counts.compute(spec.name(), (name, earlier) -> new Count(this)),
                     groupId -> new RaftListener() {},
-                    new Clocks(() -> nowNs, () -> 1_000_000_000_000L + nowNs / 1_000_000, random::nextLong),
+                    new Clocks(
+                            () -> nowNs += clockCostNs, () -> 1_000_000_000_000L + nowNs / 1_000_000, random::nextLong),
                     later::add,
                     later::add,
                     false));
