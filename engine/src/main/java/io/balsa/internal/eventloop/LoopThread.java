@@ -38,6 +38,7 @@ public final class LoopThread {
     private @Nullable Throwable failure;
     private boolean isBlocked;
     private boolean isBlockReported;
+    private boolean isSuspended;
     private long blockedSinceNs;
     private long countedUntilNs;
 
@@ -94,10 +95,10 @@ public final class LoopThread {
     public boolean resume() {
         if (thread == null) {
             caller = Thread.currentThread();
-            if (phase != Phase.ENDED) {
+            if (phase != Phase.ENDED && !isSuspended) {
                 step();
             }
-            return true;
+            return endResume(isSuspended);
         }
         if (isBlocked && phase.compareTo(Phase.FINISHING) < 0) {
             long nowNs = clock.nanoTime();
@@ -106,14 +107,28 @@ public final class LoopThread {
         }
         isBetweenTurns = false;
         Objects.requireNonNull(continuation).run();
+        return endResume(!isBetweenTurns && thread.isAlive());
+    }
+
+    private boolean endResume(boolean isBlockedNow) {
         boolean wasBlocked = isBlocked;
-        isBlocked = !isBetweenTurns && thread.isAlive();
+        isBlocked = isBlockedNow;
         if (isBlocked) {
             countedUntilNs = clock.nanoTime();
             blockedSinceNs = wasBlocked ? blockedSinceNs : countedUntilNs;
         }
         isBlockReported &= isBlocked;
         return !isBlocked;
+    }
+
+    /** Plain calls cannot block. In place of that the simulator suspends the loop, which then counts as blocked at the start of a turn. */
+    public void suspend(boolean suspends) {
+        isSuspended = suspends;
+    }
+
+    /** How long the turn has been blocked; 0 if it is not. */
+    public long blockedNs() {
+        return isBlocked ? clock.nanoTime() - blockedSinceNs : 0;
     }
 
     /** From the next turn on a leader hands over, and calls in flight get so long to finish. Then the loop ends. */
@@ -159,7 +174,9 @@ public final class LoopThread {
         }
         isBlockReported = true;
         Exception where = new IllegalStateException("blocked here");
-        where.setStackTrace(Objects.requireNonNull(thread).getStackTrace());
+        if (thread != null) {
+            where.setStackTrace(thread.getStackTrace());
+        }
         return where;
     }
 

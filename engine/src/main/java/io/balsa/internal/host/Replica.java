@@ -62,6 +62,9 @@ public final class Replica extends RunQueue.Item {
     private boolean isStopping;
 
     private boolean isAsleep;
+    /** Whether the other hosts are told that this leader is blocked. */
+    private boolean isGivenUp;
+
     private long tickNs;
     private long placeAtNs;
     private int work;
@@ -143,7 +146,30 @@ public final class Replica extends RunQueue.Item {
         } else if (state == State.NEW) {
             endUnstarted(null);
         }
-        return state != State.RUNNING && !isBlocked || thread().resume();
+        return state != State.RUNNING && !isBlocked || resumeTurn();
+    }
+
+    /** A leader can block in a read that woke no follower. They must replace it after an election timeout, as if they were awake. */
+    private boolean resumeTurn() {
+        boolean hasEndedTurn = thread().resume();
+        if (hasEndedTurn && isGivenUp) {
+            isGivenUp = false;
+            shard.hosts.forget(spec.id());
+        } else if (!hasEndedTurn && !isGivenUp && leads()) {
+            long leftNs = shard.groupConfig.electionTimeoutNs() - thread().blockedNs();
+            if (leftNs > 0) {
+                shard.queue.addAt(this, shard.nowNs() + leftNs);
+            } else {
+                isGivenUp = shard.hosts.giveUp(spec.id());
+            }
+        }
+        return hasEndedTurn;
+    }
+
+    /** For the simulator: see {@link LoopThread#suspend}. The replica has started. */
+    public void suspend(boolean suspends) {
+        thread().suspend(suspends);
+        shard.signal(this);
     }
 
     /** In the background: this runs the embedder's code, and reads a file. */
@@ -289,7 +315,7 @@ public final class Replica extends RunQueue.Item {
     }
 
     /** Hands leadership over and finishes the calls in flight, within the close timeout; then ends. */
-    void stop() {
+    public void stop() {
         if (loop == null) {
             abort();
         } else if (!isStopping && state == State.RUNNING) {

@@ -185,6 +185,28 @@ class SleepingGroupsTest {
         assertThat(hosts.host(1).summary().stopped()).containsExactly("g1");
     }
 
+    @Test
+    void aLeaderThatBlocksWhileItsFollowersSleepIsReplacedAfterAnElectionTimeout() {
+        Replica leader = Objects.requireNonNull(hosts.host(1).shard.find(1));
+        leader.suspend(true);
+        hosts.pass(400);
+        leader.suspend(false);
+        hosts.pass(1_500);
+        assertThat(terms(2)).containsOnly(1L);
+
+        leader.suspend(true);
+        hosts.pass(1_500);
+        assertThat(hosts.host(2).termOf(1)).isEqualTo(2);
+        assertThat(terms(2).subList(1, GROUPS)).containsOnly(1L);
+
+        leader.suspend(false);
+        hosts.until("it leads again", () -> leader.leads() && hosts.host(1).termOf(1) == 3);
+        hosts.untilAsleep();
+        long turns = hosts.host(2).summary().turns();
+        hosts.pass(2_000);
+        assertThat(hosts.host(2).summary().turns()).isEqualTo(turns);
+    }
+
     private List<Long> terms(int host) {
         return IntStream.rangeClosed(1, GROUPS)
                 .mapToObj(hosts.host(host)::termOf)
