@@ -10,6 +10,7 @@ import io.balsa.codec.VoteRequestDecoder;
 import io.balsa.core.Quiescence;
 import io.balsa.core.Raft;
 import io.balsa.internal.runtime.NodeLoop;
+import java.util.function.IntPredicate;
 
 /**
  * Decides when a replica needs no turns (Rule 39).
@@ -24,6 +25,7 @@ final class GroupSleep {
     private final Quiescence core;
     private final HostLinks hosts;
     private final long sleepAfterNs;
+    private final IntPredicate hasCaughtUp = this::hasCaughtUp;
 
     private boolean isQuiescent;
     /** Leader: a member or a host needs to hear from it. */
@@ -116,6 +118,7 @@ final class GroupSleep {
      * @return whether the replica needs no turn until something happens
      */
     boolean afterTurn(long nowNs, boolean hasSentAppend, boolean isWanted) {
+        loop.endSnapshotTransfers(hasCaughtUp);
         boolean isIdle = loop.isIdle();
         if (raft.role() == RoleName.LEADER) {
             return afterLeaderTurn(nowNs, isIdle && !isWanted, hasSentAppend);
@@ -134,6 +137,11 @@ final class GroupSleep {
     /** How long a leader that is awake needs no turn, because it only waits for a heartbeat or for its sleep; else 0 or less. */
     long leaderRestNs(long nowNs) {
         return loop.isIdle() && core.isLeaderSettled() ? core.nextHeartbeatNs(busyAtNs + sleepAfterNs) - nowNs : 0;
+    }
+
+    /** A former leader knows it from the sleep of its successor. */
+    private boolean hasCaughtUp(int member) {
+        return raft.role() == RoleName.LEADER ? core.isLeaderSettledFor(member) : isQuiescent;
     }
 
     private boolean afterLeaderTurn(long nowNs, boolean isIdle, boolean hasSentAppend) {

@@ -52,6 +52,7 @@ import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
 import io.balsa.spi.Transport;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -361,6 +362,13 @@ public final class NodeLoop implements Loop, JournalEvents {
         messages.releaseBuffers();
         if (snapshots != null) {
             snapshots.releaseBuffers();
+        }
+    }
+
+    /** Ends the transfers of snapshots to these members. One that asks for more starts another. Between any two turns. */
+    public void endSnapshotTransfers(IntPredicate hasCaughtUp) {
+        if (snapshots != null) {
+            snapshots.endTransfers(hasCaughtUp);
         }
     }
 

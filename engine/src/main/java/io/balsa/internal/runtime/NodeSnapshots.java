@@ -18,6 +18,7 @@ import io.balsa.node.Counter;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -76,6 +77,12 @@ final class NodeSnapshots implements SnapshotFetch.Target {
 
     void releaseBuffers() {
         source.releaseBuffers();
+    }
+
+    void endTransfers(IntPredicate hasCaughtUp) {
+        if (!source.isIdle()) {
+            source.endTransfers(hasCaughtUp);
+        }
     }
 
     /** Last index that the newest snapshot reflects; 0 for none. Any thread. */

@@ -9,6 +9,7 @@ import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
+import java.util.function.IntPredicate;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
@@ -291,8 +292,20 @@ public final class SnapshotSource {
         return link.send(frame, 0, chunk.limit());
     }
 
+    /** Closes the files of members that need no snapshot any more, without waiting until they have been silent for long. */
+    public void endTransfers(IntPredicate hasCaughtUp) {
+        pieces.entrySet().removeIf(entry -> {
+            Piece piece = entry.getValue();
+            return closeIf(piece, piece.sent == piece.length && hasCaughtUp.test(entry.getKey()));
+        });
+    }
+
     private boolean isOver(Piece piece, long nowNs) {
-        boolean isOver = !piece.isReading && nowNs - piece.gotOnAtNs >= IDLE_NS;
+        return closeIf(piece, nowNs - piece.gotOnAtNs >= IDLE_NS);
+    }
+
+    private boolean closeIf(Piece piece, boolean isUseless) {
+        boolean isOver = !piece.isReading && isUseless;
         SnapshotStore.Sending file = piece.file;
         if (isOver && file != null) {
             Warnings.closeOrWarn(LOG, tasks, file);
