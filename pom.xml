@@ -56,6 +56,7 @@
     <aeron.version>1.51.0</aeron.version>
     <agrona.version>2.4.1</agrona.version>
     <sbe.version>1.38.1</sbe.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <config.version>1.4.9</config.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -293,6 +294,22 @@
         <groupId>org.redisson</groupId>
         <artifactId>redisson</artifactId>
         <version>${redisson.version}</version>
+      </dependency>
+      <!-- Writes certificates, for balsa cert and for tests. TLS itself is the JDK's. -->
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcprov-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcutil-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

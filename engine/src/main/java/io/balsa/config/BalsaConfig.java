@@ -75,7 +75,7 @@ public final class BalsaConfig {
     }
 
     /**
-     * Every value in force, ordered by key, and where it comes from.
+     * Every value in force, ordered by key, and where it comes from. Passwords are hidden.
      *
      * @hidden Internal, not part of the API.
      */
@@ -90,7 +90,9 @@ public final class BalsaConfig {
         boolean isDefault = Origins.isReference(value.origin());
         return new Setting(
                 key,
-                value.render(ConfigRenderOptions.concise()),
+                Secrets.isSecret(key) && !"".equals(value.unwrapped())
+                        ? Secrets.HIDDEN
+                        : value.render(ConfigRenderOptions.concise()),
                 isDefault ? "default" : Origins.describe(value.origin()),
                 isDefault);
     }

@@ -19,6 +19,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,8 +36,10 @@ import org.jspecify.annotations.Nullable;
  * @param values    not resolved yet
  * @param origin    name of the file
  * @param directory the base of relative paths
+ * @param overrides the values that do not come from the file
+ * @param files     the file, and then those that its includes looked for; empty for a text
  */
-record ConfigFile(Config values, String origin, Path directory) {
+record ConfigFile(Config values, String origin, Path directory, Config overrides, List<Path> files) {
     /** Logging configurations know it by this name. */
     private static final System.Logger LOG = System.getLogger("io.balsa.config.Written");
     /** Every key lies in a section; a name of two parts such as {@code balsa.root} is free for launchers. */
@@ -60,12 +63,20 @@ record ConfigFile(Config values, String origin, Path directory) {
             throw failure(name, "cannot be read; give this user permission to read it");
         }
         Path parent = file.toAbsolutePath().normalize().getParent();
-        return new ConfigFile(parse(file, OPTIONS), name, parent == null ? Path.of("") : parent);
+        List<Path> files = new ArrayList<>(List.of(file));
+        Config values = parse(file, OPTIONS, files);
+        return new ConfigFile(
+                values, name, parent == null ? Path.of("") : parent, ConfigFactory.empty(), List.copyOf(files));
+    }
+
+    /** The file as it is now, under the same overrides. */
+    ConfigFile reread() {
+        return file(files.getFirst()).with(overrides);
     }
 
     /** Parses the main file or an included one. */
-    private static Config parse(Path file, ConfigParseOptions options) {
-        ConfigParseOptions own = options.setIncluder(new Includes(file, null));
+    private static Config parse(Path file, ConfigParseOptions options, List<Path> files) {
+        ConfigParseOptions own = options.setIncluder(new Includes(file, null, files));
         try {
             return parse(
                     SavedText.read(file), file.toString(), own.getSyntax() == null ? own.setSyntax(syntax(file)) : own);
@@ -75,24 +86,29 @@ record ConfigFile(Config values, String origin, Path directory) {
     }
 
     static ConfigFile text(String hocon, String origin) {
-        return new ConfigFile(parse(hocon, origin, OPTIONS), origin, Path.of("").toAbsolutePath());
+        return new ConfigFile(
+                parse(hocon, origin, OPTIONS), origin, Path.of("").toAbsolutePath(), ConfigFactory.empty(), List.of());
     }
 
     ConfigFile with(String hocon) {
-        return new ConfigFile(parse(hocon, "override", OPTIONS).withFallback(values), origin, directory);
+        return with(parse(hocon, "override", OPTIONS));
+    }
+
+    private ConfigFile with(Config more) {
+        return new ConfigFile(more.withFallback(values), origin, directory, more.withFallback(overrides), files);
     }
 
     /** Applies system properties as overrides, and logs each one. */
     ConfigFile withSystemProperties(Schema schema) {
-        Properties overrides = new Properties();
+        Properties properties = new Properties();
         for (String name : System.getProperties().stringPropertyNames()) {
             if (OVERRIDE.matcher(name).matches() || schema.isOutsideBalsa(name)) {
-                overrides.setProperty(name, System.getProperty(name));
-                LOG.log(INFO, "{0} = {1} by system property, over {2}", name, System.getProperty(name), origin);
+                properties.setProperty(name, System.getProperty(name));
+                String shown = Secrets.isSecret(name) ? Secrets.HIDDEN : System.getProperty(name);
+                LOG.log(INFO, "{0} = {1} by system property, over {2}", name, shown, origin);
             }
         }
-        Config config = ConfigFactory.parseProperties(overrides, OPTIONS.setOriginDescription(Origins.SYSTEM_PROPERTY));
-        return new ConfigFile(config.withFallback(values), origin, directory);
+        return with(ConfigFactory.parseProperties(properties, OPTIONS.setOriginDescription(Origins.SYSTEM_PROPERTY)));
     }
 
     /** The effective values: this file over the defaults, with all substitutions resolved. */
@@ -152,6 +168,14 @@ record ConfigFile(Config values, String origin, Path directory) {
             return ConfigFactory.parseString(text, options.setOriginDescription(origin));
         } catch (com.typesafe.config.ConfigException.Parse e) {
             int line = e.origin() == null ? 0 : e.origin().lineNumber();
+            int secret = Secrets.lineQuotedBy(text, line, String.valueOf(e.getMessage()));
+            if (secret > 0) {
+                // The usual messages quote the text.
+                throw failure(
+                        origin + ":" + secret,
+                        "cannot be parsed; write the password in double quotes, with \\\\ for a backslash and \\\" for"
+                                + " a quote");
+            }
             Syntax.Mistake mistake = new Syntax(text).firstMistake();
             if (mistake != null && mistake.noticedLine() <= line) {
                 throw failure(origin + ":" + mistake.line(), mistake.message());
@@ -211,22 +235,24 @@ record ConfigFile(Config values, String origin, Path directory) {
      *
      * @param file    the including file
      * @param library the library's default includer, which it sets before it parses
+     * @param files   receives each file that is looked for
      */
-    private record Includes(Path file, @Nullable ConfigIncluder library) implements ConfigIncluder, ConfigIncluderFile {
+    private record Includes(Path file, @Nullable ConfigIncluder library, List<Path> files)
+            implements ConfigIncluder, ConfigIncluderFile {
         @Override
         public ConfigIncluder withFallback(ConfigIncluder fallback) {
-            return new Includes(file, fallback);
+            return new Includes(file, fallback, files);
         }
 
         @Override
         public ConfigObject include(ConfigIncludeContext context, String what) {
-            return theirs().include(new Beside(file, context), what);
+            return theirs().include(new Beside(file, context, files), what);
         }
 
         @Override
         public ConfigObject includeFile(ConfigIncludeContext context, File what) {
             // As the library does it: from the working directory, with any extension if it has none.
-            return theirs().include(new Beside(Path.of(""), context), what.getPath());
+            return theirs().include(new Beside(Path.of(""), context, files), what.getPath());
         }
 
         private ConfigIncluder theirs() {
@@ -234,13 +260,15 @@ record ConfigFile(Config values, String origin, Path directory) {
         }
 
         /** Resolves names relative to the including file. */
-        private record Beside(Path file, ConfigIncludeContext context) implements ConfigIncludeContext {
+        private record Beside(Path file, ConfigIncludeContext context, List<Path> files)
+                implements ConfigIncludeContext {
             @Override
             public @Nullable ConfigParseable relativeTo(String name) {
                 Path sibling =
                         file.resolveSibling(HomePaths.isUnderHome(name) ? HomePaths.expand(name) : Path.of(name));
+                files.add(sibling);
                 if (Files.exists(sibling)) {
-                    return new Included(sibling, parseOptions());
+                    return new Included(sibling, parseOptions(), files);
                 }
                 ConfigParseable resource = context.relativeTo(name);
                 return resource == null ? null : new Resource(resource);
@@ -254,14 +282,14 @@ record ConfigFile(Config values, String origin, Path directory) {
 
             @Override
             public ConfigIncludeContext setParseOptions(ConfigParseOptions options) {
-                return new Beside(file, context.setParseOptions(options));
+                return new Beside(file, context.setParseOptions(options), files);
             }
         }
 
-        private record Included(Path file, ConfigParseOptions options) implements ConfigParseable {
+        private record Included(Path file, ConfigParseOptions options, List<Path> files) implements ConfigParseable {
             @Override
             public ConfigObject parse(ConfigParseOptions with) {
-                return ConfigFile.parse(file, with).root();
+                return ConfigFile.parse(file, with, files).root();
             }
 
             @Override

@@ -16,6 +16,7 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
             new EngineSection<>("balsa.loop", LoopConfig.class),
             new EngineSection<>("balsa.snapshots", SnapshotConfig.class),
             new EngineSection<>("balsa.sessions", SessionConfig.class),
+            new EngineSection<>("balsa.security", SecurityConfig.class),
             new EngineSection<>("balsa.host", HostConfig.class));
 
     private static final long US = 1_000;
@@ -44,6 +45,7 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                     case "balsa.loop" -> loop(in);
                     case "balsa.snapshots" -> snapshots(in);
                     case "balsa.sessions" -> sessions(in);
+                    case "balsa.security" -> SecurityConfig.read(in);
                     case "balsa.host" -> host(in);
                     default -> throw new IllegalStateException(path + " is not a section of the engine");
                 });

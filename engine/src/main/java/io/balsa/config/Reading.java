@@ -25,7 +25,8 @@ final class Reading {
     Reading(ConfigFile input, Schema schema, Config values) {
         known = schema.known();
         errors = new Errors(input.origin());
-        source = new Source(values.root(), schema.resolved().root(), errors, input.directory());
+        FileOrigin file = input.files().isEmpty() ? null : new FileOrigin(input, schema);
+        source = new Source(values.root(), schema.resolved().root(), errors, input.directory(), file);
 
         known.reject(schema.keysOf(values).root(), "", errors);
         rejectMistypedRoot(values, schema);

@@ -93,6 +93,28 @@ public final class SectionReader {
         }
     }
 
+    /** A string exactly as it is written. No error quotes it. */
+    String secret(String key) {
+        ConfigValue value = find(key);
+        if (value == null) {
+            return "";
+        }
+        if (value.valueType() != ConfigValueType.STRING) {
+            reject(key, "is not a text; write it in double quotes");
+            return "";
+        }
+        return String.valueOf(value.unwrapped());
+    }
+
+    /** A reader of another section. */
+    SectionReader at(String section) {
+        return new SectionReader(source, section);
+    }
+
+    SecurityConfig.@Nullable Origin origin() {
+        return source.file();
+    }
+
     /** A host name or IP address, without a port. May be empty. */
     public String host(String key) {
         String text = text(key);

@@ -18,17 +18,29 @@ final class Source {
     private final Set<String> known;
     private final Errors errors;
     private final Path directory;
+    private final SecurityConfig.@Nullable Origin file;
     private final Set<String> asked = new LinkedHashSet<>();
     private final List<Source> members = new ArrayList<>();
 
     /** @param directory the base of relative paths */
     Source(ConfigObject values, ConfigObject defaults, Errors errors, Path directory) {
+        this(values, defaults, errors, directory, null);
+    }
+
+    /** @param file where the values can be read again */
+    Source(
+            ConfigObject values,
+            ConfigObject defaults,
+            Errors errors,
+            Path directory,
+            SecurityConfig.@Nullable Origin file) {
         this.values = values;
         this.base = "";
         this.defaults = defaults;
         this.known = KnownKeys.of(defaults, "");
         this.errors = errors;
         this.directory = directory;
+        this.file = file;
     }
 
     /** @param base path of these values with a final dot, or empty for the root */
@@ -39,6 +51,7 @@ final class Source {
         this.known = parent.known;
         this.errors = parent.errors;
         this.directory = parent.directory;
+        this.file = parent.file;
     }
 
     /** Values of a list's member, whose keys are those that its reader asks for. */
@@ -85,6 +98,10 @@ final class Source {
 
     Path directory() {
         return directory;
+    }
+
+    SecurityConfig.@Nullable Origin file() {
+        return file;
     }
 
     Set<String> asked() {

@@ -28,6 +28,7 @@ class ArchitectureTest {
         "config, api",
         "spi, api codec",
         "internal.platform, config",
+        "internal.security, api config",
         "internal.host.journal, api codec spi",
         "internal.eventloop, api config spi internal.platform",
         "internal.membership, api codec config spi",

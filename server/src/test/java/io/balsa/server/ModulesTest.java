@@ -30,7 +30,12 @@ class ModulesTest {
                 .should()
                 .onlyDependOnClassesThat(resideOutsideOfPackage("io.balsa..")
                         .or(resideInAnyPackage(
-                                adapter, "io.balsa.api..", "io.balsa.spi..", "io.balsa.codec..", "io.balsa.config..")))
+                                adapter,
+                                "io.balsa.api..",
+                                "io.balsa.spi..",
+                                "io.balsa.codec..",
+                                "io.balsa.config..",
+                                "io.balsa.internal.security..")))
                 .allowEmptyShould(true)
                 .check(ALL);
     }
@@ -40,6 +45,7 @@ class ModulesTest {
         "io.balsa.journal.., net.openhft..",
         "io.balsa.transport.., io.aeron..",
         "io.balsa.server.., org.slf4j..",
+        "io.balsa.server.., org.bouncycastle..",
         "io.balsa.redis.script.., org.luaj.."
     })
     void oneModuleSeesEachLibrary(String module, String library) {

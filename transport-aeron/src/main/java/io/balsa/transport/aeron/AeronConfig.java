@@ -2,6 +2,7 @@ package io.balsa.transport.aeron;
 
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.Rules;
+import io.balsa.config.SecurityConfig;
 
 /**
  * {@code balsa.transport}: the settings of the Aeron transport. This module's {@code reference.conf} explains the defaults.
@@ -9,8 +10,9 @@ import io.balsa.config.Rules;
  * @param driver the media driver, which owns the sockets
  * @param udp datagram sizes and socket buffers
  * @param links the links to members and clients
+ * @param security {@code balsa.security}, for clients. Its type is internal: set it with {@link #of}
  */
-public record AeronConfig(DriverConfig driver, UdpConfig udp, LinkConfig links) {
+public record AeronConfig(DriverConfig driver, UdpConfig udp, LinkConfig links, SecurityConfig security) {
     /** Room for everything around a command, a result or a batch of entries in a frame, in bytes. */
     static final int FRAME_OVERHEAD = 64 * 1024;
 
@@ -34,6 +36,11 @@ public record AeronConfig(DriverConfig driver, UdpConfig udp, LinkConfig links) 
                 .enforce();
     }
 
+    /** A configuration without TLS. */
+    public AeronConfig(DriverConfig driver, UdpConfig udp, LinkConfig links) {
+        this(driver, udp, links, SecurityConfig.OFF);
+    }
+
     /**
      * The bytes that a node's links usually need in the media driver's directory.
      *
@@ -51,6 +58,7 @@ public record AeronConfig(DriverConfig driver, UdpConfig udp, LinkConfig links) 
 
     /**
      * The defaults of {@code reference.conf}, overridden by a HOCON string such as {@code balsa.transport.driver.mode = dedicated}.
+     * The text may also set the keys of {@code balsa.security}.
      *
      * @throws io.balsa.config.ConfigException with every error of the text
      */

@@ -3,6 +3,7 @@ package io.balsa.transport.aeron;
 import io.balsa.config.ConfigSection;
 import io.balsa.config.HomePaths;
 import io.balsa.config.SectionReader;
+import io.balsa.config.SecurityConfig;
 import io.balsa.transport.aeron.AeronConfig.DriverConfig;
 import io.balsa.transport.aeron.AeronConfig.DriverIdle;
 import io.balsa.transport.aeron.AeronConfig.DriverMode;
@@ -35,7 +36,7 @@ public final class AeronSection implements ConfigSection<AeronConfig> {
 
     @Override
     public AeronConfig read(SectionReader in) {
-        return new AeronConfig(driver(in), udp(in), links(in));
+        return new AeronConfig(driver(in), udp(in), links(in), SecurityConfig.read(in));
     }
 
     /** Empty for the default. A relative one starts from the working directory, as {@code aeron.dir} of an external driver does. */

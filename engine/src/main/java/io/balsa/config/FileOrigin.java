@@ -1,0 +1,43 @@
+package io.balsa.config;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The file that a configuration came from. Not a record, because its text form must not show the file's values. */
+final class FileOrigin implements SecurityConfig.Origin {
+    private final ConfigFile input;
+    private final Schema schema;
+
+    FileOrigin(ConfigFile input, Schema schema) {
+        this.input = input;
+        this.schema = schema;
+    }
+
+    @Override
+    public List<Path> files() {
+        return input.files();
+    }
+
+    @Override
+    public SecurityConfig reread() {
+        return new BalsaConfig(input.reread(), schema, skipped -> {}).section(SecurityConfig.class);
+    }
+
+    @Override
+    public boolean setsMode() {
+        return new BalsaConfig(input, schema, skipped -> {})
+                .settings().stream()
+                        .anyMatch(setting -> setting.key().equals("balsa.security.mode") && !setting.isDefault());
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof FileOrigin origin && input.equals(origin.input);
+    }
+
+    @Override
+    public int hashCode() {
+        return files().hashCode();
+    }
+}

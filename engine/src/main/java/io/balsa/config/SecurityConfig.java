@@ -1,0 +1,114 @@
+package io.balsa.config;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code balsa.security}: the TLS mode and the files with keys and certificates. {@code reference.conf} explains the keys. A path that is
+ * not set is null.
+ *
+ * @param password empty for none; {@link #toString} leaves it out
+ * @param origin the configuration file; null if the values came from a text
+ * @hidden Internal, not part of the API.
+ */
+public record SecurityConfig(
+        Mode mode,
+        @Nullable Path certificate,
+        @Nullable Path key,
+        @Nullable Path keyStore,
+        String password,
+        @Nullable Path passwordFile,
+        @Nullable Path authorities,
+        long reloadEveryNs,
+        @Nullable Origin origin) {
+    private static final String PATH = "balsa.security";
+    private static final long MS = 1_000_000;
+    private static final long DAY = 24 * 3_600_000 * MS;
+
+    /** No TLS, and no file to follow. */
+    public static final SecurityConfig OFF =
+            new SecurityConfig(Mode.OFF, null, null, null, "", null, null, 2000 * MS, null);
+
+    /**
+     * Whether links use TLS.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public enum Mode {
+        /** Plain text only. */
+        OFF,
+        /** TLS with every peer that has it, and plain text with the others. */
+        PREFER,
+        /** TLS only. */
+        REQUIRE;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * A configuration file that can be read again.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public interface Origin {
+        /** The file, and every file that it includes or would include if it existed. */
+        List<Path> files();
+
+        /**
+         * The section as the file has it now, under the same overrides.
+         *
+         * @throws ConfigException if the file is invalid
+         */
+        SecurityConfig reread();
+
+        /** Whether the mode was written down, as opposed to being the default. */
+        boolean setsMode();
+    }
+
+    /** Reads {@code balsa.security}, whichever section the reader is for. */
+    public static SecurityConfig read(SectionReader any) {
+        SectionReader in = any.at(PATH);
+        SecurityConfig config = new SecurityConfig(
+                in.choice("mode", Mode.class),
+                path(in, "certificate"),
+                path(in, "key"),
+                path(in, "key-store"),
+                in.secret("password"),
+                path(in, "password-file"),
+                path(in, "authorities"),
+                in.durationNs("reload-every", 10 * MS, DAY),
+                in.origin());
+        config.check(in);
+        return config;
+    }
+
+    private static @Nullable Path path(SectionReader in, String key) {
+        return in.text(key).isEmpty() ? null : in.path(key);
+    }
+
+    private void check(SectionReader in) {
+        if (keyStore != null && (certificate != null || key != null)) {
+            in.reject("key-store", "is set together with certificate or key; use either PKCS#12 or PEM files");
+        }
+        if (passwordFile != null && !password.isEmpty()) {
+            in.reject("password-file", "is set together with password; remove one of them");
+        }
+        if (mode != Mode.OFF && keyStore == null && certificate == null && !in.isRejected("certificate")) {
+            in.reject("mode", mode + " needs a certificate; set certificate and key, or key-store (see balsa cert)");
+        }
+        if (mode != Mode.OFF && authorities == null && !in.isRejected("authorities")) {
+            in.reject("mode", mode + " needs authorities; set it to the file with the certificates to trust");
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "SecurityConfig[mode=" + mode + ", certificate=" + certificate + ", key=" + key + ", keyStore="
+                + keyStore + ", authorities=" + authorities + "]";
+    }
+}

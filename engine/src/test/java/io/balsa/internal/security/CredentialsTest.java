@@ -1,0 +1,246 @@
+package io.balsa.internal.security;
+
+import static io.balsa.api.Identity.Role.READ;
+import static io.balsa.api.Identity.Role.WRITE;
+import static io.balsa.internal.security.TestCertificates.write;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.api.Identity;
+import io.balsa.config.BalsaConfig;
+import io.balsa.config.ConfigException;
+import io.balsa.config.SecurityConfig;
+import io.balsa.config.SecurityConfig.Mode;
+import io.balsa.internal.security.TestCertificates.Issued;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CredentialsTest {
+    private static final String NODE =
+            "balsa { node.id = 1, cluster { name = c, members = [{ id = 1, address = \"a:1\" }] } }\n";
+    /** Tests that call reload() must not race with the thread. */
+    private static final String BY_HAND = "balsa.security.reload-every = 1h\n";
+
+    @TempDir
+    Path directory;
+
+    private TestCertificates authority;
+    private Issued own;
+    private Path file;
+
+    @BeforeEach
+    void issue() {
+        authority = new TestCertificates(directory, "c");
+        own = authority.member(1);
+        file = directory.resolve("node.conf");
+    }
+
+    private Credentials open(String hocon) {
+        write(file, NODE + hocon);
+        return Credentials.open(BalsaConfig.load(file));
+    }
+
+    private Handshakes.Result call(Issued client) {
+        return Handshakes.between(Credentials.load(client.config("require")), Credentials.load(own.config("require")));
+    }
+
+    @Test
+    void bothSidesLearnTheOthersName() {
+        assertThat(call(authority.client("a b/ü+%", WRITE)))
+                .isEqualTo(new Handshakes.Result("member 1 of cluster c", "client a b/ü+% (write) of cluster c"));
+        assertThat(new CertificateName.Member("c", 7).identity())
+                .isEqualTo(new Identity("member-7", Identity.Role.OPERATE));
+    }
+
+    @Test
+    void bothSidesNameAnExpiredCertificate() {
+        Handshakes.Result result = call(authority.expiredClient("app", READ));
+        assertThat(result.atServer()).startsWith("expired: the certificate of client app (read)");
+        assertThat(result.atClient()).startsWith("expired: the peer refused our certificate");
+    }
+
+    @Test
+    void bothSidesNameAnUnknownAuthority() {
+        TestCertificates other = new TestCertificates(directory, "c");
+        Handshakes.Result result = call(other.client("app", READ).trust(authority, other));
+        assertThat(result.atServer()).startsWith("unknown authority: the certificate of client app");
+        assertThat(result.atClient()).startsWith("unknown authority: the peer refused our certificate");
+    }
+
+    @Test
+    void anExpiredAuthorityVouchesForNobody() {
+        TestCertificates old =
+                new TestCertificates(directory, "c", Instant.now().minusSeconds(60));
+        own.trust(authority, old);
+        assertThat(call(old.client("app", READ).trust(authority)).atServer())
+                .startsWith("expired: the authority of client app");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "spiffe://c/member/1",
+                "balsa://c/member/0",
+                "balsa://c/member/01",
+                "balsa://c/member/9999999999",
+                "balsa://c/member/1/",
+                "balsa://c/client/app/root",
+                "balsa://c/client//read",
+                "balsa://c/client/a%0Ab/read",
+                "balsa:///member/1"
+            })
+    void aMalformedNameIsNobodys(String uri) {
+        assertThat(call(authority.issue(uri, Instant.now().plusSeconds(3600))).atServer())
+                .startsWith("wrong id: the certificate CN=test needs one URI");
+    }
+
+    @Test
+    void aNodeDoesNotStartWithAnotherMembersCertificate() {
+        assertThatThrownBy(() -> open(authority.member(2).hocon("require")))
+                .hasMessageContaining("wrong id: the certificate names member 2 of cluster c, not member 1");
+    }
+
+    @Test
+    void theModeFollowsAnIncludeThatAppearsLater() {
+        try (Credentials credentials = open("include \"tls.conf\"\nbalsa.security.reload-every = 10ms")) {
+            assertThat(credentials.current().mode()).isEqualTo(Mode.OFF);
+            for (Mode mode : new Mode[] {Mode.PREFER, Mode.REQUIRE, Mode.OFF}) {
+                write(directory.resolve("tls.conf"), own.hocon(mode.toString()));
+                await().pollInterval(Duration.ofMillis(10))
+                        .until(() -> credentials.current().mode() == mode);
+            }
+            assertThat(credentials.current().generation()).isEqualTo(4);
+        }
+    }
+
+    @Test
+    void anOverrideOutlastsAReload() {
+        write(file, NODE + own.hocon("prefer") + BY_HAND);
+        try (Credentials credentials = Credentials.open(BalsaConfig.load(file).with("balsa.security.mode = require"))) {
+            write(file, NODE + own.hocon("off") + BY_HAND);
+            assertThat(credentials.reload().mode()).isEqualTo(Mode.REQUIRE);
+        }
+    }
+
+    @Test
+    void aTruncatedConfigurationDoesNotTurnTlsOff() {
+        try (Credentials credentials = open(own.hocon("require") + BY_HAND)) {
+            write(file, NODE);
+            assertThat(credentials.reload().mode()).isEqualTo(Mode.REQUIRE);
+            assertThat(credentials.reloadFailure()).contains("write mode = off");
+        }
+    }
+
+    @Test
+    void aBrokenConfigurationDoesNotKeepARenewedCertificateOut() {
+        try (Credentials credentials = open(own.hocon("require") + BY_HAND)) {
+            write(file, "balsa {");
+            own.replaceWith(authority.member(1));
+            assertThat(credentials.reload().generation()).isEqualTo(2);
+            assertThat(credentials.reloadFailure()).contains("a } is missing");
+        }
+    }
+
+    @Test
+    void unusableFilesLeaveTheOldOnesInForce() throws IOException {
+        try (Credentials credentials = open(own.hocon("require") + BY_HAND)) {
+            Credentials.View first = credentials.current();
+            Issued renewed = authority.member(1);
+            String text = Files.readString(renewed.certificate());
+
+            write(own.certificate(), text.substring(0, text.length() / 2));
+            assertKept(credentials, first, "ends in the middle");
+            write(own.certificate(), text);
+            assertKept(credentials, first, "does not belong to the certificate");
+            Files.delete(own.key());
+            assertKept(credentials, first, "does not exist");
+            own.replaceWith(authority.member(2));
+            assertKept(credentials, first, "wrong id");
+            own.replaceWith(authority.expiredMember(1));
+            assertKept(credentials, first, "expired");
+            own.replaceWith(new TestCertificates(directory, "c").member(1));
+            assertKept(credentials, first, "unknown authority");
+
+            own.replaceWith(renewed);
+            assertThat(credentials.reload().chain()).isNotEqualTo(first.chain());
+            assertThat(credentials.reloadFailure()).isNull();
+            assertThat(credentials.reload().generation()).isEqualTo(2);
+        }
+    }
+
+    private static void assertKept(Credentials credentials, Credentials.View view, String why) {
+        assertThat(credentials.reload()).isSameAs(view);
+        assertThat(credentials.reloadFailure()).contains(why);
+    }
+
+    @Test
+    void noticesTheSwappedLinkOfAKubernetesSecret() throws IOException {
+        Path volume = Files.createDirectory(directory.resolve("volume"));
+        Path data = Files.createSymbolicLink(volume.resolve("..data"), own.key().getParent());
+        Issued mounted = new Issued(link(volume, "tls.crt"), link(volume, "tls.key"), link(volume, "ca.crt"));
+        try (Credentials credentials = open(mounted.hocon("require"))) {
+            Issued renewed = authority.member(1);
+            Path next = Files.createSymbolicLink(
+                    volume.resolve("..data_tmp"), renewed.key().getParent());
+            Files.move(next, data, StandardCopyOption.ATOMIC_MOVE);
+            await().pollInterval(Duration.ofMillis(10))
+                    .until(() -> credentials.current().generation() == 2);
+            assertThat(credentials.current().chain())
+                    .isEqualTo(Credentials.load(renewed.config("require")).chain());
+        }
+    }
+
+    private static Path link(Path volume, String name) throws IOException {
+        return Files.createSymbolicLink(volume.resolve(name), Path.of("..data", name));
+    }
+
+    @Test
+    void usersOfOneConfigurationShareAViewUntilTheLastCloses() {
+        write(file, NODE + own.hocon("require"));
+        BalsaConfig config = BalsaConfig.load(file);
+        try (Credentials second = Credentials.open(config)) {
+            Credentials first = Credentials.open(config);
+            assertThat(first.current()).isSameAs(second.current());
+            first.close();
+            first.close();
+            own.replaceWith(authority.member(1));
+            await().pollInterval(Duration.ofMillis(10))
+                    .until(() -> second.current().generation() == 2);
+        }
+    }
+
+    @Test
+    void thePasswordIsNeverPrinted() {
+        BalsaConfig config = BalsaConfig.parse(NODE + "balsa.security.password = \" 'hunter2' \"", "n.conf");
+        assertThat(config.section(SecurityConfig.class).password()).isEqualTo(" 'hunter2' ");
+        assertThat(config.section(SecurityConfig.class) + " " + config.settings())
+                .contains("<hidden>")
+                .doesNotContain("hunter2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a,hunter2", "\"hunter2\\x\"", "hunter2!", "[hunter2]", "\"hunter2"})
+    void anErrorDoesNotQuoteThePassword(String written) {
+        assertThatThrownBy(() -> BalsaConfig.parse(NODE + "balsa.security.password = " + written + "\n", "n.conf"))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("double quotes")
+                .hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void aModeWithoutFilesIsAnErrorOfTheConfiguration() {
+        assertThatThrownBy(() -> BalsaConfig.parse(NODE + "balsa.security.mode = require", "n.conf"))
+                .hasMessageContaining("n.conf:2: balsa.security.mode: require needs a certificate")
+                .hasMessageContaining("require needs authorities");
+    }
+}
