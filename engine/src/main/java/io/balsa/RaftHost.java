@@ -23,6 +23,7 @@ import io.balsa.spi.Transport;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -193,6 +194,17 @@ public final class RaftHost implements AutoCloseable {
      */
     public CompletableFuture<ClusterOutcome> changeHosts(MembershipChange change, Duration timeout) {
         return catalogueNode.changeMembers(change, timeout);
+    }
+
+    /**
+     * Has every replica on this host, the catalogue's too, take a snapshot of all that is in its log now, for {@code balsa backup}. A replica
+     * that has such a snapshot writes none.
+     *
+     * @return the names of the groups that have none after the timeout; a replica may have stopped or have no leader, or its state machine
+     *     may not support snapshots
+     */
+    public CompletableFuture<List<String>> takeSnapshots(Duration timeout) {
+        return threads.takeSnapshots(TimeUnit.NANOSECONDS.convert(timeout));
     }
 
     /** The state of this host's replicas, captured during the call. Wakes no group. After the host has stopped, all count as stopped. */

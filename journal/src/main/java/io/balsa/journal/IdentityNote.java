@@ -5,6 +5,8 @@ import io.balsa.spi.JournalException;
 import io.balsa.spi.NodeIdentity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +58,16 @@ record IdentityNote(NodeIdentity identity, long incarnation) {
         return fresh;
     }
 
+    /** Whether a directory is that of a host. False if its note cannot be read. Takes no lock. */
+    static boolean isOfHost(Path directory) {
+        try {
+            String text = new String(Files.readAllBytes(directory.resolve(NAME)), StandardCharsets.UTF_8);
+            return text.contains("\ngroup=" + ChronicleJournal.HOST_GROUP_ID + "\n");
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
     private static IdentityNote parse(String text) {
         String[] lines = text.split("\n");
         if (lines.length != 6
@@ -104,7 +116,10 @@ record IdentityNote(NodeIdentity identity, long incarnation) {
         }
     }
 
-    private static String describe(NodeIdentity of) {
+    static String describe(NodeIdentity of) {
+        if (of.groupId() == ChronicleJournal.HOST_GROUP_ID) {
+            return "host " + of.nodeId() + " of cluster " + of.clusterName();
+        }
         return "node " + of.nodeId() + " of group " + of.groupId() + " of cluster " + of.clusterName();
     }
 }

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,9 +34,26 @@ public final class JournalDump {
     private final RecordStore store;
     private final Appendable out;
     private final @Nullable Path directory;
+    private final @Nullable GroupLogs groupLogs;
+    private Map<Integer, SnapshotHead> groupSnapshots = Map.of();
+
+    /**
+     * Is told the entries of a host's journal, and decodes the logs of the groups in them.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public interface GroupLogs extends JournalHistory.Listener {
+        /**
+         * The index at which the log of each group begins, by group id.
+         *
+         * @throws JournalException when a host could not start from these entries
+         */
+        Map<Integer, Long> firstIndexes();
+    }
 
     /** @param directory with the snapshots and notes that are to be checked too; null for the log alone */
-    private JournalDump(RecordStore store, Appendable out, @Nullable Path directory) {
+    private JournalDump(RecordStore store, Appendable out, @Nullable Path directory, @Nullable GroupLogs groupLogs) {
+        this.groupLogs = groupLogs;
         this.store = store;
         this.out = out;
         this.directory = directory;
@@ -51,9 +69,14 @@ public final class JournalDump {
      * @throws JournalException when there is no journal, or a node uses it
      */
     public static boolean print(Path directory, boolean withRecords, Appendable out) {
+        return print(directory, withRecords, out, null);
+    }
+
+    /** As {@link #print(Path, boolean, Appendable)}. For a host, the result also says whether every replica could start. */
+    public static boolean print(Path directory, boolean withRecords, Appendable out, @Nullable GroupLogs groupLogs) {
         requireJournal(directory);
         try (ChronicleRecordStore store = ChronicleRecordStore.open(JournalConfig.of(directory))) {
-            return new JournalDump(store, out, directory).print(withRecords);
+            return new JournalDump(store, out, directory, groupLogs).print(withRecords);
         } catch (IOException failure) {
             throw new UncheckedIOException(directory + " cannot be checked: " + FileErrors.describe(failure), failure);
         }
@@ -105,6 +128,11 @@ public final class JournalDump {
         }
     }
 
+    /** Whether a directory is that of a host, which may run. False if it is missing or unreadable. */
+    public static boolean isOfHost(Path directory) {
+        return IdentityNote.isOfHost(directory);
+    }
+
     private static void requireJournal(Path directory) {
         NewDirectory.requireNoneBegun(directory);
         if (Files.notExists(directory)) {
@@ -140,7 +168,7 @@ public final class JournalDump {
     /** As {@link #print(Path, boolean, Appendable)}, for a store that is open. */
     static boolean print(RecordStore store, boolean withRecords, Appendable out) {
         try {
-            return new JournalDump(store, out, null).print(withRecords);
+            return new JournalDump(store, out, null, null).print(withRecords);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
@@ -152,9 +180,8 @@ public final class JournalDump {
             line("no identity");
             return false;
         }
-        line("node " + note.identity().nodeId() + " of group " + note.identity().groupId() + " of cluster "
-                + note.identity().clusterName() + ", incarnation " + note.incarnation() + ", known to be durable up to "
-                + store.mark());
+        line(IdentityNote.describe(note.identity()) + ", incarnation " + note.incarnation()
+                + ", known to be durable up to " + store.mark());
         for (long segment : store.segments()) {
             line(store.nameOf(segment));
             try {
@@ -236,7 +263,7 @@ public final class JournalDump {
     private @Nullable SnapshotHead printSnapshots(Path data) throws IOException {
         List<String> lines = new ArrayList<>();
         try {
-            SnapshotFiles.checkGroups(data, lines::add);
+            groupSnapshots = SnapshotFiles.checkGroups(data, lines::add);
             return SnapshotFiles.newestIntact(data, lines::add);
         } catch (IOException unreadable) {
             throw new JournalException(FileErrors.describe(unreadable), unreadable);
@@ -254,6 +281,26 @@ public final class JournalDump {
                             ? "there is no intact snapshot of what came before"
                             : "the newest intact snapshot reaches only to index " + newest.index()));
         }
+    }
+
+    private void checkGroups(GroupLogs logs) throws IOException {
+        JournalHistory.tell(store, logs);
+        Map<Integer, Long> firstIndexes = logs.firstIndexes();
+        List<String> broken = new ArrayList<>();
+        firstIndexes.forEach((groupId, firstIndex) -> {
+            SnapshotHead newest = groupSnapshots.get(groupId);
+            if (firstIndex - 1 > (newest == null ? 0 : newest.index())) {
+                broken.add(groupId == ChronicleJournal.HOST_GROUP_ID ? "the catalogue" : "group " + groupId);
+            }
+        });
+        if (!broken.isEmpty()) {
+            throw new JournalException("no intact snapshot reaches the beginning of the log of "
+                    + String.join(", ", broken) + "; put the snapshots back, or replace this host");
+        }
+        long groups = firstIndexes.keySet().stream()
+                .filter(id -> id != ChronicleJournal.HOST_GROUP_ID)
+                .count();
+        line("the logs of " + groups + " groups are complete");
     }
 
     /** A node refuses to start with a damaged note. Notes that are not named here are recognized by their checksum line. */
@@ -288,6 +335,8 @@ public final class JournalDump {
                 // A host purges its log without a snapshot of its own.
                 if (note.identity().groupId() != ChronicleJournal.HOST_GROUP_ID) {
                     requireSnapshotBefore(recovery.firstIndexWhenSettled(), newest);
+                } else if (groupLogs != null) {
+                    checkGroups(groupLogs);
                 }
                 requireIntactNotes(directory);
             }

@@ -48,6 +48,8 @@ public final class Catalogue implements StateMachine {
     private static final int SNAPSHOT_VERSION = 1;
     /** Groups in one answer to {@link #LIST}. */
     private static final int PAGE = 256;
+    /** Group ids that a restore skips, unless few are left. */
+    private static final int IDS_AFTER_BACKUP = 10_000_000;
 
     private State state = new State();
     private Listener listener = new Listener() {};
@@ -78,6 +80,10 @@ public final class Catalogue implements StateMachine {
         final Int2IntCounterMap replicas = new Int2IntCounterMap(0);
         final Int2IntCounterMap preferred = new Int2IntCounterMap(0);
         int nextId = 1;
+        /** Groups with lower ids began with a backup. */
+        int firstFoundedId;
+        /** Tells the backups of different clusters apart; 0 before the first command. */
+        long origin;
 
         Entry add(GroupSpec spec) {
             Entry entry = new Entry(
@@ -145,8 +151,55 @@ public final class Catalogue implements StateMachine {
         return state.successorOf(host);
     }
 
+    /**
+     * What a host that has no replica of a group starts one with; null if it starts none. A restored group is never founded again: a host
+     * that was not restored waits for the state from the others.
+     */
+    @Nullable
+    GroupSpec specOfEmptyReplica(Entry group, int host) {
+        GroupSpec spec = group.spec();
+        if (!group.hosts().contains(host)) {
+            return null;
+        }
+        if (spec.id() >= state.firstFoundedId) {
+            return spec;
+        }
+        List<Integer> others = spec.founders().stream().filter(id -> id != host).toList();
+        return others.isEmpty() ? null : new GroupSpec(spec.id(), spec.name(), spec.type(), others);
+    }
+
+    long origin() {
+        return state.origin;
+    }
+
+    void setOrigin(long origin) {
+        state.origin = origin;
+    }
+
+    /**
+     * The catalogue of a cluster that begins with backups of these groups. They stay where they were if the hosts have the same ids as before,
+     * and are otherwise placed as new groups are. No host is drained or replaced.
+     */
+    Catalogue forNewCluster(List<Entry> groups, List<Integer> hosts, List<Integer> oldHosts, int replicas) {
+        Catalogue next = new Catalogue();
+        // The old cluster may have gone on, and its hosts and clients must not take a new group for one that they know.
+        next.state.nextId = state.nextId + Math.min(IDS_AFTER_BACKUP, (GROUP_ID - state.nextId) / 16);
+        next.state.firstFoundedId = next.state.nextId;
+        boolean areSame = hosts.equals(oldHosts);
+        for (Entry group : groups) {
+            GroupSpec spec = group.spec();
+            boolean stays = areSame && hosts.containsAll(group.hosts());
+            next.state.add(new GroupSpec(
+                    spec.id(), spec.name(), spec.type(), stays ? group.hosts() : next.choose(replicas, hosts)));
+        }
+        return next;
+    }
+
     @Override
     public void apply(Command command, ResultWriter result) {
+        if (state.origin == 0) {
+            state.origin = command.clusterTimeMs();
+        }
         answer(command.buffer(), command.offset(), command.length(), result, true);
     }
 
@@ -305,6 +358,8 @@ public final class Catalogue implements StateMachine {
     @Override
     public StateSnapshot snapshot() {
         int nextId = state.nextId;
+        int firstFoundedId = state.firstFoundedId;
+        long origin = state.origin;
         List<Integer> drained = List.copyOf(state.drained);
         List<Integer> replaced = List.copyOf(state.successors.keySet());
         List<Integer> successors = List.copyOf(state.successors.values());
@@ -313,6 +368,8 @@ public final class Catalogue implements StateMachine {
             DataOutputStream out = new DataOutputStream(stream);
             out.writeInt(SNAPSHOT_VERSION);
             out.writeInt(nextId);
+            out.writeInt(firstFoundedId);
+            out.writeLong(origin);
             GroupSpec.writeIds(drained, out);
             GroupSpec.writeIds(replaced, out);
             GroupSpec.writeIds(successors, out);
@@ -332,6 +389,8 @@ public final class Catalogue implements StateMachine {
         }
         State read = new State();
         read.nextId = in.readInt();
+        read.firstFoundedId = in.readInt();
+        read.origin = in.readLong();
         read.drained.addAll(GroupSpec.readIds(in));
         List<Integer> replaced = GroupSpec.readIds(in);
         List<Integer> successors = GroupSpec.readIds(in);

@@ -2,6 +2,8 @@ package io.balsa.internal.host;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import io.balsa.spi.Journal;
+import io.balsa.spi.JournalException;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -19,6 +21,10 @@ import java.util.regex.Pattern;
 public record GroupSpec(int id, String name, String type, List<Integer> founders) {
     private static final Pattern HOST_NAME = Pattern.compile("host-([0-9]{1,9}):1");
     private static final int PREFERRED = Member.DEFAULT_PRIORITY + 1;
+    /** The note that has the definition of a group, so that it starts without the catalogue. */
+    private static final String NOTE = "group";
+
+    private static final byte NOTE_VERSION = 1;
 
     public GroupSpec {
         founders = List.copyOf(founders);
@@ -45,6 +51,19 @@ public record GroupSpec(int id, String name, String type, List<Integer> founders
                 .toList();
         List<Member> joining = founders.contains(self) ? List.of() : List.of(member(self, Member.DEFAULT_PRIORITY));
         return new Membership(voters, List.of(), joining);
+    }
+
+    void keepIn(Journal journal) {
+        journal.keepNote(NOTE, CatalogueCalls.encode(NOTE_VERSION, this::writeTo));
+    }
+
+    static GroupSpec keptIn(Journal journal, int groupId) {
+        byte[] note = journal.note(NOTE);
+        if (note == null || note.length == 0 || note[0] != NOTE_VERSION) {
+            throw new JournalException("the journal has no definition of group " + groupId
+                    + " that this release can read; start the release that wrote it");
+        }
+        return CatalogueCalls.decode(note, GroupSpec::readFrom);
     }
 
     void writeTo(DataOutput out) throws IOException {

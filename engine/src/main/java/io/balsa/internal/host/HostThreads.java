@@ -110,6 +110,11 @@ public final class HostThreads {
                 .thenCompose(shard::handle);
     }
 
+    /** The result names the groups that have no new snapshot in time. */
+    public CompletableFuture<List<String>> takeSnapshots(long timeoutNs) {
+        return SnapshotRound.run(shard, timeoutNs);
+    }
+
     public HostSummary summary() {
         threads.runner().checkMayWait();
         return shard.summary().join();

@@ -36,10 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Shard implements Loop {
     private static final String LOGGER = "io.balsa.host";
-    /** The note that has the definition of a group, so that it starts without the catalogue. */
-    private static final String SPEC_NOTE = "group";
 
-    private static final byte SPEC_VERSION = 1;
     /** After so long a round ends although groups are ready, so that what they sent leaves and heartbeats are heard. */
     private static final long ROUND_NS = 1_000_000;
     /** Polls of the transport in a round. Each takes a few frames from every link. */
@@ -149,12 +146,7 @@ public final class Shard implements Loop {
 
     private void reopen(int groupId) {
         Journal view = journal.open(groupId);
-        byte[] note = view.note(SPEC_NOTE);
-        if (note == null || note.length == 0 || note[0] != SPEC_VERSION) {
-            throw new JournalException("the journal has no definition of group " + groupId
-                    + " that this release can read; start the release that wrote it");
-        }
-        add(CatalogueCalls.decode(note, GroupSpec::readFrom), view);
+        add(GroupSpec.keptIn(view, groupId), view);
     }
 
     private void add(GroupSpec spec, Journal view) {
@@ -506,10 +498,10 @@ public final class Shard implements Loop {
 
         @Override
         public void onPlaced(Catalogue.Entry group) {
-            GroupSpec spec = group.spec();
-            if (group.hosts().contains(hosts.self()) && find(spec.id()) == null && !journal.isDeleted(spec.id())) {
+            GroupSpec spec = catalogue.specOfEmptyReplica(group, hosts.self());
+            if (spec != null && find(spec.id()) == null && !journal.isDeleted(spec.id())) {
                 Journal view = journal.open(spec.id());
-                view.keepNote(SPEC_NOTE, CatalogueCalls.encode(SPEC_VERSION, spec::writeTo));
+                spec.keepIn(view);
                 add(spec, view);
             }
         }

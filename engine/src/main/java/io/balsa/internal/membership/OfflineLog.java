@@ -167,7 +167,12 @@ public final class OfflineLog {
 
     /** As {@link #beginWith(SnapshotHead, SnapshotStore.Content, Membership)}, for a state machine without timers. */
     public void beginWith(SnapshotHead backup, InputStream state, Membership members) throws IOException {
-        beginWith(backup, new OnlyState(state), members);
+        beginWith(backup, onlyState(state), members);
+    }
+
+    /** A snapshot without timers. Closing it does not close the stream. */
+    public static SnapshotStore.Content onlyState(InputStream state) {
+        return new OnlyState(state);
     }
 
     /**
@@ -180,6 +185,16 @@ public final class OfflineLog {
      * @throws IllegalArgumentException when the journal holds something, or keeps no snapshots
      */
     public void beginWith(SnapshotHead backup, SnapshotStore.Content content, Membership members) throws IOException {
+        awaitDurable(writeBeginning(backup, content, members));
+    }
+
+    /**
+     * As {@link #beginWith(SnapshotHead, SnapshotStore.Content, Membership)}, but does not wait for the journal.
+     *
+     * @return the position that must become durable
+     */
+    public long writeBeginning(SnapshotHead backup, SnapshotStore.Content content, Membership members)
+            throws IOException {
         SnapshotStore snapshots = journal.snapshots();
         if (snapshots == null) {
             throw new IllegalArgumentException("this journal keeps no snapshots");
@@ -201,7 +216,7 @@ public final class OfflineLog {
         }
         // The snapshot is the same on every member, whenever each is restored. Their terms need not be.
         journal.storeVote(RestoredTerms.termAfter(backup.term(), wall.time()), 0);
-        awaitDurable(journal.beginAfter(head));
+        return journal.beginAfter(head);
     }
 
     /**

@@ -52,9 +52,7 @@ public final class BackupFile implements Closeable {
      * @throws IOException when there is no snapshot, none that is intact, something at {@code target} already, or that cannot be written
      */
     public static SnapshotHead copyNewest(Path directory, Path target, Consumer<String> warnings) throws IOException {
-        if (FileErrors.exists(target)) {
-            throw new IOException(target + " exists already; choose another name");
-        }
+        requireVacant(target);
         Folder folder = new Folder(directory.resolve(SnapshotFiles.FOLDER));
         Set<Path> tried = new HashSet<>();
         for (Path snapshot = next(folder, tried); snapshot != null; snapshot = next(folder, tried)) {
@@ -64,9 +62,7 @@ public final class BackupFile implements Closeable {
                 return head;
             } catch (IOException failure) {
                 if (!isUnusable(snapshot, warnings)) {
-                    throw new IOException(
-                            "the backup " + target + " could not be written (" + FileErrors.describe(failure) + ")",
-                            failure);
+                    throw notWritten(target, failure);
                 }
             }
         }
@@ -75,8 +71,19 @@ public final class BackupFile implements Closeable {
                 + "; BGSAVE has the node take one");
     }
 
+    static void requireVacant(Path target) throws IOException {
+        if (FileErrors.exists(target)) {
+            throw new IOException(target + " exists already; choose another name");
+        }
+    }
+
+    static IOException notWritten(Path target, IOException failure) {
+        return new IOException(
+                "the backup " + target + " could not be written (" + FileErrors.describe(failure) + ")", failure);
+    }
+
     /** The newest that was not tried. The folder is listed each time, because a node that runs replaces its snapshots. */
-    private static @Nullable Path next(Folder folder, Set<Path> tried) throws IOException {
+    static @Nullable Path next(Folder folder, Set<Path> tried) throws IOException {
         for (Path snapshot : folder.files(SnapshotName.WHOLE)) {
             if (tried.add(snapshot)) {
                 return snapshot;
@@ -86,7 +93,7 @@ public final class BackupFile implements Closeable {
     }
 
     /** Whether a copy failed because of its source. Only then is another snapshot worth trying. */
-    private static boolean isUnusable(Path snapshot, Consumer<String> warnings) {
+    static boolean isUnusable(Path snapshot, Consumer<String> warnings) {
         try {
             SnapshotFiles.requireIntact(snapshot);
             return false;
@@ -99,7 +106,7 @@ public final class BackupFile implements Closeable {
         }
     }
 
-    private static void reportRejected(Folder folder, long afterIndex, Consumer<String> warnings) throws IOException {
+    static void reportRejected(Folder folder, long afterIndex, Consumer<String> warnings) throws IOException {
         for (Path rejected : folder.files(SnapshotName.REJECTED)) {
             if (SnapshotName.index(rejected) > afterIndex) {
                 warnings.accept("the node has set the snapshot " + rejected + " aside as damaged");
@@ -108,19 +115,29 @@ public final class BackupFile implements Closeable {
     }
 
     private static SnapshotHead copy(Path snapshot, Path target) throws IOException {
-        Path unfinished = target.resolveSibling(target.getFileName() + UNFINISHED);
+        Path unfinished = unfinished(target);
         try {
             Files.copy(snapshot, unfinished, StandardCopyOption.REPLACE_EXISTING);
             SnapshotHead head = SnapshotFiles.requireIntact(unfinished);
-            try (FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
-                channel.force(true);
-            }
-            Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
-            FileOperations.REAL.syncFolder(target.toAbsolutePath().resolveSibling(""));
+            publish(unfinished, target);
             return head;
         } finally {
             Files.deleteIfExists(unfinished);
         }
+    }
+
+    /** Where a backup lies until it is whole. */
+    static Path unfinished(Path target) {
+        return target.resolveSibling(target.getFileName() + UNFINISHED);
+    }
+
+    /** Gives a whole backup its name; durable on return. */
+    static void publish(Path unfinished, Path target) throws IOException {
+        try (FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
+            channel.force(true);
+        }
+        Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
+        FileOperations.REAL.syncFolder(target.toAbsolutePath().resolveSibling(""));
     }
 
     public SnapshotHead head() {

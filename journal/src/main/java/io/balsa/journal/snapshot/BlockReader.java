@@ -10,14 +10,23 @@ import java.nio.file.Path;
 final class BlockReader {
     private final Path file;
     private final FileChannel channel;
+    private final long start;
+    private final long maxLength;
     private final ByteBuffer block = SnapshotFormat.buffer();
     private int previous;
     private int section;
     private long blocks;
     private long offset;
 
-    /** Reads the preamble. */
+    /** Reads the preamble of a whole file. */
     BlockReader(Path file, FileChannel channel) throws IOException {
+        this(file, channel, 0, Long.MAX_VALUE);
+    }
+
+    /** Reads the preamble of a snapshot that lies within a file. It ends with the file at the latest. */
+    BlockReader(Path file, FileChannel channel, long start, long maxLength) throws IOException {
+        this.start = start;
+        this.maxLength = maxLength;
         this.file = file;
         this.channel = channel;
         fill(0, SnapshotFormat.PREAMBLE_LENGTH);
@@ -125,16 +134,16 @@ final class BlockReader {
     /** Checks the end alone, as far as that is possible without what lies between. */
     void requireEnd() throws IOException {
         long size = size();
-        long start = size - SnapshotFormat.END_LENGTH;
-        fill(Math.max(start, 0), SnapshotFormat.END_LENGTH);
-        boolean isEnd = start >= offset
+        long endAt = size - SnapshotFormat.END_LENGTH;
+        fill(Math.max(endAt, 0), SnapshotFormat.END_LENGTH);
+        boolean isEnd = endAt >= offset
                 && block.limit() == SnapshotFormat.END_LENGTH
                 && SnapshotFormat.section(block) == SnapshotFormat.END
                 && SnapshotFormat.contentLength(block) == SnapshotFormat.END_LENGTH - SnapshotFormat.BLOCK_HEADER
                 && SnapshotFormat.continues(block, block.getInt(SnapshotFormat.END_LENGTH - Integer.BYTES))
                 && block.getLong(SnapshotFormat.END_LENGTH - Integer.BYTES - Long.BYTES) == size;
         if (!isEnd) {
-            throw new DamagedSnapshot(file, Math.max(start, 0), "its end is missing or changed");
+            throw new DamagedSnapshot(file, start + Math.max(endAt, 0), "its end is missing or changed");
         }
     }
 
@@ -145,12 +154,12 @@ final class BlockReader {
     }
 
     private DamagedSnapshot damage(String what) {
-        return new DamagedSnapshot(file, offset, what);
+        return new DamagedSnapshot(file, start + offset, what);
     }
 
     private long size() throws IOException {
         try {
-            return channel.size();
+            return Math.min(maxLength, channel.size() - start);
         } catch (IOException cause) {
             throw Failures.reading(file, offset, cause);
         }
@@ -158,9 +167,9 @@ final class BlockReader {
 
     /** Reads so many bytes into the buffer, or all that are left. */
     private void fill(long from, int count) throws IOException {
-        block.clear().limit(count);
+        block.clear().limit(Math.clamp(maxLength - from, 0, count));
         try {
-            while (block.hasRemaining() && channel.read(block, from + block.position()) >= 0) {
+            while (block.hasRemaining() && channel.read(block, start + from + block.position()) >= 0) {
                 continue;
             }
         } catch (IOException cause) {

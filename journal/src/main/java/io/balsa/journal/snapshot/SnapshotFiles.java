@@ -7,7 +7,9 @@ import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -91,12 +93,17 @@ public final class SnapshotFiles implements SnapshotStore {
         return newestIntact(new Folder(directory.resolve(FOLDER)), report);
     }
 
-    /** As {@link #newestIntact(Path, Consumer)}, for the snapshots of all groups of a host. */
-    public static void checkGroups(Path directory, Consumer<String> report) throws IOException {
+    /** As {@link #newestIntact(Path, Consumer)}, for all groups of a host. Returns those that have one, by id. */
+    public static Map<Integer, SnapshotHead> checkGroups(Path directory, Consumer<String> report) throws IOException {
         GroupFolders folders = new GroupFolders(directory, FileOperations.REAL, SpareRoom.NONE);
+        Map<Integer, SnapshotHead> heads = new HashMap<>();
         for (int groupId : folders.list()) {
-            newestIntact(folders.folder(groupId), report);
+            SnapshotHead newest = newestIntact(folders.folder(groupId), report);
+            if (newest != null) {
+                heads.put(groupId, newest);
+            }
         }
+        return heads;
     }
 
     private static @Nullable SnapshotHead newestIntact(Folder folder, Consumer<String> report) throws IOException {

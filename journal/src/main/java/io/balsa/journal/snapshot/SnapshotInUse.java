@@ -14,16 +14,29 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class SnapshotInUse implements SnapshotStore.Sending {
     private final Path file;
     private final FileChannel channel;
+    private final long start;
+    private final long maxLength;
     private final long length;
     private final Runnable onClose;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     SnapshotInUse(Path file, Runnable onClose) throws IOException {
+        this(file, 0, Long.MAX_VALUE, onClose);
+    }
+
+    /** A snapshot that lies within a backup. */
+    SnapshotInUse(Path file, long start, long length) throws IOException {
+        this(file, start, length, () -> {});
+    }
+
+    private SnapshotInUse(Path file, long start, long maxLength, Runnable onClose) throws IOException {
+        this.start = start;
+        this.maxLength = maxLength;
         this.file = file;
         this.onClose = onClose;
         try {
             channel = FileChannel.open(file, StandardOpenOption.READ);
-            length = channel.size();
+            length = Math.min(maxLength, channel.size() - start);
         } catch (IOException cause) {
             throw Failures.reading(file, 0, cause);
         }
@@ -40,7 +53,7 @@ final class SnapshotInUse implements SnapshotStore.Sending {
 
     /** Reads the preamble. */
     BlockReader blocks() throws IOException {
-        return new BlockReader(file, channel);
+        return new BlockReader(file, channel, start, maxLength);
     }
 
     @Override
@@ -54,7 +67,7 @@ final class SnapshotInUse implements SnapshotStore.Sending {
         ByteBuffer bytes = ByteBuffer.wrap(buffer, offset, wanted);
         try {
             while (bytes.hasRemaining()) {
-                if (channel.read(bytes, position + bytes.position() - offset) < 0) {
+                if (channel.read(bytes, start + position + bytes.position() - offset) < 0) {
                     throw new DamagedSnapshot(file, position, "it was cut while it was read");
                 }
             }

@@ -1,5 +1,6 @@
 package io.balsa.server.cli;
 
+import io.balsa.journal.JournalDump;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.snapshot.BackupFile;
 import io.balsa.server.console.StillBusy;
@@ -19,19 +20,21 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code balsa backup}: copies the newest snapshot of a node, which may run. */
+/** {@code balsa backup}: copies the newest snapshot of a node, or those of a host, which may run. */
 @Command(
         name = "backup",
         description = {
             "Copies the newest snapshot of a node into a file. The node may run.",
-            "BGSAVE has the node take a new one first."
+            "BGSAVE has the node take a new one first.",
+            "Of a host it copies the newest snapshot of each group, and of the catalogue.",
+            "RaftHost.takeSnapshots has the host take new ones first."
         },
         mixinStandardHelpOptions = true)
 final class BackupCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(index = "0", paramLabel = "DIR", description = "balsa.journal.directory of the node.")
+    @Parameters(index = "0", paramLabel = "DIR", description = "balsa.journal.directory of the node or host.")
     private Path directory = Path.of("");
 
     @Parameters(index = "1", paramLabel = "FILE", description = "The backup; must not exist.")
@@ -45,6 +48,10 @@ final class BackupCommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         List<String> skipped = new ArrayList<>();
         try (StillBusy busy = new StillBusy(err, "copying")) {
+            if (JournalDump.isOfHost(directory)) {
+                new HostBackups(spec.commandLine().getOut(), err).backUp(directory, file);
+                return ExitCode.OK;
+            }
             SnapshotHead head = BackupFile.copyNewest(directory, file, skipped::add);
             if (!skipped.isEmpty()) {
                 skipped.forEach(reason -> err.println("balsa: warning: " + reason));

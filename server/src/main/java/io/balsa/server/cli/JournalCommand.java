@@ -1,11 +1,14 @@
 package io.balsa.server.cli;
 
+import io.balsa.internal.host.journal.OfflineReplay;
 import io.balsa.journal.JournalDump;
 import io.balsa.server.console.StillBusy;
+import io.balsa.spi.EntryFrame;
 import io.balsa.spi.JournalException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -14,10 +17,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code balsa journal}: looks at the journal of a node that does not run. */
+/** {@code balsa journal}: looks at the journal of a node or host that does not run. */
 @Command(
         name = "journal",
-        description = "Prints or checks the journal of a node that does not run.",
+        description = "Prints or checks the journal of a node or host that does not run.",
         mixinStandardHelpOptions = true,
         subcommands = CommandLine.HelpCommand.class)
 final class JournalCommand {
@@ -44,11 +47,25 @@ final class JournalCommand {
     private int print(Path directory, boolean records) {
         PrintWriter out = spec.commandLine().getOut();
         try (StillBusy busy = new StillBusy(spec.commandLine().getErr(), "reading the journal")) {
-            return JournalDump.print(directory, records, out) ? ExitCode.OK : ExitCode.SOFTWARE;
+            return JournalDump.print(directory, records, out, new Groups()) ? ExitCode.OK : ExitCode.SOFTWARE;
         } catch (JournalException | UncheckedIOException e) {
             throw new UserError(e.getMessage(), e);
         } finally {
             out.flush();
+        }
+    }
+
+    private static final class Groups implements JournalDump.GroupLogs {
+        private final OfflineReplay replay = new OfflineReplay();
+
+        @Override
+        public void onEntry(EntryFrame entry) {
+            replay.add(entry);
+        }
+
+        @Override
+        public Map<Integer, Long> firstIndexes() {
+            return replay.firstIndexes();
         }
     }
 }

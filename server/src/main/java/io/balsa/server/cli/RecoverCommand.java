@@ -65,6 +65,11 @@ final class RecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         StoppedNode node = StoppedNode.of(configuration);
+        if (JournalDump.isOfHost(node.directory())) {
+            throw new UserError(
+                    node.directory() + " is the directory of a host, and recover works on single nodes only;"
+                            + " run balsa backup on each surviving host, and balsa restore for a new cluster");
+        }
         PrintWriter out = spec.commandLine().getOut();
         try {
             if (!isWhole(node, out)) {

@@ -6,13 +6,17 @@ import io.balsa.internal.membership.OfflineLog;
 import io.balsa.journal.chronicle.NewDirectory;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.snapshot.BackupFile;
+import io.balsa.journal.snapshot.HostBackupFile;
 import io.balsa.server.console.StillBusy;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -21,20 +25,24 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code balsa restore}: makes the data directory of a node of a new cluster from a backup. */
+/** {@code balsa restore}: makes the data directory of a node or host of a new cluster from a backup. */
 @Command(
         name = "restore",
         description = {
-            "Makes the data directory of a new node from a backup.",
-            "Run it with the same backup for every member, then start them."
+            "Makes the data directory of a new node or host from a backup.",
+            "Run it with the same backup for every member, then start them.",
+            "A host takes the backups of several hosts, and uses the newest snapshot of each group."
         },
         mixinStandardHelpOptions = true)
 final class RestoreCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(paramLabel = "FILE", description = "What balsa backup wrote.")
-    private Path file = Path.of("");
+    @Parameters(paramLabel = "FILE", arity = "1..*", description = "What balsa backup wrote.")
+    private List<Path> files = new ArrayList<>();
+
+    @Option(names = "--skip-missing", description = "Restore a host without the groups that no backup has.")
+    private boolean skipsMissing;
 
     @Option(names = "--config", required = true, paramLabel = "FILE", description = "The node's configuration (HOCON).")
     private Path configuration = Path.of("");
@@ -42,8 +50,31 @@ final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         StoppedNode node = StoppedNode.of(configuration);
-        BalsaConfig config = node.config();
         requireVacant(node);
+        List<Path> others =
+                files.stream().filter(file -> !HostBackupFile.isOne(file)).toList();
+        if (others.isEmpty()) {
+            return restoreHost(node);
+        }
+        if (files.size() > 1) {
+            throw new UserError(
+                    others.getFirst() + " cannot be read as the backup of a host; a node is restored from one file");
+        }
+        return restoreNode(node, files.getFirst());
+    }
+
+    private int restoreHost(StoppedNode host) {
+        PrintWriter err = spec.commandLine().getErr();
+        try (StillBusy busy = new StillBusy(err, "copying")) {
+            new HostBackups(spec.commandLine().getOut(), err).restore(files, host, skipsMissing);
+            return ExitCode.OK;
+        } catch (IOException | JournalException | IllegalArgumentException e) {
+            throw new UserError(FileErrors.describe(e), e);
+        }
+    }
+
+    private int restoreNode(StoppedNode node, Path file) {
+        BalsaConfig config = node.config();
         try (StillBusy busy = new StillBusy(spec.commandLine().getErr(), "copying");
                 BackupFile backup = BackupFile.open(file);
                 SnapshotStore.Content content = backup.content()) {

@@ -48,6 +48,10 @@ public final class JournalFilm {
         Map<Integer, Writing> writings = new TreeMap<>();
         NodeIdentity first = null;
         for (Path directory : directories) {
+            if (JournalDump.isOfHost(directory)) {
+                throw new JournalException(
+                        directory + " is the directory of a host; only the journals of single nodes can be shown");
+            }
             Writing writing = new Writing();
             NodeIdentity identity = JournalDump.read(directory, writing);
             if (first != null && !first.clusterName().equals(identity.clusterName())) {

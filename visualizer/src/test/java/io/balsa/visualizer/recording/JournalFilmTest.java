@@ -1,13 +1,19 @@
 package io.balsa.visualizer.recording;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.codec.EntryType;
+import io.balsa.internal.host.Catalogue;
 import io.balsa.internal.membership.MembershipCodec;
+import io.balsa.journal.ChronicleJournal;
+import io.balsa.journal.JournalConfig;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.NodeIdentity;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,6 +24,7 @@ import java.util.stream.Stream;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What the journals of nodes say, and nothing that they do not say. */
 class JournalFilmTest {
@@ -161,5 +168,12 @@ class JournalFilmTest {
         assertThat(JournalFilm.ofWritings(journals)).doesNotContain("wrote nothing more");
         assertThat(atTheEnd(2, "up")).isEqualTo("true");
         assertThat(atTheEnd(2, "commit")).isEqualTo("40");
+    }
+
+    @Test
+    void theDirectoryOfAHostIsRefused(@TempDir Path directory) {
+        ChronicleJournal.open(new NodeIdentity("hosts", Catalogue.GROUP_ID, 1), JournalConfig.of(directory))
+                .close();
+        assertThatThrownBy(() -> JournalFilm.of(List.of(directory))).hasMessageContaining("is the directory of a host");
     }
 }

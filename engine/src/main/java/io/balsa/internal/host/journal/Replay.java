@@ -51,6 +51,11 @@ final class Replay implements JournalEvents {
                 }
             }
         }
+        return liveGroups(firstBlock);
+    }
+
+    /** The groups that have no tombstone, once the log from that block on was read. */
+    SortedMap<Integer, GroupState> liveGroups(long firstBlock) {
         SortedMap<Integer, GroupState> live = new TreeMap<>();
         groups.forEach((groupId, state) -> {
             if (!tombstones.contains(groupId)) {

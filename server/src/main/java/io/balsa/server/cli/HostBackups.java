@@ -1,0 +1,128 @@
+package io.balsa.server.cli;
+
+import io.balsa.config.ClusterConfig;
+import io.balsa.internal.host.Catalogue;
+import io.balsa.internal.host.HostRestore;
+import io.balsa.internal.host.Shard;
+import io.balsa.journal.ChronicleJournal;
+import io.balsa.journal.JournalConfig;
+import io.balsa.journal.chronicle.NewDirectory;
+import io.balsa.journal.snapshot.HostBackupFile;
+import io.balsa.spi.Journal;
+import io.balsa.spi.SnapshotHead;
+import io.balsa.spi.TimeStamps;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.stream.Collectors;
+import org.agrona.concurrent.SystemEpochClock;
+
+/** What {@code balsa backup} and {@code balsa restore} do for a host. */
+final class HostBackups {
+    private static final String TAKE_SNAPSHOTS = "call RaftHost.takeSnapshots";
+
+    private static final int SHOWN_GROUPS = 10;
+
+    private final PrintWriter out;
+    private final PrintWriter err;
+
+    HostBackups(PrintWriter out, PrintWriter err) {
+        this.out = out;
+        this.err = err;
+    }
+
+    void backUp(Path directory, Path file) throws IOException {
+        HostBackupFile backup;
+        try {
+            backup = HostBackupFile.copyNewest(directory, file, Catalogue.GROUP_ID, this::warn);
+        } catch (HostBackupFile.NoSnapshot none) {
+            throw new UserError(
+                    directory + " has no intact snapshot of the catalogue; " + TAKE_SNAPSHOTS + " and back up again",
+                    none);
+        }
+        HostRestore content = new HostRestore(List.of(sourceOf(file, backup)));
+        warnOfNewerGroups(content);
+        LongSummaryStatistics times = backup.heads().values().stream()
+                .mapToLong(SnapshotHead::clusterTimeMs)
+                .map(TimeStamps::millis)
+                .summaryStatistics();
+        List<Catalogue.Entry> missing = content.missing();
+        int count = content.present().size();
+        out.println(file + " has the catalogue and " + count + " of its " + (count + missing.size())
+                + " groups, last changed between " + Instant.ofEpochMilli(times.getMin()) + " and "
+                + Instant.ofEpochMilli(times.getMax()));
+        if (!missing.isEmpty()) {
+            out.println("the others have no snapshot here; a restore needs them from the backups of other hosts:");
+            out.println(describe(missing.subList(0, Math.min(SHOWN_GROUPS, missing.size()))));
+            if (missing.size() > SHOWN_GROUPS) {
+                out.println("  and " + (missing.size() - SHOWN_GROUPS) + " more");
+            }
+        }
+    }
+
+    /** @param isPartial whether groups without a snapshot are left out; else they are an error */
+    void restore(List<Path> files, StoppedNode host, boolean isPartial) throws IOException {
+        ClusterConfig cluster = host.config().cluster();
+        if (cluster.initialMembers().voters().stream().noneMatch(voter -> voter.id() == cluster.nodeId())) {
+            throw new UserError("balsa.cluster.members does not name host " + cluster.nodeId()
+                    + "; list the same hosts in the file of each host that is restored");
+        }
+        List<HostRestore.Backup> backups = new ArrayList<>();
+        for (Path file : files) {
+            backups.add(sourceOf(file, HostBackupFile.read(file)));
+        }
+        HostRestore restore = new HostRestore(backups);
+        List<Catalogue.Entry> missing = restore.missing();
+        if (!missing.isEmpty() && !isPartial) {
+            throw new UserError("no backup has a snapshot of these groups:\n" + describe(missing)
+                    + "\nadd a backup of one of their hosts, or pass --skip-missing to restore without them");
+        }
+        if (!missing.isEmpty()) {
+            warn("these groups have no snapshot, and are left out:\n" + describe(missing));
+        }
+        warnOfNewerGroups(restore);
+        int replicas = write(restore, host);
+        out.println("host " + cluster.nodeId() + " of " + cluster.name() + " begins with replicas of " + replicas
+                + " of " + restore.present().size() + " groups in " + host.directory());
+    }
+
+    /** Until the directory is whole the host does not start. */
+    static int write(HostRestore restore, StoppedNode host) throws IOException {
+        ChronicleJournal.check(host.config());
+        try (NewDirectory made = NewDirectory.begin(host.directory())) {
+            Journal journal = ChronicleJournal.open(
+                    Shard.identity(host.config()),
+                    host.config().section(JournalConfig.class).in(made.path()));
+            int replicas = restore.writeTo(journal, host.config(), SystemEpochClock.INSTANCE);
+            made.finish();
+            return replicas;
+        }
+    }
+
+    private static HostRestore.Backup sourceOf(Path file, HostBackupFile backup) {
+        return new HostRestore.Backup(file.toString(), backup.heads(), backup::open);
+    }
+
+    private static String describe(List<Catalogue.Entry> groups) {
+        return groups.stream()
+                .map(group -> "  " + group.spec().name() + ", on the hosts " + group.hosts())
+                .collect(Collectors.joining("\n"));
+    }
+
+    private void warnOfNewerGroups(HostRestore restore) {
+        List<Integer> ids = restore.newerThanCatalogue();
+        if (!ids.isEmpty()) {
+            warn("the groups with the ids " + ids + " were created after the snapshot of the catalogue, and are not"
+                    + " restored; to include them, " + TAKE_SNAPSHOTS + " and back up again");
+        }
+    }
+
+    private void warn(String text) {
+        err.println("balsa: warning: " + text);
+        err.flush();
+    }
+}
