@@ -1,6 +1,9 @@
 package io.balsa.api;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * A consistent view of one node, taken between two iterations of its event loop.
@@ -19,6 +22,7 @@ import java.util.List;
  * @param membership the current membership
  * @param peers on the leader, the replication progress of the other members, ordered by id; otherwise empty
  * @param members the health of every member, including this node, as far as it is known here
+ * @param security which of its links are not protected by TLS, and what it refused
  */
 public record NodeStatus(
         int nodeId,
@@ -34,10 +38,72 @@ public record NodeStatus(
         String durability,
         Membership membership,
         List<PeerStatus> peers,
-        List<MemberStatus> members) {
+        List<MemberStatus> members,
+        Security security) {
+    /**
+     * The state of transport security on a node or host. Counts start at 0 with the process.
+     *
+     * @param mode the value of {@code balsa.security.mode} in effect: {@code off}, {@code prefer} or {@code require}
+     * @param plainTextMembers ids of the members that exchange plain text with this one, in either direction; empty with {@code off}
+     * @param plainTextClients addresses of the clients that are connected in plain text; empty with {@code off}
+     * @param mismatchedFrames frames dropped because their envelope disagreed with the sender's certificate
+     * @param plainTextFrames plain-text frames dropped because TLS is required
+     * @param failedHandshakes failed TLS handshakes by cause, such as {@code expired}; causes are in lower case, from a fixed set
+     */
+    public record Security(
+            String mode,
+            List<Integer> plainTextMembers,
+            List<String> plainTextClients,
+            long mismatchedFrames,
+            long plainTextFrames,
+            Map<String, Long> failedHandshakes) {
+        /** TLS is not in use. */
+        public static final Security OFF = new Security("off", List.of(), List.of(), 0, 0, Map.of());
+
+        public Security {
+            plainTextMembers = List.copyOf(plainTextMembers);
+            plainTextClients = List.copyOf(plainTextClients);
+            failedHandshakes = Collections.unmodifiableMap(new TreeMap<>(failedHandshakes));
+        }
+    }
+
     public NodeStatus {
         peers = List.copyOf(peers);
         members = List.copyOf(members);
+    }
+
+    /** A status with {@link Security#OFF}. */
+    public NodeStatus(
+            int nodeId,
+            RoleName role,
+            long term,
+            int votedFor,
+            int leaderId,
+            long firstIndex,
+            long lastIndex,
+            long durableIndex,
+            long commitIndex,
+            long appliedIndex,
+            String durability,
+            Membership membership,
+            List<PeerStatus> peers,
+            List<MemberStatus> members) {
+        this(
+                nodeId,
+                role,
+                term,
+                votedFor,
+                leaderId,
+                firstIndex,
+                lastIndex,
+                durableIndex,
+                commitIndex,
+                appliedIndex,
+                durability,
+                membership,
+                peers,
+                members,
+                Security.OFF);
     }
 
     /** A status with an empty {@link #members} list. */

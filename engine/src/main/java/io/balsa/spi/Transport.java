@@ -1,7 +1,10 @@
 package io.balsa.spi;
 
+import io.balsa.api.Identity;
 import io.balsa.api.Membership;
+import io.balsa.api.NodeStatus;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries frames between members and from clients. It neither parses nor validates them: every frame starts with the SBE
@@ -9,6 +12,9 @@ import org.agrona.DirectBuffer;
  *
  * <p>The event loop calls all methods except {@link #wake}, and these calls drive the transport's background work. Only {@link #await}
  * blocks.
+ *
+ * <p>A transport with TLS authenticates: it drops a member's frame whose envelope names another sender than the certificate does, and
+ * reports who is behind each client link. The engine authorizes. The defaults describe a transport that speaks only plain text.
  */
 public interface Transport extends Arrivals, AutoCloseable {
     /** Sets the links that should exist: one to every other member. Called at start and when a membership takes effect. */
@@ -44,6 +50,45 @@ public interface Transport extends Arrivals, AutoCloseable {
 
     /** Closes a client's link. */
     void disconnect(long clientLink);
+
+    /**
+     * The authenticated identity of a client. It is known before the link's first frame is delivered, and stays the same until
+     * {@link TransportHandler#onClientGone}: a link that starts a new TLS session, or changes from plain text to TLS, gets a new number.
+     * Called only during {@link TransportHandler#onClientFrame} for that link, possibly for each frame, so it must not allocate.
+     *
+     * @return null if the link is plain text or does not exist; a plain-text client may do everything
+     */
+    default @Nullable Identity identityOf(long clientLink) {
+        return null;
+    }
+
+    /**
+     * The member whose certificate a client presented. The engine refuses such a client once that member is removed. Called as
+     * {@link #identityOf} is.
+     *
+     * @return the member's id; 0 for a client's certificate and for plain text
+     */
+    default int memberOf(long clientLink) {
+        return 0;
+    }
+
+    /** Whether the mode in effect is {@code prefer} or {@code require}. Called for each batch of commands, so it must be cheap. */
+    default boolean offersTls() {
+        return false;
+    }
+
+    /** Whether the mode in effect is {@code require}. Called as {@link #offersTls} is. */
+    default boolean requiresTls() {
+        return false;
+    }
+
+    /**
+     * The links that are not protected, and what was refused so far. Called when the status is requested, also before the first turn and
+     * after {@link #close}. May allocate.
+     */
+    default NodeStatus.Security security() {
+        return NodeStatus.Security.OFF;
+    }
 
     /** Flushes the frames sent in this turn. Called once, at the end of every turn. */
     int flush();

@@ -40,6 +40,7 @@ final class MetricList {
         raft();
         log();
         status.members().forEach(this::member);
+        values.addAll(SecurityMetrics.of(status.security()));
         snapshots();
         clocks();
         turns();
