@@ -26,6 +26,7 @@ final class ElectionTimer {
     private long deadlineNs;
     private long campaignNs;
     private long contactNs = Long.MIN_VALUE;
+    private boolean isHeld;
 
     ElectionTimer(long timeoutNs, LongSupplier random) {
         this.timeoutNs = timeoutNs;
@@ -98,7 +99,12 @@ final class ElectionTimer {
         return Math.max(0, deadlineNs - nowNs);
     }
 
+    /** While it is held it does not expire, so no campaign begins. */
+    void hold(boolean holds) {
+        isHeld = holds;
+    }
+
     boolean isExpired(long nowNs) {
-        return nowNs - deadlineNs >= 0;
+        return nowNs - deadlineNs >= 0 && !isHeld;
     }
 }

@@ -103,6 +103,11 @@ public final class Quiescence {
         return state.log.lastIndex() == index && state.commitIndex() == index && state.log.durableIndex() >= index;
     }
 
+    /** Whether no campaign may begin. One that has begun goes on, and votes are given as usual. */
+    public void holdCampaigns(boolean holds) {
+        state.timer.hold(holds);
+    }
+
     /** Whether only a message can give this node a part in the group: it is no voter yet, or the others refuse its data. */
     public boolean isPassive() {
         return !state.own.isAsking() && !state.bootstrap.isWaiting() && !state.mayCampaign();

@@ -93,12 +93,14 @@ final class GroupSleep {
         return true;
     }
 
-    void beforeTurn(long nowNs) {
+    /** @param isHeld whether it only answers in this turn: it neither campaigns nor asks silent members whether they are there */
+    void beforeTurn(long nowNs, boolean isHeld) {
+        core.holdCampaigns(isHeld);
         if (isQuiescent && raft.role() == RoleName.LEADER) {
             core.resumeLeader(nowNs, !isCalled);
         }
         resumeFollower();
-        if (isQuiescent) {
+        if (isQuiescent || isHeld) {
             loop.onHostsHeard(hosts);
         }
         isCalled = false;

@@ -78,6 +78,7 @@ final class HostRouter implements TransportHandler {
             return;
         }
         groupsByLink.computeIfAbsent(link, (long unused) -> new IntHashSet()).add(header.groupId());
+        replica.hasClientFrame = true;
         shard.queue.add(replica);
     }
 

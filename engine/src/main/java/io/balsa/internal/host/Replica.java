@@ -70,6 +70,8 @@ public final class Replica extends RunQueue.Item {
     private int work;
     /** Set by the shard while a turn is blocked. */
     boolean isBlocked;
+    /** Set by the router until the next turn. */
+    boolean hasClientFrame;
 
     /** What the background makes of the snapshots. */
     private record Restored(Service service, @Nullable SnapshotSetup snapshots) {}
@@ -241,7 +243,10 @@ public final class Replica extends RunQueue.Item {
     }
 
     private void turn(NodeLoop running, GroupSleep sleeping, long nowNs) {
-        sleeping.beforeTurn(nowNs);
+        // If each frame could begin a campaign or a probe, whose frames begin others, a busy host would never catch up.
+        boolean isHeld = shard.queue.overtakes(this) && !isCatalogue() && !hasClientFrame && running.isIdle();
+        hasClientFrame = false;
+        sleeping.beforeTurn(nowNs, isHeld);
         work = running.turn();
         Raft raft = running.raft();
         boolean isMisplaced = !isCatalogue() && raft.takesCommands() && shard.placement.isDue(raft);
@@ -262,10 +267,10 @@ public final class Replica extends RunQueue.Item {
             running.releaseBuffers();
         }
         shard.onTurn(running.isLively());
-        schedule(running, nowNs);
+        schedule(running, nowNs, isHeld);
     }
 
-    private void schedule(NodeLoop running, long nowNs) {
+    private void schedule(NodeLoop running, long nowNs, boolean isHeld) {
         if (isAsleep) {
             long timerMs = running.msUntilTimer();
             if (timerMs == Long.MAX_VALUE) {
@@ -273,22 +278,25 @@ public final class Replica extends RunQueue.Item {
             } else {
                 shard.queue.addAt(this, nowNs + Math.clamp(timerMs, 1, LONGEST_TIMER_SLEEP_MS) * NS_PER_MS);
             }
-        } else if (transport.hasFrames() || !rest(running, nowNs)) {
+        } else if (transport.hasFrames() || !rest(running, nowNs, isHeld)) {
             tick(running, nowNs);
         }
     }
 
     /** Sets the timer of a replica that only waits for a known time. @return false for any other */
-    private boolean rest(NodeLoop running, long nowNs) {
+    private boolean rest(NodeLoop running, long nowNs, boolean isHeld) {
         if (isStopping || !running.isIdle()) {
             return false;
         }
         long intervalNs = shard.groupConfig.heartbeatIntervalNs();
         boolean leads = running.raft().role() == RoleName.LEADER;
+        // A candidate asks again before its timer ends.
+        long longestNs =
+                running.raft().role() == RoleName.CANDIDATE ? 2 * intervalNs : shard.groupConfig.electionTimeoutNs();
         long restNs = leads
                 ? Math.min(Objects.requireNonNull(sleep).leaderRestNs(nowNs), intervalNs)
-                : Math.min(running.raft().candidacy().patienceNs(), 2 * intervalNs);
-        if (restNs <= 0 || running.msUntilTimer() <= restNs / NS_PER_MS) {
+                : Math.min(running.raft().candidacy().patienceNs(), longestNs);
+        if ((restNs <= 0 && (leads || !isHeld)) || running.msUntilTimer() <= restNs / NS_PER_MS) {
             return false;
         }
         tickNs = 0;

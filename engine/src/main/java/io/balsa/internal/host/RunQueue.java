@@ -10,42 +10,100 @@ import org.jspecify.annotations.Nullable;
 /**
  * The order in which a shard turns its groups. One with work goes to the end of the ready queue, so a busy group cannot starve another. One
  * that waits for a timer is in a heap, and one that sleeps is nowhere. Wake-ups that concern thousands of groups at once, such as a dead
- * host, are paced, and groups with callers overtake them. The pace falls as the wait in the ready queue grows: if that wait reached the
- * election timeout, no election could succeed and no group would fall asleep again. Nothing is allocated in steady state. Shard thread,
- * except {@link #signal}.
+ * host, are paced, and groups with callers overtake them. Only a few paced groups are ready at a time, so the pace falls as the wait for a
+ * turn grows: if that wait reached the election timeout, no election could succeed and no group would fall asleep again. Nothing is
+ * allocated in steady state. Shard thread, except {@link #signal}.
  */
 final class RunQueue<T extends RunQueue.Item> {
     private static final long SECOND_NS = 1_000_000_000;
     /** Most paced wake-ups that are saved up, as a time. */
     private static final long BURST_NS = 20_000_000;
-    /** Beyond this wait for a turn, the pace falls in proportion to the wait, down to one group in {@link #BURST_NS}. */
-    private static final long SHORT_WAIT_NS = 4_000_000;
+    /** Most paced groups that are ready at a time. It is one while the shard is overloaded. */
+    private static final int PACED_WINDOW = 16;
 
     private final ArrayDeque<T> ready = new ArrayDeque<>();
-    private final ArrayDeque<T> paced = new ArrayDeque<>();
+    private final PacedLane woken = new PacedLane(1);
+    /** Paced timers have their own lane, so that an election that has begun does not wait behind all that have not. */
+    private final PacedLane timed = new PacedLane(2);
+
     /** Newest first. */
     private final AtomicReference<@Nullable Item> signalled = new AtomicReference<>();
 
     private final long paceNs;
+    private final long overloadNs;
     private @Nullable Item[] heap = new Item[16];
     private int timers;
     private long pacedUntilNs;
     private long roundNs;
+    /** A long wait counts for as long again, because the answers to that work are still to come. */
+    private long overloadedUntilNs;
+
+    private int pacedReady;
+    private boolean isTimedNext;
 
     /** The links of a group in these structures. */
     static class Item {
         private final AtomicBoolean isSignalled = new AtomicBoolean();
         private @Nullable Item nextSignalled;
         private boolean isReady;
-        private boolean isPaced;
+        private boolean wasPaced;
+        private boolean isPacedTurn;
+        /** The bits of the lanes that it is in, and of those where it has not had a turn since. */
+        private int inLanes;
+
+        private int waitsInLanes;
         private int heapIndex = -1;
         private long dueNs;
         private boolean isTimerPaced;
         private long readyAtNs;
     }
 
-    /** @param wakeRate paced wake-ups a second */
+    /** Groups in the order in which they were added. One that has had a turn meanwhile is skipped. */
+    private final class PacedLane {
+        private final ArrayDeque<T> groups = new ArrayDeque<>();
+        private final int bit;
+
+        PacedLane(int bit) {
+            this.bit = bit;
+        }
+
+        void add(T group) {
+            Item item = group;
+            item.waitsInLanes |= bit;
+            if ((item.inLanes & bit) == 0) {
+                item.inLanes |= bit;
+                groups.addLast(group);
+            }
+        }
+
+        /** @return false when no group waits */
+        boolean admit() {
+            for (T group = groups.pollFirst(); group != null; group = groups.pollFirst()) {
+                Item item = group;
+                item.inLanes &= ~bit;
+                if ((item.waitsInLanes & bit) != 0 && !item.wasPaced) {
+                    RunQueue.this.add(group);
+                    item.wasPaced = true;
+                    pacedReady++;
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    /** A queue that never counts as overloaded. */
     RunQueue(int wakeRate, long nowNs) {
+        this(wakeRate, Long.MAX_VALUE, nowNs);
+    }
+
+    /**
+     * @param wakeRate most paced wake-ups a second
+     * @param overloadNs the wait for a turn from which the shard counts as overloaded
+     */
+    RunQueue(int wakeRate, long overloadNs, long nowNs) {
+        this.overloadNs = overloadNs;
+        overloadedUntilNs = nowNs;
         paceNs = SECOND_NS / wakeRate;
         pacedUntilNs = nowNs;
         roundNs = nowNs;
@@ -76,20 +134,17 @@ final class RunQueue<T extends RunQueue.Item> {
     }
 
     /** If the group is ready, it is the next. Takes time in proportion to the groups behind it, so it is for one that was added lately. */
-    void moveToFront(T group) {
+    boolean moveToFront(T group) {
         Item item = group;
         if (item.isReady && ready.removeLastOccurrence(group)) {
             ready.addFirst(group);
         }
+        return item.isReady;
     }
 
     /** The group gets a turn when the shard has time for it. */
     void addPaced(T group) {
-        Item item = group;
-        if (!item.isPaced) {
-            item.isPaced = true;
-            paced.addLast(group);
-        }
+        woken.add(group);
     }
 
     /** The group gets a turn at that time at the latest. Replaces its earlier timer. */
@@ -130,6 +185,9 @@ final class RunQueue<T extends RunQueue.Item> {
             pacedUntilNs = nowNs - BURST_NS;
         }
         long waitNs = ready.isEmpty() ? 0 : nowNs - ((Item) ready.getFirst()).readyAtNs;
+        if (waitNs >= overloadNs && nowNs + waitNs - overloadedUntilNs > 0) {
+            overloadedUntilNs = nowNs + waitNs;
+        }
         roundNs = nowNs;
         for (Item item = signalled.get() == null ? null : signalled.getAndSet(null); item != null; ) {
             Item next = item.nextSignalled;
@@ -142,21 +200,20 @@ final class RunQueue<T extends RunQueue.Item> {
             Item first = at(0);
             cancelTimer(first);
             if (first.isTimerPaced) {
-                addPaced((T) first);
+                timed.add((T) first);
             } else {
                 add((T) first);
             }
         }
-        long stepNs = Math.max(paceNs, Math.min(paceNs * Math.min(waitNs, SECOND_NS) / SHORT_WAIT_NS, BURST_NS));
-        for (; !paced.isEmpty() && nowNs - pacedUntilNs >= stepNs - paceNs; pacedUntilNs += stepNs) {
-            takePaced();
+        int window = nowNs - overloadedUntilNs < 0 ? 1 : PACED_WINDOW;
+        while (pacedReady < window && nowNs - pacedUntilNs >= 0 && admitPaced()) {
+            pacedUntilNs += paceNs;
         }
     }
 
-    private void takePaced() {
-        T group = paced.removeFirst();
-        ((Item) group).isPaced = false;
-        add(group);
+    private boolean admitPaced() {
+        isTimedNext = !isTimedNext;
+        return isTimedNext ? timed.admit() || woken.admit() : woken.admit() || timed.admit();
     }
 
     /** How many groups are ready. */
@@ -164,14 +221,24 @@ final class RunQueue<T extends RunQueue.Item> {
         return ready.size();
     }
 
+    /** Whether the present turn of a group overtakes paced ones. */
+    boolean overtakes(Item item) {
+        return !item.isPacedTurn && hasPaced();
+    }
+
     boolean hasPaced() {
-        return !paced.isEmpty();
+        return !woken.groups.isEmpty() || !timed.groups.isEmpty();
     }
 
     /** The next group that is ready, of which there is one. */
     T next() {
         T group = ready.removeFirst();
-        ((Item) group).isReady = false;
+        Item item = group;
+        item.isReady = false;
+        item.waitsInLanes = 0;
+        item.isPacedTurn = item.wasPaced;
+        pacedReady -= item.wasPaced ? 1 : 0;
+        item.wasPaced = false;
         return group;
     }
 

@@ -39,6 +39,8 @@ public final class Shard implements Loop {
 
     /** After so long a round ends although groups are ready, so that what they sent leaves and heartbeats are heard. */
     private static final long ROUND_NS = 1_000_000;
+
+    private static final long LONGEST_ROUND_NS = 10_000_000;
     /** Polls of the transport in a round. Each takes a few frames from every link. */
     private static final int POLLS_PER_ROUND = 32;
 
@@ -92,7 +94,7 @@ public final class Shard implements Loop {
         livelyAtNs = nowNs;
         probedAtNs = nowNs;
         diskAtNs = nowNs;
-        queue = new RunQueue<>(hostConfig.wakeRate(), nowNs);
+        queue = new RunQueue<>(hostConfig.wakeRate(), groupConfig.electionTimeoutNs() / 4, nowNs);
         hosts = new HostLinks(
                 identity(setup.config()),
                 setup.incarnation(),
@@ -175,7 +177,10 @@ public final class Shard implements Loop {
         hosts.poll(watchDisk(nowNs) && !isStopping);
         queue.collect(nowNs);
         // Its calls and its heartbeats must not wait for thousands of other groups.
-        queue.moveToFront(catalogueReplica);
+        if (queue.moveToFront(catalogueReplica)) {
+            run(queue.next());
+            work++;
+        }
         work += runGroups(nowNs);
         // The followers write while this host does.
         work += transport.flushEarly();
@@ -218,9 +223,12 @@ public final class Shard implements Loop {
         return nowNs - diskAtNs <= groupConfig.journalStallNs();
     }
 
-    private int runGroups(long beganNs) {
+    private int runGroups(long roundNs) {
+        long beganNs = nowNs();
+        // The groups get as much time as the round has taken so far, or a busy catalogue would starve them.
+        long limitNs = Math.clamp(beganNs - roundNs, ROUND_NS, LONGEST_ROUND_NS);
         int count = 0;
-        for (int left = queue.size(); left > 0 && (count == 0 || nowNs() - beganNs < ROUND_NS); left--) {
+        for (int left = queue.size(); left > 0 && (count == 0 || nowNs() - beganNs < limitNs); left--) {
             run(queue.next());
             count++;
         }

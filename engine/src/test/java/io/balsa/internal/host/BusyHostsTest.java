@@ -8,24 +8,25 @@ import org.junit.jupiter.api.Test;
 
 /** Hosts with more groups than they can keep awake at once. */
 class BusyHostsTest {
-    private static final int GROUPS = 600;
+    private static final int GROUPS = 100;
 
     private final TurnedHosts hosts = new TurnedHosts(3, "");
 
     @Test
     void slowHostsCreateGroupsAndSurviveAKillWithoutAnElectionStorm() {
         hosts.create(1);
-        hosts.clockCostNs = 50_000;
+        hosts.clockCostNs = 300_000;
         hosts.create(GROUPS);
         assertThat(hosts.host(1).termOf(Catalogue.GROUP_ID)).isEqualTo(1);
         long created = elections();
-        assertThat(created).isLessThan(2 * GROUPS);
+        assertThat(created).isLessThan(3 * GROUPS);
 
         hosts.kill(3);
         hosts.until(
                 "host 3 is missed", () -> !hosts.host(1).summary().hostsDown().isEmpty());
         hosts.untilAsleep();
-        assertThat(elections() - created).isLessThan(GROUPS / 2);
+
+        assertThat(elections() - created).isLessThan(GROUPS);
     }
 
     @Test

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class RunQueueTest {
     private static final long MS = 1_000_000;
 
-    private final RunQueue<RunQueue.Item> queue = new RunQueue<>(1_000, 0);
+    private final RunQueue<RunQueue.Item> queue = new RunQueue<>(1_000, 100 * MS, 0);
     private final List<RunQueue.Item> items =
             Stream.generate(RunQueue.Item::new).limit(200).toList();
 
@@ -60,14 +60,23 @@ class RunQueueTest {
     }
 
     @Test
-    void thePaceFallsWhileGroupsWaitLongForATurn() {
-        queue.add(new RunQueue.Item());
-        queue.collect(100 * MS);
+    void onlyAFewPacedGroupsAreReadyAtATimeAndOneAfterALongWait() {
         items.forEach(queue::addPaced);
-        for (long nowNs = 100 * MS; nowNs < 200 * MS; nowNs += MS) {
+        for (long nowNs = 0; nowNs < 150 * MS; nowNs += MS) {
             queue.collect(nowNs);
         }
-        assertThat(queue.size() - 1).isBetween(5, 7);
+        assertThat(round(150 * MS)).hasSize(16);
+        assertThat(round(250 * MS)).hasSize(1);
+        assertThat(round(300 * MS)).hasSize(16);
+    }
+
+    @Test
+    void aPacedTimerOvertakesOtherPacedGroupsAndOneThatHadItsTurnIsSkipped() {
+        items.forEach(queue::addPaced);
+        queue.add(items.get(1));
+        assertThat(round(0)).containsExactly(items.get(1), items.get(0));
+        queue.addPacedAt(items.get(0), MS);
+        assertThat(round(3 * MS)).containsExactlyInAnyOrder(items.get(0), items.get(2), items.get(3));
     }
 
     @Test
