@@ -52,8 +52,8 @@ public interface Transport extends Arrivals, AutoCloseable {
     void disconnect(long clientLink);
 
     /**
-     * The authenticated identity of a client. It is known before the link's first frame is delivered, and stays the same until
-     * {@link TransportHandler#onClientGone}: a link that starts a new TLS session, or changes from plain text to TLS, gets a new number.
+     * The authenticated identity of a client. A link that changes from plain text to TLS keeps its number, so that no request in flight is
+     * lost: a null may become an identity, and must not be cached. An identity stays the same until {@link TransportHandler#onClientGone}.
      * Called only during {@link TransportHandler#onClientFrame} for that link, possibly for each frame, so it must not allocate.
      *
      * @return null if the link is plain text or does not exist; a plain-text client may do everything

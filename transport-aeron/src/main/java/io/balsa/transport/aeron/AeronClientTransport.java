@@ -2,6 +2,7 @@ package io.balsa.transport.aeron;
 
 import io.aeron.Image;
 import io.aeron.Subscription;
+import io.balsa.internal.security.Credentials;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.TransportException;
 import java.net.InetSocketAddress;
@@ -10,13 +11,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ThreadLocalRandom;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * {@link ClientTransport} over Aeron UDP. Each link listens on a new port, and puts its number into the session id that it publishes with,
- * so that the node knows where to reply. A broken link reconnects to the same address until {@link #connect} names another.
+ * so that the node knows where to reply. A broken link reconnects to the same address until {@link #connect} names another. The keys of {@code balsa.security} in the {@link AeronConfig} turn on mutual TLS.
  */
 public final class AeronClientTransport implements ClientTransport {
     /** One node answers; the rest is what earlier lives of it left, or strangers. */
@@ -29,6 +29,8 @@ public final class AeronClientTransport implements ClientTransport {
     private final Channels channels;
     private final ErrorLog log;
     private final Inlet inlet;
+    private final LinkSecurity security;
+    private final Uplink uplink;
     private final Outbound outbound;
     private final List<Inbound> inbound = new ArrayList<>();
     /** Kept, because a client goes from one to the next and back: names are looked up as often as is configured, not with each try. */
@@ -45,13 +47,15 @@ public final class AeronClientTransport implements ClientTransport {
     private long life;
     private boolean closed;
 
-    private AeronClientTransport(AeronConfig config, Media media, Channels channels, ErrorLog log) {
-        this.config = config;
-        this.media = media;
-        this.channels = channels;
-        this.log = log;
+    private AeronClientTransport(LinkSecurity security) {
+        this.security = security;
+        config = security.config;
+        media = security.media;
+        channels = security.channels;
+        log = security.log;
         inlet = new Inlet(media, Channels.REPLY_STREAM, config.links(), log, this::onImage);
-        outbound = new Outbound(media, Channels.CLIENT_STREAM, config.links(), log);
+        uplink = new Uplink(security, null);
+        outbound = uplink.outbound;
     }
 
     /** As {@link #open(AeronConfig)}, with the defaults. */
@@ -62,21 +66,29 @@ public final class AeronClientTransport implements ClientTransport {
     /**
      * Starts a media driver, or connects to an external one.
      *
-     * @throws TransportException when the driver cannot be started or reached
+     * @throws TransportException when the driver cannot be started or reached, or the keys cannot be used
      */
     public static AeronClientTransport open(AeronConfig config) {
         ErrorLog log = new ErrorLog("client");
         SocketBuffers buffers = SocketBuffers.probe(config.udp(), log);
-        DriverStarter starter =
-                new DriverStarter("client", config, buffers, DriverSpace.ofClient(config.links()), MAX_SESSIONS, log);
-        Media media = Media.open(starter, config, log);
+        DriverSpace space = DriverSpace.ofClient(config.links());
+        LinkSecurity security = LinkSecurity.open(
+                () -> Credentials.open(config.security()),
+                config,
+                log,
+                gate -> new DriverStarter("client", config, buffers, space, MAX_SESSIONS, gate, new Rejections(), log));
         log.opened();
-        return new AeronClientTransport(config, media, new Channels(config, buffers), log);
+        return new AeronClientTransport(security);
     }
 
     /** What tests take away underneath. */
     Media media() {
         return media;
+    }
+
+    /** For tests. */
+    LinkSecurity linkSecurity() {
+        return security;
     }
 
     @Override
@@ -88,7 +100,7 @@ public final class AeronClientTransport implements ClientTransport {
     }
 
     private void begin(HostAddress to) {
-        outbound.close();
+        uplink.close();
         inlet.close();
         inbound.clear();
         address = to;
@@ -102,7 +114,7 @@ public final class AeronClientTransport implements ClientTransport {
 
     @Override
     public boolean isConnected() {
-        return !closed && publishing && outbound.isConnected() && !inbound.isEmpty();
+        return !closed && publishing && outbound.isConnected() && outbound.acceptsFrames() && !inbound.isEmpty();
     }
 
     @Override
@@ -115,6 +127,7 @@ public final class AeronClientTransport implements ClientTransport {
         if (media.hasTurned()) {
             Media.uninterrupted(maintenance);
         }
+        work += uplink.poll();
         int frames = 0;
         for (int i = 0; i < inbound.size() && frames < limit; i++) {
             Inbound next = inbound.get(i);
@@ -125,19 +138,32 @@ public final class AeronClientTransport implements ClientTransport {
 
     private void maintain() {
         long nowNs = media.nowNs();
+        security.maintain(nowNs);
         HostAddress to = address;
         if (to == null) {
             return;
         }
-        for (int i = inbound.size() - 1; i >= 0; i--) {
-            if (inbound.get(i).image.isClosed()) {
-                inbound.remove(i);
-            }
-        }
-        if (mustBeginAnew(to, nowNs)) {
+        if (!maintainInbound(nowNs) || mustBeginAnew(to, nowNs)) {
             begin(to);
         }
         proceed(to, nowNs);
+    }
+
+    /** @return false if the stream with the node's session has ended */
+    private boolean maintainInbound(long nowNs) {
+        for (int i = inbound.size() - 1; i >= 0; i--) {
+            Inbound stream = inbound.get(i);
+            LinkEnd end = stream.image.isClosed() ? LinkEnd.CLOSED : stream.check(nowNs, false);
+            if (end != null) {
+                inbound.remove(i);
+                security.abandoned.add(stream.image);
+                if (stream.session() != null) {
+                    uplink.fail(end.failure());
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /** A node that lost or dropped this link hears of it again only through a new one. */
@@ -155,7 +181,7 @@ public final class AeronClientTransport implements ClientTransport {
         boolean hasMoved = !Objects.equals(to.resolved(), node);
         return publishing
                 && !connected
-                && (hasMoved || nowNs - changedAtNs > config.links().livenessNs());
+                && (hasMoved || (nowNs - changedAtNs > config.links().livenessNs() && !uplink.isHandshaking()));
     }
 
     /** One step on the way: look up the host, listen, publish. */
@@ -179,16 +205,21 @@ public final class AeronClientTransport implements ClientTransport {
             return;
         }
         if (!publishing) {
-            outbound.target(channels.toNode(
-                    found, Channels.port(endpoint), ThreadLocalRandom.current().nextInt()));
+            uplink.open(found, Channels.port(endpoint));
             node = found;
             publishing = true;
         }
-        outbound.maintain(nowNs);
+        if (!uplink.maintain(nowNs)) {
+            begin(to);
+        }
     }
 
     private void onImage(Image image) {
-        inbound.add(new Inbound(image));
+        if (image.initialTermId() == Channels.HANDSHAKE_MARK) {
+            security.onAnswerImage(image);
+        } else {
+            inbound.add(new Inbound(image));
+        }
     }
 
     @Override
@@ -225,17 +256,28 @@ public final class AeronClientTransport implements ClientTransport {
     public void close() {
         if (!closed) {
             closed = true;
-            media.close();
+            security.close();
         }
     }
 
     private final class Inbound extends FrameAssembler {
         Inbound(Image image) {
-            super(image, config.links().maxFrameLength(), log);
+            super(image, security);
         }
 
         @Override
-        void onProgress(DirectBuffer buffer, int length) {
+        boolean acceptsPlainText() {
+            return security.isOff() || (uplink.hasSentPlainText() && !security.isRequired());
+        }
+
+        @Override
+        @Nullable
+        TlsSession claim(long token) {
+            return uplink.claim(token);
+        }
+
+        @Override
+        void onProgress(DirectBuffer buffer, int offset, int length) {
             if (handler != null) {
                 handler.onProgress();
             }

@@ -10,9 +10,11 @@ import io.balsa.config.SecurityConfig;
  * @param driver the media driver, which owns the sockets
  * @param udp datagram sizes and socket buffers
  * @param links the links to members and clients
+ * @param handshakes limits for links that have not authenticated yet
  * @param security {@code balsa.security}, for clients. Its type is internal: set it with {@link #of}
  */
-public record AeronConfig(DriverConfig driver, UdpConfig udp, LinkConfig links, SecurityConfig security) {
+public record AeronConfig(
+        DriverConfig driver, UdpConfig udp, LinkConfig links, HandshakeConfig handshakes, SecurityConfig security) {
     /** Room for everything around a command, a result or a batch of entries in a frame, in bytes. */
     static final int FRAME_OVERHEAD = 64 * 1024;
 
@@ -38,7 +40,7 @@ public record AeronConfig(DriverConfig driver, UdpConfig udp, LinkConfig links, 
 
     /** A configuration without TLS. */
     public AeronConfig(DriverConfig driver, UdpConfig udp, LinkConfig links) {
-        this(driver, udp, links, SecurityConfig.OFF);
+        this(driver, udp, links, HandshakeConfig.DEFAULT, SecurityConfig.OFF);
     }
 
     /**
@@ -236,5 +238,18 @@ public record AeronConfig(DriverConfig driver, UdpConfig udp, LinkConfig links, 
         long livenessNs() {
             return Math.max(livenessTimeoutNs, SHORTEST_LIVENESS_NS);
         }
+    }
+
+    /**
+     * {@code balsa.transport.handshakes}.
+     *
+     * @param max unauthenticated links at a time, counted separately for members and for clients
+     * @param maxPerHost the same for one IP address
+     * @param maxBytes what a peer may send before it is authenticated
+     * @param timeoutNs how long a handshake may take
+     * @hidden Internal, not part of the API.
+     */
+    public record HandshakeConfig(int max, int maxPerHost, int maxBytes, long timeoutNs) {
+        static final HandshakeConfig DEFAULT = new HandshakeConfig(64, 32, 32 * 1024, 5_000_000_000L);
     }
 }

@@ -7,6 +7,7 @@ import io.balsa.config.SecurityConfig;
 import io.balsa.transport.aeron.AeronConfig.DriverConfig;
 import io.balsa.transport.aeron.AeronConfig.DriverIdle;
 import io.balsa.transport.aeron.AeronConfig.DriverMode;
+import io.balsa.transport.aeron.AeronConfig.HandshakeConfig;
 import io.balsa.transport.aeron.AeronConfig.LinkConfig;
 import io.balsa.transport.aeron.AeronConfig.UdpConfig;
 
@@ -36,7 +37,7 @@ public final class AeronSection implements ConfigSection<AeronConfig> {
 
     @Override
     public AeronConfig read(SectionReader in) {
-        return new AeronConfig(driver(in), udp(in), links(in), SecurityConfig.read(in));
+        return new AeronConfig(driver(in), udp(in), links(in), handshakes(in), SecurityConfig.read(in));
     }
 
     /** Empty for the default. A relative one starts from the working directory, as {@code aeron.dir} of an external driver does. */
@@ -71,6 +72,14 @@ public final class AeronSection implements ConfigSection<AeronConfig> {
                 (int) in.bytes("udp.receive-buffer", 64 * KIB, GIB),
                 (int) in.bytes("udp.send-buffer", 64 * KIB, GIB),
                 in.flag("udp.congestion-control"));
+    }
+
+    private static HandshakeConfig handshakes(SectionReader in) {
+        return new HandshakeConfig(
+                in.integer("handshakes.max", 1, 64 * KIB),
+                in.integer("handshakes.max-per-host", 1, 64 * KIB),
+                (int) in.bytes("handshakes.max-bytes", KIB, MIB),
+                in.durationNs("handshakes.timeout", 100 * MS, HOUR));
     }
 
     private static LinkConfig links(SectionReader in) {

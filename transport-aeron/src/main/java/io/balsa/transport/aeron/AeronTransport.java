@@ -2,11 +2,13 @@ package io.balsa.transport.aeron;
 
 import io.aeron.Image;
 import io.aeron.Subscription;
-import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.status.ChannelEndpointStatus;
+import io.balsa.api.Identity;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import io.balsa.api.NodeStatus;
 import io.balsa.config.BalsaConfig;
+import io.balsa.internal.security.Credentials;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportException;
@@ -16,6 +18,10 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -23,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@link Transport} over Aeron UDP. Members and clients reach the node at one port, on two streams. Each incoming stream has a
- * {@link FrameAssembler}. Each member and each client has its own {@link Outbound}, so that a slow one does not hold up the others.
+ * {@link FrameAssembler}. Each member and each client has its own {@link Outbound}, so that a slow one does not hold up the others. {@code balsa.security} turns on mutual TLS for all of them.
  *
  * <p>All methods are called by the loop thread. The embedded driver runs only inside {@link #poll}, {@link #flush} and {@link #await}.
  */
@@ -35,20 +41,21 @@ public final class AeronTransport implements Transport {
     /** Senders on one stream beyond {@code balsa.limits.max-clients}: members that restart leave streams behind for a moment. */
     private static final int SPARE_SESSIONS = 64;
 
-    private static final FragmentHandler DISCARD = (buffer, offset, length, header) -> {};
-
-    private final int nodeId;
+    private final NodeIdentity identity;
     private final int maxClients;
     private final AeronConfig config;
     private final Media media;
     private final Channels channels;
     private final ErrorLog log;
+    private final LinkSecurity security;
+    private final TlsAcceptor acceptor;
     private final List<Inlet> inlets = new ArrayList<>();
     private final Runnable maintenance = this::maintain;
 
     private final Int2ObjectHashMap<MemberLink> membersById = new Int2ObjectHashMap<>();
     private final List<MemberLink> members = new ArrayList<>();
     private final List<MemberStream> memberStreams = new ArrayList<>();
+    private String ownAddress;
     private int firstMemberToPoll;
     /** Until then a pause is not worth reporting, because no link existed. */
     private boolean hasHeardMember;
@@ -57,8 +64,6 @@ public final class AeronTransport implements Transport {
     private final List<ClientLink> clients = new ArrayList<>();
     /** The handler learns of these in the next poll. */
     private final List<ClientLink> goneClients = new ArrayList<>();
-    /** Of clients that were refused or disconnected. Aeron frees the buffers of an image only when all of it was read. */
-    private final List<Image> abandonedImages = new ArrayList<>();
 
     private int firstClientToPoll;
     private long lastClientId;
@@ -69,20 +74,28 @@ public final class AeronTransport implements Transport {
     private boolean closed;
 
     private AeronTransport(
-            int nodeId, int maxClients, AeronConfig config, Media media, Channels channels, ErrorLog log) {
-        this.nodeId = nodeId;
+            NodeIdentity identity,
+            String ownAddress,
+            int maxClients,
+            List<InetSocketAddress> addresses,
+            LinkSecurity security) {
+        this.identity = identity;
+        this.ownAddress = ownAddress;
         this.maxClients = maxClients;
-        this.config = config;
-        this.media = media;
-        this.channels = channels;
-        this.log = log;
+        this.security = security;
+        config = security.config;
+        media = security.media;
+        channels = security.channels;
+        log = security.log;
+        acceptor = new TlsAcceptor(security, identity.clusterName(), addresses, membersById::get);
+        addresses.forEach(this::subscribe);
     }
 
     /**
      * Starts the driver and listens. Blocks until the port is open, at most {@code balsa.transport.driver.open-timeout}.
      *
      * @param identity of the node; its address is taken from the initial members in the configuration
-     * @throws TransportException if the driver cannot be started or reached, the address cannot be bound, or the longest frame that other
+     * @throws TransportException if the driver cannot be started or reached, the address cannot be bound, the keys cannot be used, or the longest frame that other
      *     settings allow would not fit
      */
     public static Transport open(NodeIdentity identity, BalsaConfig config) {
@@ -91,7 +104,7 @@ public final class AeronTransport implements Transport {
         checkLength("balsa.limits.max-result-length", config.limits().maxResultLength(), aeron);
         checkLength("balsa.raft.max-append-bytes", config.raft().maxAppendBytes(), aeron);
         Membership initial = config.cluster().initialMembers();
-        return open(identity, initial, config.limits().maxClients(), aeron);
+        return open(identity, initial, config.limits().maxClients(), aeron, () -> Credentials.open(config));
     }
 
     private static void checkLength(String key, int length, AeronConfig config) {
@@ -103,7 +116,17 @@ public final class AeronTransport implements Transport {
         }
     }
 
+    /** For tests. Any certificate is presented, even one that does not name this member. */
     static AeronTransport open(NodeIdentity identity, Membership initial, int maxClients, AeronConfig config) {
+        return open(identity, initial, maxClients, config, () -> Credentials.open(config.security()));
+    }
+
+    private static AeronTransport open(
+            NodeIdentity identity,
+            Membership initial,
+            int maxClients,
+            AeronConfig config,
+            Supplier<Credentials> credentials) {
         Member self = initial.find(identity.nodeId());
         if (self == null) {
             throw new TransportException("node " + identity.nodeId() + " is not among the members: " + initial.all());
@@ -114,17 +137,19 @@ public final class AeronTransport implements Transport {
         SocketBuffers buffers = SocketBuffers.probe(config.udp(), log);
         String name = identity.clusterName() + "." + identity.groupId() + "." + identity.nodeId();
         DriverSpace space = DriverSpace.ofNode(initial.all().size(), maxClients, config.links());
-        Media media = Media.open(
-                new DriverStarter(name, config, buffers, space, maxClients + SPARE_SESSIONS, log), config, log);
+        LinkSecurity security = LinkSecurity.open(
+                credentials,
+                config,
+                log,
+                gate -> new DriverStarter(
+                        name, config, buffers, space, maxClients + SPARE_SESSIONS, gate, new Rejections(), log));
         try {
-            AeronTransport transport =
-                    new AeronTransport(self.id(), maxClients, config, media, new Channels(config, buffers), log);
-            addresses.forEach(transport::subscribe);
+            AeronTransport transport = new AeronTransport(identity, self.address(), maxClients, addresses, security);
             transport.awaitListening(self.address());
             log.opened();
             return transport;
         } catch (RuntimeException e) {
-            media.close();
+            security.close();
             throw e;
         }
     }
@@ -140,7 +165,7 @@ public final class AeronTransport implements Transport {
 
     private void awaitListening(String address) {
         long deadlineNs = System.nanoTime() + config.driver().openTimeoutNs();
-        while (!inlets.stream().allMatch(AeronTransport::isListening)) {
+        while (!inlets.stream().allMatch(AeronTransport::isListening) || !acceptor.isListening()) {
             media.hurry();
             pollDriver();
             String failure = inlets.stream()
@@ -171,6 +196,11 @@ public final class AeronTransport implements Transport {
         return subscription != null && subscription.channelStatus() == ChannelEndpointStatus.ACTIVE;
     }
 
+    /** For tests. */
+    LinkSecurity linkSecurity() {
+        return security;
+    }
+
     /** For tests, which close it to see the transport recover. */
     Media media() {
         return media;
@@ -182,7 +212,7 @@ public final class AeronTransport implements Transport {
             return 0;
         }
         handler = to;
-        int work = pollDriver();
+        int work = pollDriver() + pollHandshakes();
         int frames = pollStreams(memberStreams, firstMemberToPoll, limit);
         firstMemberToPoll = next(firstMemberToPoll, memberStreams.size());
         hasHeardMember |= frames > 0;
@@ -200,6 +230,17 @@ public final class AeronTransport implements Transport {
         int work = media.receive();
         if (media.hasTurned()) {
             Media.uninterrupted(maintenance);
+        }
+        return work;
+    }
+
+    private int pollHandshakes() {
+        if (security.isOff()) {
+            return 0;
+        }
+        int work = acceptor.poll();
+        for (int i = 0; i < members.size(); i++) {
+            work += members.get(i).uplink.poll();
         }
         return work;
     }
@@ -247,6 +288,62 @@ public final class AeronTransport implements Transport {
     }
 
     @Override
+    public @Nullable Identity identityOf(long clientLink) {
+        ClientLink link = clientsById.get(clientLink);
+        return link == null ? null : link.identity;
+    }
+
+    @Override
+    public int memberOf(long clientLink) {
+        ClientLink link = clientsById.get(clientLink);
+        return link == null ? 0 : link.memberId;
+    }
+
+    @Override
+    public boolean offersTls() {
+        return !security.isOff();
+    }
+
+    @Override
+    public boolean requiresTls() {
+        return security.isRequired();
+    }
+
+    @Override
+    public NodeStatus.Security security() {
+        boolean lists = !closed && !security.isOff();
+        return new NodeStatus.Security(
+                security.view().mode().toString(),
+                lists ? plainTextMembers() : List.of(),
+                lists ? plainTextClients() : List.of(),
+                security.mismatchedFrames,
+                security.plainTextFrames + security.gate.plainTextRefusals(),
+                security.failedHandshakes());
+    }
+
+    private List<Integer> plainTextMembers() {
+        Set<Integer> ids = new TreeSet<>();
+        for (MemberLink link : members) {
+            if (link.outbound.sendsPlainText() && link.outbound.isConnected()) {
+                ids.add(link.nodeId);
+            }
+        }
+        for (MemberStream stream : memberStreams) {
+            if (stream.isPlainText() && stream.sender() > 0) {
+                ids.add(stream.sender());
+            }
+        }
+        return List.copyOf(ids);
+    }
+
+    private List<String> plainTextClients() {
+        return clients.stream()
+                .filter(FrameAssembler::isPlainText)
+                .map(link -> Channels.endpoint(Channels.replyAddress(link.image)))
+                .toList();
+    }
+
+    @Override
     public boolean await(long ns) {
         return !closed && media.await(ns);
     }
@@ -275,32 +372,49 @@ public final class AeronTransport implements Transport {
     public void close() {
         if (!closed) {
             closed = true;
-            media.close();
+            security.close();
         }
     }
 
     @Override
     public void connect(Membership membership) {
+        Member self = membership.find(identity.nodeId());
+        ownAddress = self == null ? ownAddress : self.address();
         for (int i = members.size() - 1; i >= 0; i--) {
             MemberLink link = members.get(i);
             Member member = membership.find(link.nodeId);
-            if (member == null || !link.hasAddressOf(member)) {
-                link.outbound.close();
+            if (member == null || !link.hasAddress(member.address())) {
+                link.uplink.close();
                 membersById.remove(link.nodeId);
                 members.remove(i);
+            } else {
+                link.uplink.members(endsOfLinkTo(member));
             }
         }
         for (Member member : membership.all()) {
-            if (member.id() != nodeId && !membersById.containsKey(member.id())) {
+            if (member.id() != identity.nodeId() && !membersById.containsKey(member.id())) {
                 addMember(member);
             }
         }
         maintainMembers(media.nowNs());
+        publishMemberHosts();
+    }
+
+    private Uplink.Members endsOfLinkTo(Member member) {
+        return new Uplink.Members(identity.clusterName(), identity.nodeId(), ownAddress, member.id());
+    }
+
+    private void publishMemberHosts() {
+        security.gate.memberHosts(members.stream()
+                .map(MemberLink::target)
+                .filter(Objects::nonNull)
+                .map(InetSocketAddress::getAddress)
+                .collect(Collectors.toSet()));
     }
 
     private void addMember(Member member) {
         try {
-            MemberLink link = new MemberLink(member, media, channels, config.links(), log);
+            MemberLink link = new MemberLink(endsOfLinkTo(member), member.address(), security);
             membersById.put(member.id(), link);
             members.add(link);
         } catch (TransportException e) {
@@ -309,30 +423,54 @@ public final class AeronTransport implements Transport {
     }
 
     private void onMemberImage(Image image) {
-        memberStreams.add(new MemberStream(image));
+        if (isAdmitted(image)) {
+            memberStreams.add(new MemberStream(image, security, acceptor, identity.clusterId(), this::handler));
+        }
+    }
+
+    private boolean isAdmitted(Image image) {
+        Rejection rejection = security.gate.onImage(image);
+        if (rejection != null) {
+            security.abandoned.reject(image, rejection, media.nowNs());
+        }
+        return rejection == null;
+    }
+
+    private TransportHandler handler() {
+        return Objects.requireNonNull(handler);
     }
 
     /** Called from inside Aeron, so it must not call Aeron. */
     private void onClientImage(Image image) {
+        if (!isAdmitted(image)) {
+            return;
+        }
         if (clients.size() >= maxClients) {
             log.warn("a client at " + image.sourceIdentity() + " is not served: there are already " + maxClients
                     + ", the limit of balsa.limits.max-clients");
-            abandonedImages.add(image);
+            security.abandoned.add(image);
             return;
         }
-        ClientLink link = new ClientLink(++lastClientId, image);
+        ClientLink link = new ClientLink(++lastClientId, image, security, acceptor, this::handler);
         clientsById.put(link.id, link);
         clients.add(link);
     }
 
     @Override
     public void disconnect(long clientLink) {
-        ClientLink link = clientsById.remove(clientLink);
+        ClientLink link = clientsById.get(clientLink);
         if (link != null) {
-            clients.remove(link);
-            link.outbound.close();
-            abandonedImages.add(link.image);
+            remove(link);
+            security.abandoned.add(link.image);
         }
+    }
+
+    private void remove(ClientLink link) {
+        clientsById.remove(link.id);
+        clients.remove(link);
+        link.outbound.close();
+        // The rest of its frames would have no identity.
+        link.end(LinkEnd.CLOSED);
     }
 
     private void maintain() {
@@ -344,23 +482,38 @@ public final class AeronTransport implements Transport {
             }
             // The other members have timed these publications out.
             for (int i = 0; i < members.size(); i++) {
-                members.get(i).outbound.close();
+                members.get(i).restart();
             }
         }
+        security.maintain(nowNs);
         for (int i = 0; i < inlets.size(); i++) {
             inlets.get(i).maintain(nowNs);
         }
         maintainMembers(nowNs);
+        maintainMemberStreams(nowNs);
         maintainClients(nowNs);
+        acceptor.maintain(nowNs);
     }
 
     private void maintainMembers(long nowNs) {
         for (int i = 0; i < members.size(); i++) {
-            members.get(i).maintain(nowNs);
+            if (members.get(i).maintain(nowNs)) {
+                publishMemberHosts();
+            }
         }
+    }
+
+    private void maintainMemberStreams(long nowNs) {
         for (int i = memberStreams.size() - 1; i >= 0; i--) {
-            if (memberStreams.get(i).image.isClosed()) {
+            MemberStream stream = memberStreams.get(i);
+            if (stream.image.isClosed()) {
+                stream.end(LinkEnd.CLOSED);
+            }
+            LinkEnd end = stream.check(nowNs, true);
+            if (end != null) {
                 memberStreams.remove(i);
+                security.report(stream.peer(), end.failure());
+                security.abandoned.reject(stream.image, end.rejection(), nowNs);
             }
         }
     }
@@ -368,20 +521,21 @@ public final class AeronTransport implements Transport {
     private void maintainClients(long nowNs) {
         for (int i = clients.size() - 1; i >= 0; i--) {
             ClientLink link = clients.get(i);
-            if (link.isGone(nowNs)) {
+            LinkEnd end = link.check(nowNs, false);
+            if (end != null) {
+                security.report(
+                        "a client at "
+                                + Channels.replyAddress(link.image).getAddress().getHostAddress(),
+                        end.failure());
+                remove(link);
+                security.abandoned.reject(link.image, end.rejection(), nowNs);
+                goneClients.add(link);
+            } else if (link.isGone(nowNs)) {
                 reportIfUnreachable(link);
                 disconnect(link.id);
                 goneClients.add(link);
             } else {
-                link.outbound.maintain(nowNs);
-            }
-        }
-        for (int i = abandonedImages.size() - 1; i >= 0; i--) {
-            Image image = abandonedImages.get(i);
-            if (image.isClosed()) {
-                abandonedImages.remove(i);
-            } else {
-                image.poll(DISCARD, config.links().fragmentsPerPoll());
+                link.maintain(nowNs);
             }
         }
     }
@@ -399,71 +553,6 @@ public final class AeronTransport implements Transport {
             log.warn("a client at " + host.getHostAddress()
                     + " reaches this node, but is not reached in return: let nodes send"
                     + " UDP to any port of a client, without a firewall or address translation in between");
-        }
-    }
-
-    /** A stream from any member. Its frames identify the sender. */
-    private final class MemberStream extends FrameAssembler {
-        MemberStream(Image image) {
-            super(image, config.links().maxFrameLength(), log);
-        }
-
-        @Override
-        void onProgress(DirectBuffer buffer, int length) {
-            if (handler != null) {
-                handler.onPeerProgress(buffer, 0, length);
-            }
-        }
-
-        @Override
-        void onFrame(DirectBuffer buffer, int offset, int length) {
-            if (handler != null) {
-                handler.onPeerFrame(buffer, offset, length);
-            }
-        }
-    }
-
-    /**
-     * Both directions between this node and a client.
-     *
-     * <p>A client listens at a free port, whose number is the upper half of the session id that it publishes with. The host is the source of
-     * its datagrams. So a node knows where to reply as soon as the client's stream is set up, also after a restart, and no greeting can be
-     * lost. Aeron's response channels would need a second port on every node. The price is that nodes must reach the client by UDP, without
-     * address translation.
-     */
-    private final class ClientLink extends FrameAssembler {
-        private final long id;
-        private final Outbound outbound;
-        private final long sinceNs = media.nowNs();
-        private boolean wasConnected;
-
-        ClientLink(long id, Image image) {
-            super(image, config.links().maxFrameLength(), log);
-            this.id = id;
-            outbound = new Outbound(media, Channels.REPLY_STREAM, config.links(), log);
-            outbound.target(channels.toClient(Channels.replyAddress(image)));
-        }
-
-        boolean isGone(long nowNs) {
-            boolean connected = outbound.isConnected();
-            wasConnected |= connected;
-            boolean lost =
-                    wasConnected ? !connected : nowNs - sinceNs > config.links().livenessNs();
-            return lost || image.isClosed();
-        }
-
-        @Override
-        void onProgress(DirectBuffer buffer, int length) {
-            if (handler != null) {
-                handler.onClientProgress(id);
-            }
-        }
-
-        @Override
-        void onFrame(DirectBuffer buffer, int offset, int length) {
-            if (handler != null) {
-                handler.onClientFrame(id, buffer, offset, length);
-            }
         }
     }
 }

@@ -16,6 +16,22 @@ final class Channels {
     static final int CLIENT_STREAM = 2;
     /** Frames from a member to one client, at the client's port. */
     static final int REPLY_STREAM = 3;
+    /** A member's side of a TLS handshake, at the other member's port. */
+    static final int PEER_DIAL_STREAM = 4;
+    /** A client's side of a TLS handshake, at the member's port. The other side is on {@link #REPLY_STREAM}. */
+    static final int CLIENT_DIAL_STREAM = 5;
+    /** The other side of {@link #PEER_DIAL_STREAM}, at the port of the member that dialed. */
+    static final int ANSWER_STREAM = 6;
+
+    /** The shortest that Aeron allows. */
+    static final int HANDSHAKE_TERM_LENGTH = 64 * 1024;
+
+    /** Aeron's initial term id is arbitrary and part of the setup frame, so it can mark a stream. This marks a handshake. */
+    static final int HANDSHAKE_MARK = 0x544c5301;
+    /** Marks the handshake of a dialer that will not fall back to plain text. */
+    static final int REQUIRED_HANDSHAKE_MARK = 0x544c5302;
+    /** Marks the data stream of a sender that uses TLS if it can. */
+    static final int TLS_DATA_MARK = 0x544c5303;
 
     private static final int PORT_SHIFT = 16;
     private static final String PREFIX = "aeron:udp?endpoint=";
@@ -48,10 +64,29 @@ final class Channels {
         return sending(to, config.links().termLength());
     }
 
-    /** To a member's port, from a client that listens at {@code replyPort}; see {@link #replyAddress}. */
-    String toNode(InetSocketAddress to, int replyPort, int nonce) {
-        int sessionId = replyPort << PORT_SHIFT | nonce & 0xffff;
+    /** The session id of a sender that listens at {@code replyPort}; see {@link #replyAddress}. */
+    static int sessionId(int replyPort, int nonce) {
+        return replyPort << PORT_SHIFT | nonce & 0xffff;
+    }
+
+    /** To a member's port, from a client. */
+    String toNode(InetSocketAddress to, int sessionId) {
         return sending(to, config.links().clientTermLength()) + "|session-id=" + sessionId;
+    }
+
+    /** To a member's port, from a member or client whose mode is not off. */
+    String tlsData(InetSocketAddress to, boolean isFromMember, int sessionId) {
+        return (isFromMember ? toPeer(to) + "|session-id=" + sessionId : toNode(to, sessionId)) + marked(TLS_DATA_MARK);
+    }
+
+    /** Either direction of a handshake. */
+    String handshake(InetSocketAddress to, int sessionId, boolean isRequired) {
+        return sending(to, HANDSHAKE_TERM_LENGTH, AeronConfig.UdpConfig.MTU_MIN) + "|session-id=" + sessionId
+                + marked(isRequired ? REQUIRED_HANDSHAKE_MARK : HANDSHAKE_MARK);
+    }
+
+    private static String marked(int mark) {
+        return "|init-term-id=" + mark + "|term-id=" + mark + "|term-offset=0";
     }
 
     /** To a client. */
@@ -60,13 +95,16 @@ final class Channels {
     }
 
     private String sending(InetSocketAddress to, int termLength) {
-        return PREFIX
-                + endpoint(to)
-                + "|term-length=" + termLength
-                + "|mtu="
-                + (to.getAddress().isLoopbackAddress()
+        return sending(
+                to,
+                termLength,
+                to.getAddress().isLoopbackAddress()
                         ? buffers.loopbackMtu()
-                        : config.udp().mtu())
+                        : config.udp().mtu());
+    }
+
+    private String sending(InetSocketAddress to, int termLength, int mtu) {
+        return PREFIX + endpoint(to) + "|term-length=" + termLength + "|mtu=" + mtu
                 + "|so-sndbuf=" + buffers.sendBuffer()
                 + "|sparse=" + config.driver().sparse()
                 + "|linger=500ms";
@@ -97,7 +135,7 @@ final class Channels {
         return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
     }
 
-    private static String endpoint(InetSocketAddress address) {
+    static String endpoint(InetSocketAddress address) {
         String host = address.getAddress().getHostAddress();
         return (address.getAddress() instanceof Inet6Address ? "[" + host + "]" : host) + ":" + address.getPort();
     }

@@ -23,7 +23,14 @@ import org.agrona.concurrent.YieldingIdleStrategy;
  * @param maxSessions most senders on one stream: a stranger must not fill the memory
  */
 record DriverStarter(
-        String owner, AeronConfig config, SocketBuffers buffers, DriverSpace space, int maxSessions, ErrorLog log)
+        String owner,
+        AeronConfig config,
+        SocketBuffers buffers,
+        DriverSpace space,
+        int maxSessions,
+        StreamGate gate,
+        Rejections rejections,
+        ErrorLog log)
         implements Supplier<Driver> {
     /** Longer than any pause. */
     static final long NEVER_NS = TimeUnit.DAYS.toNanos(365);
@@ -38,10 +45,11 @@ record DriverStarter(
         long timeoutMs = TimeUnit.NANOSECONDS.toMillis(config.driver().openTimeoutNs());
 
         return switch (config.driver().mode()) {
-            case EMBEDDED -> own((context, directory) -> new TurnedDriver(context, config, directory, log));
+            case EMBEDDED ->
+                own((context, directory) -> new TurnedDriver(context, config, directory, endpoints(), log));
             case DEDICATED ->
                 own((context, directory) -> {
-                    EndpointFactory.install(context, config.udp().congestionControl(), null);
+                    endpoints().install(context, config.udp().congestionControl(), null);
                     return ThreadedDriver.inThisProcess(context, timeoutMs, directory);
                 });
             case EXTERNAL -> {
@@ -50,6 +58,10 @@ record DriverStarter(
                 yield ThreadedDriver.elsewhere(running, timeoutMs);
             }
         };
+    }
+
+    private EndpointFactory endpoints() {
+        return new EndpointFactory(gate, rejections);
     }
 
     private Driver own(BiFunction<MediaDriver.Context, DriverDirectory, Driver> starter) {

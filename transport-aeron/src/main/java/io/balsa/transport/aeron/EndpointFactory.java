@@ -11,24 +11,30 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates the sockets of a driver in this process, and holds what they share: the {@link CongestionWindow} of every stream. Any thread. */
 final class EndpointFactory {
+    final StreamGate gate;
+
+    private final Rejections rejections;
     private final Map<UdpChannel, Long2ObjectHashMap<CongestionWindow>> bySocket = new IdentityHashMap<>();
 
-    private EndpointFactory() {}
+    EndpointFactory(StreamGate gate, Rejections rejections) {
+        this.gate = gate;
+        this.rejections = rejections;
+    }
 
     /**
      * @param controlsCongestion if false, Aeron's fixed window and NAK delays apply
      * @param sockets            of the embedded driver; null for a dedicated driver
      */
-    static void install(MediaDriver.Context context, boolean controlsCongestion, @Nullable Sockets sockets) {
-        EndpointFactory factory = new EndpointFactory();
+    void install(MediaDriver.Context context, boolean controlsCongestion, @Nullable Sockets sockets) {
+
         SendEndpoint.Linger linger = new SendEndpoint.Linger();
         context.retransmitUnicastLingerGenerator(linger)
                 .sendChannelEndpointSupplier(
-                        (channel, status, of) -> new SendEndpoint(channel, status, of, linger, sockets))
+                        (channel, status, of) -> new SendEndpoint(channel, status, of, linger, rejections, sockets))
                 .receiveChannelEndpointSupplier((channel, dispatcher, status, of) ->
-                        new ReceiveEndpoint(channel, dispatcher, status, of, factory, sockets));
+                        new ReceiveEndpoint(channel, dispatcher, status, of, this, sockets));
         if (controlsCongestion) {
-            factory.installWindows(context);
+            installWindows(context);
         }
     }
 

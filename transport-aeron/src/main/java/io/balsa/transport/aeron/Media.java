@@ -4,7 +4,6 @@ import io.aeron.Aeron;
 import io.balsa.spi.TransportException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import org.agrona.LangUtil;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +18,9 @@ final class Media implements AutoCloseable {
 
     private static final int ROUNDS_PER_FLUSH = 256;
 
-    private final Supplier<Driver> starter;
+    final Rejections rejections;
+
+    private final DriverStarter starter;
     private final ErrorLog log;
     private final Backoff backoff;
     private final long closeTimeoutNs;
@@ -33,7 +34,8 @@ final class Media implements AutoCloseable {
     private boolean turned;
     private boolean closed;
 
-    private Media(Supplier<Driver> starter, AeronConfig config, ErrorLog log) {
+    private Media(DriverStarter starter, AeronConfig config, ErrorLog log) {
+        this.rejections = starter.rejections();
         this.starter = starter;
         this.log = log;
         this.backoff = new Backoff(config.links());
@@ -41,7 +43,7 @@ final class Media implements AutoCloseable {
     }
 
     /** @throws TransportException when there is no driver, or none can be started */
-    static Media open(Supplier<Driver> starter, AeronConfig config, ErrorLog log) {
+    static Media open(DriverStarter starter, AeronConfig config, ErrorLog log) {
         long livenessNs = config.links().livenessNs();
         if (config.links().livenessTimeoutNs() < livenessNs) {
             log.caution(
@@ -70,8 +72,11 @@ final class Media implements AutoCloseable {
         Driver started = null;
         try {
             started = starter.get();
-            aeron = Aeron.connect(
-                    started.client().errorHandler(log).subscriberErrorHandler(LangUtil::rethrowUnchecked));
+            aeron = Aeron.connect(started.client()
+                    .errorHandler(log)
+                    .subscriberErrorHandler(LangUtil::rethrowUnchecked)
+                    .publicationErrorFrameHandler(error ->
+                            rejections.onErrorFrame(error.sessionId(), error.streamId(), error.errorMessage())));
             driver = started;
             life++;
         } catch (TransportException e) {
@@ -186,6 +191,9 @@ final class Media implements AutoCloseable {
         Driver present = driver;
         if (present == null || unsent.isEmpty() && !present.isTransmitDue()) {
             return 0;
+        }
+        for (int i = 0; i < unsent.size(); i++) {
+            unsent.get(i).publishRecords();
         }
         int total = 0;
         int sent;

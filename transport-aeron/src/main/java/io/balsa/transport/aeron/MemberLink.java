@@ -1,10 +1,9 @@
 package io.balsa.transport.aeron;
 
-import io.balsa.api.Member;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the publication to one member connected: follows its host name, and replaces a publication that finds no receiver. Loop thread only. */
+/** Keeps the link to one member connected: follows its host name, and replaces a link that finds no receiver. Loop thread only. */
 final class MemberLink {
     /** The name of a connected member is looked up this many times less often. It may have moved, and another process may answer there. */
     private static final int LOOKUP_FACTOR_WHILE_CONNECTED = 30;
@@ -12,50 +11,66 @@ final class MemberLink {
     private static final long MAX_RENEW_INTERVAL_NS = 3600_000_000_000L;
 
     final int nodeId;
+    final Uplink uplink;
     final Outbound outbound;
 
     private final HostAddress address;
-    private final Channels channels;
     private final AeronConfig.LinkConfig config;
     private @Nullable InetSocketAddress target;
     private long disconnectedSinceNs;
     private long renewIntervalNs;
 
     /** @throws io.balsa.spi.TransportException when the member's address is not {@code host:port} */
-    MemberLink(Member member, Media media, Channels channels, AeronConfig.LinkConfig config, ErrorLog log) {
-        this.channels = channels;
-        this.config = config;
-        nodeId = member.id();
-        address = new HostAddress(member.address(), log);
-        outbound = new Outbound(media, Channels.PEER_STREAM, config, log);
-        resetRenewal(media.nowNs());
+    MemberLink(Uplink.Members ends, String peerAddress, LinkSecurity security) {
+        config = security.config.links();
+        nodeId = ends.peerId();
+        address = new HostAddress(peerAddress, security.log);
+        uplink = new Uplink(security, ends);
+        outbound = uplink.outbound;
+        resetRenewal(security.media.nowNs());
     }
 
-    boolean hasAddressOf(Member member) {
-        return member.address().equals(address.toString());
+    boolean hasAddress(String text) {
+        return text.equals(address.toString());
     }
 
-    void maintain(long nowNs) {
+    /** Null until the host name has been resolved. */
+    @Nullable
+    InetSocketAddress target() {
+        return target;
+    }
+
+    /** @return whether the target has changed */
+    boolean maintain(long nowNs) {
         boolean connected = outbound.isConnected();
         address.refresh(nowNs, config.resolveEveryNs() * (connected ? LOOKUP_FACTOR_WHILE_CONNECTED : 1));
         InetSocketAddress present = target;
-        if (present == null || !(connected && address.means(present))) {
-            retarget();
-        }
+        boolean hasMoved = (present == null || !(connected && address.means(present))) && retarget();
         if (connected) {
             resetRenewal(nowNs);
-        } else if (nowNs - disconnectedSinceNs > renewIntervalNs) {
+        } else if (nowNs - disconnectedSinceNs > renewIntervalNs && !uplink.isHandshaking()) {
             renew(nowNs);
         }
-        outbound.maintain(nowNs);
+        if (!uplink.maintain(nowNs)) {
+            restart();
+        }
+        return hasMoved;
     }
 
-    private void retarget() {
-        InetSocketAddress found = address.resolved();
-        if (found != null && !found.equals(target)) {
-            target = found;
-            outbound.target(channels.toPeer(found));
+    void restart() {
+        if (target != null) {
+            uplink.open(target, 0);
         }
+    }
+
+    private boolean retarget() {
+        InetSocketAddress found = address.resolved();
+        if (found == null || found.equals(target)) {
+            return false;
+        }
+        target = found;
+        restart();
+        return true;
     }
 
     private void resetRenewal(long nowNs) {
@@ -70,6 +85,8 @@ final class MemberLink {
     private void renew(long nowNs) {
         disconnectedSinceNs = nowNs;
         renewIntervalNs = Math.max(renewIntervalNs, Math.min(2 * renewIntervalNs, MAX_RENEW_INTERVAL_NS));
-        outbound.renew(nowNs);
+        if (target != null) {
+            uplink.openWithNewSocket(target);
+        }
     }
 }

@@ -7,6 +7,7 @@ import io.aeron.Publication;
 import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.FrameDescriptor;
+import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersReader;
@@ -18,13 +19,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Aeron sends at most an eighth of a term as one message. A longer frame is copied, accepted as a whole, and sent in fragments over as many
  * turns as that takes. Until then no other frame is accepted. This keeps terms small although a rare command is long.
+ *
+ * <p>With a {@link TlsSession}, frames are collected during the turn, and wrapped and published when the transport is flushed. Records that
+ * find no room wait, and count against the window for further frames. A session never continues on another publication.
  */
 final class Outbound {
     /** Aeron asks to try again when a buffer rotates; more often in a row means something else. */
     private static final int ADMIN_RETRIES = 3;
-
-    /** The linger of {@link Channels}, and a few of the driver's timers. */
-    private static final long LINGER_NS = 700_000_000;
 
     private static final long NOT_ASKED = Aeron.NULL_VALUE;
 
@@ -45,6 +46,14 @@ final class Outbound {
     private int longLength;
     private int longSent;
 
+    private final AtomicReference<@Nullable Rejection> rejection = new AtomicReference<>();
+    private boolean sendsPlainText = true;
+    private boolean isForOneUse;
+    private boolean hasEnded;
+    private @Nullable TlsSession session;
+    /** Takes over when all records of the present session have been published. */
+    private @Nullable TlsSession nextSession;
+
     Outbound(Media media, int streamId, AeronConfig.LinkConfig links, ErrorLog log) {
         this.media = media;
         this.streamId = streamId;
@@ -62,6 +71,71 @@ final class Outbound {
         }
     }
 
+    /** As {@link #target}, for a channel with a session id that must not be used twice: see {@link #hasEnded}. */
+    void targetOnce(String channel) {
+        target(channel);
+        isForOneUse = true;
+    }
+
+    /** Whether the publication was lost and is not created again. */
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    /** Whether frames are accepted while there is no session. */
+    void allowPlainText(boolean isAllowed) {
+        sendsPlainText = isAllowed && session == null && nextSession == null;
+    }
+
+    boolean sendsPlainText() {
+        return sendsPlainText;
+    }
+
+    /** Whether plain text is allowed, or there is a session. */
+    boolean acceptsFrames() {
+        return sendsPlainText || session != null;
+    }
+
+    /** Sends all further frames in this session. */
+    void protect(TlsSession next) {
+        nextSession = next;
+        sendsPlainText = false;
+        isForOneUse = true;
+        rejection.set(null);
+        changeSession();
+    }
+
+    /** @return false while the present session has records to publish */
+    private boolean changeSession() {
+        TlsSession next = nextSession;
+        if (next == null) {
+            return true;
+        }
+        if (session != null && session.hasOutput()) {
+            return false;
+        }
+        session = next;
+        nextSession = null;
+        signal(next, TlsSession.START);
+        return true;
+    }
+
+    /** Sends a signal after the frames accepted so far. @return false if that session is not the one in use */
+    boolean signal(TlsSession in, int signal) {
+        if (session != in) {
+            return false;
+        }
+        in.signal(signal);
+        queue();
+        return true;
+    }
+
+    /** Removes what the receiver last said when it refused the stream. */
+    @Nullable
+    Rejection takeRejection() {
+        return rejection.get() == null ? null : rejection.getAndSet(null);
+    }
+
     /** Creates the publication if it is missing. Called after each turn of Aeron's client. */
     void maintain(long nowNs) {
         Aeron aeron = media.aeron();
@@ -72,8 +146,11 @@ final class Outbound {
             life = media.life();
             forget();
         }
-        if (publication == null && backoff.isDue(nowNs)) {
+        if (publication == null && channel != null && backoff.isDue(nowNs)) {
             ask(aeron, channel, nowNs);
+        }
+        if (session != null && isConnected() && (!changeSession() || session.hasOutput())) {
+            queue();
         }
     }
 
@@ -89,6 +166,7 @@ final class Outbound {
             }
             askedFor = NOT_ASKED;
             publication = made;
+            media.rejections.watch(made.sessionId(), streamId, rejection);
             sentCounter = aeron.countersReader()
                     .findByTypeIdAndRegistrationId(AeronCounters.DRIVER_SENDER_POSITION_TYPE_ID, made.registrationId());
             backoff.succeeded();
@@ -105,6 +183,9 @@ final class Outbound {
 
     /** Whether a frame may find room now. */
     boolean hasRoom() {
+        if (!sendsPlainText) {
+            return sessionWithRoom() != null;
+        }
         ExclusivePublication to = ready();
         if (to == null) {
             return false;
@@ -120,6 +201,9 @@ final class Outbound {
     /** @return false when there is no room or no connection; nothing was sent */
     boolean send(DirectBuffer frame, int offset, int length) {
         checkLength(length);
+        if (!sendsPlainText) {
+            return add(frame, offset, length, frame, offset, 0);
+        }
         ExclusivePublication to = ready();
         if (to == null) {
             return false;
@@ -139,6 +223,9 @@ final class Outbound {
     /** As {@link #send(DirectBuffer, int, int)}, for a frame in two parts. */
     boolean send(DirectBuffer head, int headOffset, int headLength, DirectBuffer body, int bodyOffset, int bodyLength) {
         checkLength(headLength + bodyLength);
+        if (!sendsPlainText) {
+            return add(head, headOffset, headLength, body, bodyOffset, bodyLength);
+        }
         ExclusivePublication to = ready();
         if (to == null) {
             return false;
@@ -153,6 +240,67 @@ final class Outbound {
             position = to.offer(head, headOffset, headLength, body, bodyOffset, bodyLength);
         } while (position == Publication.ADMIN_ACTION && ++tries < ADMIN_RETRIES);
         return accepted(position);
+    }
+
+    private boolean add(
+            DirectBuffer head, int headOffset, int headLength, DirectBuffer body, int bodyOffset, int bodyLength) {
+        TlsSession tls = sessionWithRoom();
+        if (tls == null) {
+            return false;
+        }
+        tls.add(head, headOffset, headLength, body, bodyOffset, bodyLength);
+        queue();
+        return true;
+    }
+
+    /** As Aeron does, it accepts a frame of any length while the window is not full. */
+    private @Nullable TlsSession sessionWithRoom() {
+        ExclusivePublication to = ready();
+        TlsSession tls = to != null && changeSession() ? session : null;
+        if (to == null || tls == null || tls.end() != null) {
+            return null;
+        }
+        if (tls.backlog() >= to.availableWindow()) {
+            media.isLimited();
+            return null;
+        }
+        return tls;
+    }
+
+    /** Wraps the frames of this turn, and publishes as many records as there is room for. */
+    void publishRecords() {
+        TlsSession tls = session;
+        while (tls != null && tls.hasOutput()) {
+            tls.wrap();
+            if (!publish(tls.recordsOut, tls.token())) {
+                return;
+            }
+        }
+    }
+
+    /**
+     * Publishes and removes as many bytes as there is room for, in fragments of any length.
+     *
+     * @param tag the reserved value in each fragment's header; not 0
+     * @return whether the publication is connected and nothing is left
+     */
+    boolean publish(ByteQueue bytes, long tag) {
+        ExclusivePublication to = ready();
+        while (to != null && bytes.size() > 0) {
+            int length = Math.min(to.maxPayloadLength(), bytes.size());
+            long position = to.tryClaim(length, claim);
+            if (position == Publication.ADMIN_ACTION) {
+                continue;
+            }
+            if (!accepted(position)) {
+                return false;
+            }
+            claim.reservedValue(tag)
+                    .putBytes(bytes.buffer(), bytes.head(), length)
+                    .commit();
+            bytes.remove(length);
+        }
+        return to != null;
     }
 
     private void checkLength(int length) {
@@ -268,6 +416,11 @@ final class Outbound {
             sendFragments(to);
             media.hurry();
         }
+        if (session != null && session.hasOutput()) {
+            publishRecords();
+            media.hurry();
+            return true;
+        }
         Aeron aeron = media.aeron();
         return hasLongFrame()
                 || aeron != null
@@ -280,13 +433,15 @@ final class Outbound {
         queued = false;
     }
 
-    /**
-     * Drops the publication, socket included; {@link #maintain} makes another once the driver has given up both. Until then the
-     * new one would get the old socket, and its buffers would need room beside the old ones.
-     */
-    void renew(long nowNs) {
+    /** Drops publication, target and sessions. No frame is accepted until plain text is allowed or a session protects it. */
+    void release() {
         close();
-        backoff.rest(nowNs, LINGER_NS);
+        channel = null;
+        session = null;
+        nextSession = null;
+        sendsPlainText = false;
+        isForOneUse = false;
+        hasEnded = false;
     }
 
     /** Drops the publication; {@link #maintain} makes another. */
@@ -303,6 +458,14 @@ final class Outbound {
     }
 
     private void forget() {
+        if (publication != null) {
+            media.rejections.unwatch(publication.sessionId(), streamId, rejection);
+        }
+        if (isForOneUse && (publication != null || askedFor != NOT_ASKED)) {
+            channel = null;
+            hasEnded = true;
+        }
+        rejection.set(null);
         publication = null;
         askedFor = NOT_ASKED;
         dropLongFrame();

@@ -1,19 +1,23 @@
 package io.balsa.transport.aeron;
 
+import io.aeron.ErrorCode;
 import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.media.ImageConnection;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
+import io.aeron.protocol.SetupFlyweight;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A listening socket whose NAKs are timed and sized by each stream's {@link CongestionWindow}. Aeron's own delays are the same for all streams of
  * a driver, and its NAKs ask for a whole gap at once. With the embedded driver it also receives without allocating, see {@link DirectReceive}.
+ * A new stream must pass the {@link StreamGate}.
  */
 final class ReceiveEndpoint extends ReceiveChannelEndpoint {
     private final EndpointFactory factory;
@@ -34,6 +38,22 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
         this.factory = factory;
         this.sockets = sockets;
         this.clock = context.receiverCachedNanoClock();
+    }
+
+    @Override
+    public void onSetupMessage(
+            SetupFlyweight setup, UnsafeBuffer buffer, int length, InetSocketAddress source, int transportIndex) {
+        StreamGate.Verdict verdict = factory.gate.isOpenTo(setup.streamId())
+                ? StreamGate.Verdict.ADMIT
+                : factory.gate.onSetup(StreamGate.Setup.of(setup, source));
+        Rejection rejection = verdict.rejection();
+        if (verdict.isAdmitted()) {
+            super.onSetupMessage(setup, buffer, length, source, transportIndex);
+        } else if (rejection != null) {
+            ImageConnection[] sender = {new ImageConnection(clock.nanoTime(), source)};
+            sendErrorFrame(
+                    sender, setup.sessionId(), setup.streamId(), ErrorCode.IMAGE_REJECTED.value(), rejection.name());
+        }
     }
 
     @Override

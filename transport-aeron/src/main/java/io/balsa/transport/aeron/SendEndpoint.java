@@ -1,9 +1,11 @@
 package io.balsa.transport.aeron;
 
+import io.aeron.driver.DriverConductorProxy;
 import io.aeron.driver.FeedbackDelayGenerator;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
+import io.aeron.protocol.ErrorFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
@@ -27,6 +29,7 @@ final class SendEndpoint extends SendChannelEndpoint {
     private final RttMeasurementFlyweight probe = new RttMeasurementFlyweight(probeBytes);
     private final RoundTrips roundTrips = new RoundTrips();
     private final Linger linger;
+    private final Rejections rejections;
     private final @Nullable Sockets sockets;
     private final NanoClock clock;
     private long shortestNs = RoundTrips.INITIAL_NS;
@@ -49,9 +52,11 @@ final class SendEndpoint extends SendChannelEndpoint {
             AtomicCounter statusIndicator,
             MediaDriver.Context context,
             Linger linger,
+            Rejections rejections,
             @Nullable Sockets sockets) {
         super(udpChannel, statusIndicator, context);
         this.linger = linger;
+        this.rejections = rejections;
         this.sockets = sockets;
         clock = context.senderCachedNanoClock();
         probedAtNs = clock.nanoTime() - PROBE_INTERVAL_NS;
@@ -87,6 +92,22 @@ final class SendEndpoint extends SendChannelEndpoint {
         if (roundTrips.shorterNs() <= shortestNs || nowNs - shortestAtNs >= SHORTEST_LASTS_NS) {
             shortestNs = roundTrips.shorterNs();
             shortestAtNs = nowNs;
+        }
+    }
+
+    /** Aeron passes an error frame on only if its sender had accepted the stream before, and trusts the length of its message. */
+    @Override
+    public void onError(
+            ErrorFlyweight error,
+            UnsafeBuffer buffer,
+            int length,
+            InetSocketAddress source,
+            DriverConductorProxy conductor) {
+        int room = length - ErrorFlyweight.HEADER_LENGTH;
+        int messageLength = room < 0 ? -1 : error.getInt(ErrorFlyweight.ERROR_STRING_FIELD_OFFSET);
+        if (messageLength >= 0 && messageLength <= room) {
+            rejections.onErrorFrame(error.sessionId(), error.streamId(), error.errorMessage());
+            super.onError(error, buffer, length, source, conductor);
         }
     }
 

@@ -53,11 +53,16 @@ final class TurnedDriver implements Driver {
     private boolean wasSilent;
 
     /** @param directory closed with the driver */
-    TurnedDriver(MediaDriver.Context context, AeronConfig config, DriverDirectory directory, ErrorLog log) {
+    TurnedDriver(
+            MediaDriver.Context context,
+            AeronConfig config,
+            DriverDirectory directory,
+            EndpointFactory endpoints,
+            ErrorLog log) {
         this.directory = directory;
         conductEveryNs = config.driver().conductEveryNs();
         receivesPerPoll = config.driver().receivesPerPoll();
-        EndpointFactory.install(context, config.udp().congestionControl(), sockets);
+        endpoints.install(context, config.udp().congestionControl(), sockets);
         driver = launch(context);
         conductor = start("driver-conductor", log);
         sender = start("sender", log);

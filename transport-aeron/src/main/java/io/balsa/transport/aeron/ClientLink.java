@@ -1,0 +1,88 @@
+package io.balsa.transport.aeron;
+
+import io.aeron.Image;
+import io.balsa.api.Identity;
+import io.balsa.internal.security.CertificateName;
+import io.balsa.spi.TransportHandler;
+import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Both directions between a node and a client. Loop thread only.
+ *
+ * <p>A client listens at a free port, whose number is the upper half of the session id that it publishes with. The host is the source of
+ * its datagrams. So a node knows where to reply as soon as the client's stream is set up, also after a restart, and no greeting can be
+ * lost. Aeron's response channels would need a second port on every node. The price is that nodes must reach the client by UDP, without
+ * address translation.
+ */
+final class ClientLink extends FrameAssembler {
+    final long id;
+    final Outbound outbound;
+    boolean wasConnected;
+    /** Null while the link is in plain text. Once set, it never changes. */
+    @Nullable
+    Identity identity;
+    /** Of a member's certificate; otherwise 0. */
+    int memberId;
+
+    private final TlsAcceptor acceptor;
+    private final Supplier<TransportHandler> handler;
+    private final long unreachedAtNs;
+    private boolean hasAskedForRenewal;
+
+    /** @param handler of the poll in progress */
+    ClientLink(long id, Image image, LinkSecurity security, TlsAcceptor acceptor, Supplier<TransportHandler> handler) {
+        super(image, security);
+        this.id = id;
+        this.acceptor = acceptor;
+        this.handler = handler;
+        unreachedAtNs = security.media.nowNs() + security.config.links().livenessNs();
+        outbound = new Outbound(security.media, Channels.REPLY_STREAM, security.config.links(), security.log);
+        outbound.target(security.channels.toClient(Channels.replyAddress(image)));
+    }
+
+    boolean isGone(long nowNs) {
+        boolean connected = outbound.isConnected();
+        wasConnected |= connected;
+        boolean lost = wasConnected ? !connected : nowNs - unreachedAtNs > 0;
+        return lost || image.isClosed() || outbound.hasEnded();
+    }
+
+    void maintain(long nowNs) {
+        outbound.maintain(nowNs);
+        TlsSession tls = session();
+        if (tls != null && tls.isRenewalRequested() && !hasAskedForRenewal) {
+            hasAskedForRenewal = outbound.signal(tls, TlsSession.RENEW);
+        }
+    }
+
+    @Override
+    @Nullable
+    TlsSession claim(long token) {
+        return acceptor.claim(token, false);
+    }
+
+    @Override
+    void onSessionStart(TlsSession started) {
+        identity = started.identity();
+        memberId = started.peer() instanceof CertificateName.Member member ? member.id() : 0;
+        hasAskedForRenewal = false;
+        outbound.protect(started);
+    }
+
+    @Override
+    void onProgress(DirectBuffer buffer, int offset, int length) {
+        handler.get().onClientProgress(id);
+    }
+
+    @Override
+    void onFrame(DirectBuffer buffer, int offset, int length) {
+        // Without its start signal a session would pass for plain text, which may do everything.
+        if (identity == null && session() != null) {
+            end(LinkEnd.of("the client does not speak Balsa's protocol"));
+        } else {
+            handler.get().onClientFrame(id, buffer, offset, length);
+        }
+    }
+}

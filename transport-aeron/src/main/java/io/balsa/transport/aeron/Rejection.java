@@ -1,0 +1,62 @@
+package io.balsa.transport.aeron;
+
+import io.balsa.config.SecurityConfig.Mode;
+import io.balsa.internal.security.Credentials;
+import io.balsa.internal.security.TlsFailures;
+import io.balsa.internal.security.TlsFailures.Cause;
+import io.balsa.internal.security.TlsFailures.Failure;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why one end refuses a stream, as it tells the other end. The names are part of the wire protocol. They travel unauthenticated, so they
+ * explain a failure and never grant anything.
+ */
+enum Rejection {
+    EXPIRED,
+    UNKNOWN_AUTHORITY,
+    WRONG_ID,
+    NO_CERTIFICATE,
+    PLAIN_TEXT_REFUSED,
+    /** The mode is off. */
+    TLS_OFF,
+    /** Too many handshakes are in progress. */
+    BUSY,
+    /** The stream belongs to a session that has ended, or to an earlier run of the process. */
+    UNKNOWN_SESSION,
+    /** A record failed its integrity check. */
+    CORRUPTED,
+    OTHER;
+
+    static final int MAX_NAME_LENGTH = 32;
+
+    static Rejection of(Cause cause) {
+        return parse(cause.name());
+    }
+
+    /** A later release may have more names. */
+    static Rejection parse(String name) {
+        for (Rejection rejection : values()) {
+            if (rejection.name().equals(name)) {
+                return rejection;
+            }
+        }
+        return OTHER;
+    }
+
+    /** What the refused end reports, or null if this is no failure. */
+    @Nullable
+    Failure explain(Credentials.View own) {
+        return switch (this) {
+            case UNKNOWN_SESSION -> null;
+            case TLS_OFF -> own.mode() == Mode.REQUIRE ? TlsFailures.plainTextRefused() : null;
+            case BUSY ->
+                new Failure(
+                        Cause.OTHER,
+                        "the peer has too many TLS handshakes in progress; if this lasts, see its log and"
+                                + " balsa.transport.handshakes");
+            case CORRUPTED ->
+                new Failure(Cause.OTHER, "the peer received altered data, so the link restarts; check the network");
+            default -> TlsFailures.refusedByPeer(Cause.valueOf(name()), own);
+        };
+    }
+}
