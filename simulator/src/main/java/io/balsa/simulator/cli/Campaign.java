@@ -1,6 +1,7 @@
 package io.balsa.simulator.cli;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.balsa.simulator.hosts.HostRun;
 import io.balsa.simulator.nemesis.Nemesis;
 import io.balsa.simulator.nemesis.Plan;
 import io.balsa.simulator.run.Result;
@@ -21,6 +22,11 @@ import org.jspecify.annotations.Nullable;
 final class Campaign {
     private static final long MINUTE_NS = 60_000_000_000L;
 
+    /** One seed in so many runs hosts too, which takes several times as long as a run of nodes. */
+    static final int SEEDS_PER_HOST_RUN = 50;
+
+    private final boolean isHostsOnly;
+    private final HostReport hosts = new HostReport();
     private final long from;
     private final long seeds;
     private final int nodes;
@@ -42,8 +48,10 @@ final class Campaign {
      * @param seeds   how many to run
      * @param nodes   of every cluster; 0: as the seed says
      * @param minutes after which no other run begins; 0: no limit
+     * @param isHostsOnly whether each seed runs hosts in place of nodes
      */
-    Campaign(long from, long seeds, int nodes, long minutes) {
+    Campaign(long from, long seeds, int nodes, long minutes, boolean isHostsOnly) {
+        this.isHostsOnly = isHostsOnly;
         this.from = from;
         this.seeds = seeds;
         this.nodes = nodes;
@@ -79,12 +87,12 @@ final class Campaign {
     private void work() {
         try {
             for (long next = begun.getAndIncrement(); next < seeds && mayBegin(); next = begun.getAndIncrement()) {
-                Result result = Run.of(draw(from + next, nodes));
-                done.increment();
-                simulatedNs.add(result.simulatedNs());
-                finished.add(result);
-                if (!result.isOk()) {
-                    failures.add(result);
+                long seed = from + next;
+                if (!isHostsOnly) {
+                    runNodes(seed);
+                }
+                if (isHostsOnly || (nodes == 0 && seed % SEEDS_PER_HOST_RUN == 0)) {
+                    hosts.add(HostRun.of(seed, line -> {}));
                 }
             }
         } catch (RuntimeException | Error e) {
@@ -92,9 +100,23 @@ final class Campaign {
         }
     }
 
+    private void runNodes(long seed) {
+        Result result = Run.of(draw(seed, nodes));
+        done.increment();
+        simulatedNs.add(result.simulatedNs());
+        finished.add(result);
+        if (!result.isOk()) {
+            failures.add(result);
+        }
+    }
+
+    HostReport hosts() {
+        return hosts;
+    }
+
     private boolean mayBegin() {
         boolean inTime = minutes == 0 || elapsedNs() < minutes * MINUTE_NS;
-        return inTime && failures.isEmpty() && broken.isEmpty();
+        return inTime && failures.isEmpty() && hosts.hasPassed() && broken.isEmpty();
     }
 
     long elapsedNs() {

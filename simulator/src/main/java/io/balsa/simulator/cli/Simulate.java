@@ -32,7 +32,9 @@ import picocli.CommandLine.Option;
         customSynopsis = {
             "balsa simulate [--seeds N] [--from S] [--nodes K] [--minutes M]",
             "       balsa simulate --replay SEED [--nodes K] [--messages] [--trace FILE]",
-            "       balsa simulate --plan 'PLAN' [--messages] [--trace FILE]"
+            "       balsa simulate --plan 'PLAN' [--messages] [--trace FILE]",
+            "       balsa simulate --hosts [--seeds N] [--from S] [--minutes M]",
+            "       balsa simulate --hosts --replay SEED"
         },
         description = {
             "",
@@ -87,6 +89,9 @@ public final class Simulate {
             description = "writes what the protocol did, for docs/spec, a line of JSON for each turn")
     private @Nullable String traceFile;
 
+    @Option(names = "--hosts", arity = "0", description = "simulates hosts with many groups in place of single nodes")
+    private boolean hosts;
+
     private final PrintStream out;
     private final boolean isTerminal;
     private int lastLength;
@@ -118,6 +123,9 @@ public final class Simulate {
         requireRange("--seeds", seeds, Long.MAX_VALUE);
         requireRange("--nodes", nodes, MAX_NODES);
         requireRange("--minutes", minutes, Integer.MAX_VALUE);
+        if (hosts) {
+            return runHosts();
+        }
         Plan plan = planText == null ? null : parsePlan(planText);
         Path trace = traceFile == null ? null : expand(traceFile);
         requireOneMode();
@@ -125,6 +133,30 @@ public final class Simulate {
             return tell(Campaign.draw(replay, nodeCount()), trace);
         }
         return plan == null ? runMany() : tell(plan, trace);
+    }
+
+    private int runHosts() throws InterruptedException {
+        if (nodes != null || planText != null || messages || traceFile != null) {
+            throw new UsageException("--hosts takes only --seeds, --from, --minutes and --replay");
+        }
+        requireOneMode();
+        if (replay != null) {
+            return HostReport.replay(replay, out) ? OK : FAILED;
+        }
+        Campaign campaign = newCampaign();
+        var unused = campaign.run(() -> showProgress(campaign, false));
+        endProgress();
+        campaign.hosts().print(out);
+        if (!campaign.hosts().hasPassed()) {
+            return FAILED;
+        }
+        out.println("no failure");
+        return OK;
+    }
+
+    private Campaign newCampaign() {
+        long runs = seeds != null ? seeds : minutes != null ? Long.MAX_VALUE : DEFAULT_SEEDS;
+        return new Campaign(from == null ? 1 : from, runs, nodeCount(), minutes == null ? 0 : minutes, hosts);
     }
 
     private static void requireRange(String name, @Nullable Long value, long most) {
@@ -214,16 +246,19 @@ public final class Simulate {
     }
 
     private int runMany() throws InterruptedException {
-        long runs = seeds != null ? seeds : minutes != null ? Long.MAX_VALUE : DEFAULT_SEEDS;
-        Campaign campaign = new Campaign(from == null ? 1 : from, runs, nodeCount(), minutes == null ? 0 : minutes);
+        Campaign campaign = newCampaign();
         Result failed = campaign.run(() -> showProgress(campaign, false));
         showProgress(campaign, true);
         endProgress();
         out.println("mix: " + mixOf(campaign));
         out.println("faults: " + counts(campaign.tally().faults(), count -> String.format(Locale.ROOT, "%,d", count)));
+        campaign.hosts().print(out);
         if (!campaign.undecided().isEmpty()) {
             out.println("UNDECIDED, neither good nor bad: the histories of seeds " + campaign.undecided()
                     + "; the search for a linearization took more steps than it may");
+        }
+        if (failed == null && !campaign.hosts().hasPassed()) {
+            return FAILED;
         }
         if (failed == null) {
             out.println(campaign.undecided().isEmpty() ? "no failure" : "no failure, but see UNDECIDED");
@@ -257,7 +292,7 @@ public final class Simulate {
         if (!isTerminal && !isLast && progressCalls++ % LINES_BETWEEN != LINES_BETWEEN - 1) {
             return;
         }
-        overwrite(progressOf(campaign));
+        overwrite(hosts ? campaign.hosts().progress() : progressOf(campaign));
     }
 
     private static String progressOf(Campaign campaign) {

@@ -47,6 +47,8 @@ public record Mutant(
     public static final String EXPIRY = "with-expiry";
     /** In place of a plan: drawn ones with bursts of commands, and upgrades. */
     public static final String BATCHES = "with-batches";
+    /** In place of a plan: the simulation of hosts, which has checks of its own. */
+    public static final String HOSTS = "with-hosts";
 
     private static final String SUFFIX = ".mutant";
 

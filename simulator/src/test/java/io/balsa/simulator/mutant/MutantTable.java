@@ -18,7 +18,7 @@ public final class MutantTable {
 
         Deliberate mistakes in the engine and the journal, and who in the simulator notices each; see `docs/mutants.md`.
 
-        - *Runs*: drawn from seeds, or a plan that the mutant's file gives.
+        - *Runs*: drawn from seeds, of nodes or of hosts, or a plan that the mutant's file gives.
         - *Noticed by*: who was first when everybody looked. Names with capitals are checkers; other words say what did not come about in time.
         - *Seeds*: how many runs there were, from seed 1 on, until somebody noticed.
         - *Alone*: who noticed when nobody else looked, each with its own number of seeds.
@@ -102,7 +102,11 @@ public final class MutantTable {
                 seeds = Integer.toString(outcome.seeds());
             }
         }
-        String runs = mutant.plan().isEmpty() ? "drawn" : "a plan";
+        String runs = switch (mutant.plan()) {
+            case "" -> "drawn";
+            case Mutant.HOSTS -> "hosts";
+            default -> "a plan";
+        };
         return "| " + String.join(" | ", mutant.name(), mutant.rule(), runs, first, seeds, alone.toString()) + " |\n";
     }
 

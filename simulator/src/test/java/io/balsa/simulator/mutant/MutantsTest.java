@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.balsa.simulator.history.Anomaly;
+import io.balsa.simulator.hosts.HostFailure;
 import io.balsa.simulator.run.Jury;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -75,6 +76,7 @@ class MutantsTest {
         List<String> known = new ArrayList<>(Jury.judges());
         // What the oracle says, when it is the first to notice.
         Arrays.stream(Anomaly.Kind.values()).map(Enum::name).forEach(known::add);
+        Arrays.stream(HostFailure.Check.values()).map(Enum::name).forEach(known::add);
         // The node itself.
         known.add("broken-node");
         known.add("unequal-replicas");

@@ -1,6 +1,8 @@
 package io.balsa.simulator.mutant;
 
 import io.balsa.simulator.check.Violation;
+import io.balsa.simulator.hosts.HostFailure;
+import io.balsa.simulator.hosts.HostRun;
 import io.balsa.simulator.nemesis.LivenessException;
 import io.balsa.simulator.nemesis.Nemesis;
 import io.balsa.simulator.nemesis.Plan;
@@ -22,6 +24,10 @@ public final class SeedRun {
      * @return nothing, or what went wrong: its kind, a colon, and more; of one who looks alone only what it noticed itself
      */
     public static String run(long seed, String plan, String judge) {
+        if (plan.equals(Mutant.HOSTS)) {
+            HostFailure failure = HostRun.of(seed, line -> {}).failure();
+            return failure == null ? "" : failure.check() + ": " + failure.getMessage();
+        }
         Plan played = switch (plan) {
             case "" -> Nemesis.drawWholeLogs(seed);
             case Mutant.SNAPSHOTS -> Nemesis.drawFixedMembers(seed);

@@ -13,9 +13,10 @@ import tools.jackson.databind.node.JsonNodeFactory;
 
 /** The mutants of the checkout that the program runs from, each with a run in which it shows. None without a checkout. */
 final class Mistakes {
-    /** Only those that one run shows: a page plays no run twice to compare them. */
+    /** Only those that one run shows: a page plays no run twice to compare them. It plays no hosts either. */
     private final List<Mutant> mutants = Mutant.all().stream()
             .filter(mutant -> !mutant.alone().containsKey(Jury.DETERMINISM))
+            .filter(mutant -> !mutant.plan().equals(Mutant.HOSTS))
             .toList();
 
     private final Map<String, MutantWorld> worlds = new ConcurrentHashMap<>();

@@ -1,0 +1,67 @@
+package io.balsa.simulator.cli;
+
+import io.balsa.simulator.hosts.HostFailure;
+import io.balsa.simulator.hosts.HostRun;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Sums up and prints runs of hosts. Any thread. */
+final class HostReport {
+    private final Map<String, Long> counts = new TreeMap<>();
+    private final Map<Long, HostFailure> failures = new TreeMap<>();
+    private long runs;
+    private long simulatedNs;
+
+    /** Prints the events of one seed. @return whether it passed */
+    static boolean replay(long seed, PrintStream out) {
+        HostRun.Result result = HostRun.of(seed, out::println);
+        HostFailure failure = result.failure();
+        if (failure == null) {
+            out.printf(Locale.ROOT, "all is well; trace hash %016x%n", result.traceHash());
+        } else {
+            out.println("FAILED (" + failure.check() + "): " + failure.getMessage());
+            if (failure.getCause() != null) {
+                failure.getCause().printStackTrace(out);
+            }
+        }
+        return failure == null;
+    }
+
+    synchronized void add(HostRun.Result result) {
+        runs++;
+        simulatedNs += result.simulatedNs();
+        result.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
+        if (result.failure() != null) {
+            failures.put(result.seed(), result.failure());
+        }
+    }
+
+    synchronized boolean hasPassed() {
+        return failures.isEmpty();
+    }
+
+    synchronized String progress() {
+        return String.format(
+                Locale.ROOT,
+                "hosts: %,d seeds, %,d s simulated",
+                runs,
+                Duration.ofNanos(simulatedNs).toSeconds());
+    }
+
+    /** Prints nothing if there was no run. */
+    synchronized void print(PrintStream out) {
+        if (runs > 0) {
+            out.println(counts.entrySet().stream()
+                    .map(entry -> String.format(Locale.ROOT, "%s %,d", entry.getKey(), entry.getValue()))
+                    .collect(Collectors.joining(", ", progress() + ": ", "")));
+        }
+        failures.forEach((seed, failure) -> {
+            out.println("seed " + seed + " of the hosts FAILED (" + failure.check() + "): " + failure.getMessage());
+            out.println("to see the whole run: ./balsa simulate --hosts --replay " + seed);
+        });
+    }
+}

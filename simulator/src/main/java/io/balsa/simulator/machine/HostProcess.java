@@ -1,0 +1,98 @@
+package io.balsa.simulator.machine;
+
+import io.balsa.api.RaftListener;
+import io.balsa.api.StateMachine;
+import io.balsa.config.BalsaConfig;
+import io.balsa.config.HostConfig;
+import io.balsa.internal.eventloop.Clocks;
+import io.balsa.internal.host.GroupSpec;
+import io.balsa.internal.host.HostSetup;
+import io.balsa.internal.host.Shard;
+import io.balsa.internal.host.journal.SharedJournal;
+import io.balsa.journal.JournalConfig;
+import io.balsa.journal.RecordJournal;
+import java.util.ArrayDeque;
+
+/** One incarnation of a host: the production shard and journals, over a simulated disk, network and clock. */
+public final class HostProcess {
+    private final SimJournalThreads threads;
+    private final SimBackgroundTasks tasks;
+    private final SimTransport transport;
+    private final SharedJournal journal;
+    private final Shard shard;
+    private final ArrayDeque<Runnable> completions = new ArrayDeque<>();
+
+    /** The program that runs the host. */
+    public interface Embedder {
+        StateMachine stateMachine(GroupSpec group);
+
+        RaftListener listener(int groupId);
+
+        /** The shard may have work. */
+        void wake();
+    }
+
+    /**
+     * Recovers from the machine's disk.
+     *
+     * @throws io.balsa.spi.JournalException if the disk cannot be used
+     */
+    public HostProcess(
+            Process.Machine machine, BalsaConfig config, JournalConfig records, Embedder embedder, Chance chance) {
+        threads = new SimJournalThreads(machine.time(), machine.store(), machine.pace(), embedder::wake);
+        tasks = new SimBackgroundTasks(machine.time(), machine.snapshots(), machine.pace(), embedder::wake);
+        machine.snapshots().open();
+        RecordJournal underlying =
+                new RecordJournal(machine.store(), Shard.identity(config), records, threads, machine::snapshots);
+        journal = SharedJournal.open(
+                underlying, Shard.journalSettings(config.section(HostConfig.class)), threads::finishTasks);
+        transport = new SimTransport(machine.network(), config.cluster().nodeId(), embedder::wake);
+        shard = new Shard(new HostSetup(
+                config,
+                journal,
+                underlying.recovered().incarnation(),
+                transport,
+                embedder::stateMachine,
+                embedder::listener,
+                new Clocks(machine.clock()::monotonicNs, machine.clock()::wallMs, chance::nextLong),
+                tasks,
+                completions::add,
+                false));
+        shard.onWork(embedder::wake);
+    }
+
+    public Shard shard() {
+        return shard;
+    }
+
+    public SharedJournal journal() {
+        return journal;
+    }
+
+    /** Runs a round, and then completes the futures that it resolved. @return the amount of work done */
+    public int turn() {
+        int work = shard.turn();
+        complete();
+        return work;
+    }
+
+    private void complete() {
+        while (!completions.isEmpty()) {
+            completions.remove().run();
+        }
+    }
+
+    /** Ends at once. Its calls get no outcome. */
+    public void kill() {
+        tasks.kill();
+        threads.kill();
+        transport.close();
+    }
+
+    /** Ends in good order. */
+    public void stop() {
+        shard.finish(true);
+        complete();
+        tasks.kill();
+    }
+}

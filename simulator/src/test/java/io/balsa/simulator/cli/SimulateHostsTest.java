@@ -1,0 +1,61 @@
+package io.balsa.simulator.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.simulator.mutant.MemoryCompiler;
+import io.balsa.simulator.mutant.Mutant;
+import io.balsa.simulator.mutant.MutantWorld;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import org.junit.jupiter.api.Test;
+
+class SimulateHostsTest {
+    private static final String SEED_WITH_HOSTS = Integer.toString(Campaign.SEEDS_PER_HOST_RUN);
+
+    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    private final PrintStream out = new PrintStream(bytes, true, UTF_8);
+
+    private String run(int exitCode, String... arguments) throws InterruptedException {
+        bytes.reset();
+        assertThat(Simulate.run(out, out, arguments)).as("%s", bytes).isEqualTo(exitCode);
+        return bytes.toString(UTF_8);
+    }
+
+    @Test
+    void someSeedsRunHostsTooUnlessTheClusterSizeIsGiven() throws InterruptedException {
+        assertThat(run(0, "--from", SEED_WITH_HOSTS, "--seeds", "2"))
+                .contains("2 seeds,", "hosts: 1 seeds,", "no failure");
+        assertThat(run(0, "--from", SEED_WITH_HOSTS, "--seeds", "1", "--nodes", "1"))
+                .doesNotContain("hosts");
+    }
+
+    @Test
+    void aReplayPrintsTheEventsAndIsTheSameEachTime() throws InterruptedException {
+        String first = run(0, "--hosts", "--replay", "3");
+        assertThat(first).contains("host 1 starts", "leads group 1 in term 1", "settled", "all is well; trace hash ");
+        assertThat(run(0, "--hosts", "--replay", "3")).isEqualTo(first);
+    }
+
+    @Test
+    void aFailureNamesItsCheckAndHowToReplayIt() throws ReflectiveOperationException {
+        Mutant mutant = Mutant.all().stream()
+                .filter(one -> one.name().equals("host-forgets-tombstones"))
+                .findFirst()
+                .orElseThrow();
+        String[] arguments = {"--hosts", "--from", Integer.toString(mutant.seed()), "--seeds", "100"};
+        Object exitCode = new MutantWorld(MemoryCompiler.compile(mutant.sources()))
+                .loadClass(Simulate.class.getName())
+                .getMethod("run", PrintStream.class, PrintStream.class, String[].class)
+                .invoke(null, out, out, arguments);
+        assertThat(exitCode).isEqualTo(1);
+        assertThat(bytes.toString(UTF_8))
+                .contains("of the hosts FAILED (CATALOGUE)", "./balsa simulate --hosts --replay ")
+                .doesNotContain("no failure");
+    }
+
+    @Test
+    void optionsOfNodesAreRefused() throws InterruptedException {
+        assertThat(run(2, "--hosts", "--nodes", "3")).contains("--hosts takes only");
+    }
+}

@@ -1,0 +1,36 @@
+package io.balsa.simulator.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Arrays;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class HostSeedsTest {
+    private static final int SEEDS = 12 * Integer.getInteger("test.effort", 1);
+
+    @Test
+    void theFirstSeedsPassAndReachEveryFaultAndFeature() {
+        Set<String> reached = new TreeSet<>();
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            HostRun.Result result = HostRun.of(seed, line -> {});
+            if (result.failure() != null) {
+                throw new AssertionError("./balsa simulate --hosts --replay " + seed, result.failure());
+            }
+            reached.addAll(result.counts().keySet());
+        }
+        assertThat(reached)
+                .containsAll(Arrays.stream(HostFaults.Fault.values())
+                        .map(HostFaults.Fault::word)
+                        .toList())
+                .contains(
+                        "command",
+                        "read",
+                        "deletion",
+                        "drain",
+                        "replacement",
+                        "restored snapshot",
+                        "compacted journal");
+    }
+}
