@@ -110,6 +110,12 @@ final class HostCluster {
         mutedGroup = groupId;
     }
 
+    void unmute(int host, int groupId) {
+        if (mutedHost == host && mutedGroup == groupId) {
+            mute(0, 0);
+        }
+    }
+
     boolean areConnected(int one, int other) {
         return one == other
                 || !(network.link(one, other).isCut()

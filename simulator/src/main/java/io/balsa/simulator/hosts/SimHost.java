@@ -148,6 +148,8 @@ final class SimHost implements HostProcess.Embedder {
         }
         cluster.note(this + " starts");
         stateMachines.clear();
+        // Only the last frames of a closed replica are lost, not those of its successor.
+        closedGroups.forEach(groupId -> cluster.unmute(id, groupId));
         closedGroups.clear();
         openCalls = 0;
         pausedUntilNs = 0;
