@@ -9,6 +9,7 @@ global:
 
 rule_files:
   - alerts.yml
+  - host-alerts.yml
 
 scrape_configs:
   - job_name: balsa

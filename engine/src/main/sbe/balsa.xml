@@ -7,7 +7,7 @@
     - A frame on the wire starts with `messageHeader`, which also is the envelope: what does not fit the receiver is
       dropped after reading these 48 bytes and nothing else.
     - A field `history` is the `io.balsa.internal.membership.HistoryId` of the sender's log. `Envelope.write` fills it.
-    - `entry` and the templates from 30 on carry no messageHeader: `entry` is framed by its own length, and the journal's
+    - `entry` and the templates 30 to 39 carry no messageHeader: `entry` is framed by its own length, and the journal's
       records by the store that holds them.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
@@ -312,6 +312,14 @@
         <field name="term" id="1" type="int64"/>
         <field name="index" id="2" type="int64" description="The end of its log, which is committed"/>
         <field name="groupId" id="3" type="int32"/>
+    </sbe:message>
+
+    <!-- Between a client and a host. The envelope has the catalogue's group id. -->
+
+    <sbe:message name="HostReportRequest" id="40" sinceVersion="6" description="Answered by HostReport, without a hello and without a leader"/>
+
+    <sbe:message name="HostReport" id="41" sinceVersion="6">
+        <data name="report" id="1" type="varDataEncoding" description="A version byte, and io.balsa.internal.host.HostReport"/>
     </sbe:message>
 
     <!-- Payloads of requests and replies of kind CLUSTER: no messageHeader -->

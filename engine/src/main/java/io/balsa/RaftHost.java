@@ -178,9 +178,7 @@ public final class RaftHost implements AutoCloseable {
     }
 
     private void requireHost(int host) {
-        if (!threads.hostIds().contains(host)) {
-            throw new IllegalArgumentException("there is no host " + host + "; the hosts are " + threads.hostIds());
-        }
+        CatalogueCalls.requireHost(host, threads.hostIds());
     }
 
     /** The hosts, as the {@link Member}s of the catalogue. */
@@ -215,9 +213,9 @@ public final class RaftHost implements AutoCloseable {
                 now.leaders(),
                 now.asleep(),
                 now.moving(),
-                now.leaderless(),
-                now.blocked(),
-                now.stopped(),
+                now.leaderless().stream().sorted().toList(),
+                now.blocked().stream().sorted().toList(),
+                now.stopped().stream().sorted().toList(),
                 now.hostsDown(),
                 now.isDrained(),
                 now.turns(),
@@ -226,7 +224,7 @@ public final class RaftHost implements AutoCloseable {
 
     /** The metrics of this host, summed over its replicas. Their number does not depend on that of the groups. Wakes no group. */
     public NodeMetrics metrics() {
-        return HostMetrics.of(threads.summary());
+        return HostMetrics.of(threads.summary(), catalogueNode.metrics());
     }
 
     /** Whether the host has stopped, because it was closed or has failed. */

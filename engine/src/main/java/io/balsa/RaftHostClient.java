@@ -1,10 +1,16 @@
 package io.balsa;
 
+import io.balsa.api.ClusterOutcome;
+import io.balsa.api.MembershipChange;
+import io.balsa.config.Address;
 import io.balsa.internal.host.CatalogueCalls;
 import io.balsa.internal.host.ClientShard;
+import io.balsa.internal.host.HostReport;
 import io.balsa.internal.platform.Interrupts;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Reaches all groups of a cluster of {@link RaftHost}s from another process, over one link for each host and on one thread. It remembers the
@@ -14,11 +20,12 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class RaftHostClient implements AutoCloseable {
     private final ClientShard shard;
+    private final RaftClient calls;
     private final CatalogueCalls catalogue;
 
     private RaftHostClient(ClientShard shard) {
         this.shard = shard;
-        RaftClient calls = new RaftClient(shard.catalogue());
+        this.calls = new RaftClient(shard.catalogue());
         this.catalogue = new CatalogueCalls(calls::submit, calls::query);
     }
 
@@ -42,11 +49,57 @@ public final class RaftHostClient implements AutoCloseable {
         return catalogue.find(name).thenCompose(shard::group).thenApply(RaftClient::new);
     }
 
+    /** As {@link RaftHost#createGroup(String, String)}, with the settings of the host that leads the catalogue. */
+    public CompletableFuture<RaftHost.Group> createGroup(String name, String type) {
+        return catalogue.createWithDefaults(name, type, null).thenApply(RaftHost::groupOf);
+    }
+
+    /** As {@link RaftHost#createGroup(String, String, List)}. */
+    public CompletableFuture<RaftHost.Group> createGroup(String name, String type, List<Integer> hosts) {
+        return catalogue.createWithDefaults(name, type, List.copyOf(hosts)).thenApply(RaftHost::groupOf);
+    }
+
+    /** As {@link RaftHost#deleteGroup}. */
+    public CompletableFuture<Boolean> deleteGroup(String name) {
+        return catalogue.delete(name);
+    }
+
     /** All groups, by rising id. */
     public CompletableFuture<List<RaftHost.Group>> groups() {
         return catalogue
                 .list()
                 .thenApply(all -> all.stream().map(RaftHost::groupOf).toList());
+    }
+
+    /** As {@link RaftHost#drain}. */
+    public CompletableFuture<Void> drain(int host, boolean isDrained) {
+        return catalogue.requireHost(host).thenCompose(known -> catalogue.drain(host, isDrained));
+    }
+
+    /** As {@link RaftHost#replaceHost}. */
+    public CompletableFuture<Void> replaceHost(int host, int successor) {
+        return catalogue.requireHost(successor).thenCompose(known -> catalogue.replace(host, successor));
+    }
+
+    /** As {@link RaftHost#hosts}. */
+    public CompletableFuture<ClusterOutcome> hosts(Duration timeout) {
+        return calls.members(timeout);
+    }
+
+    /** As {@link RaftHost#changeHosts}. */
+    public CompletableFuture<ClusterOutcome> changeHosts(MembershipChange change, Duration timeout) {
+        return calls.changeMembers(change, timeout);
+    }
+
+    /**
+     * What the host at an address says about itself, also while the catalogue has no leader. The future fails with a
+     * {@link java.util.concurrent.TimeoutException} if no host of this cluster answers there in time.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public CompletableFuture<HostReport> report(String address, Duration timeout) {
+        Address.parse(address);
+        return shard.report(address).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Closes the clients of all groups, as {@link RaftClient#close} does, and the links. Idempotent. */

@@ -110,6 +110,14 @@ record IdentityNote(NodeIdentity identity, long incarnation) {
 
     /** Throws when the journal belongs to somebody else. */
     void requireOwnedBy(NodeIdentity other) {
+        boolean isOfHost = identity.groupId() == ChronicleJournal.HOST_GROUP_ID;
+        if (isOfHost != (other.groupId() == ChronicleJournal.HOST_GROUP_ID)) {
+            throw new JournalException("the journal holds the data of "
+                    + (isOfHost ? "a host of many groups" : "a single node") + " (" + describe(identity)
+                    + "); open it with "
+                    + (isOfHost ? "balsa host or RaftHost" : "balsa node or RaftNode")
+                    + ", or set balsa.journal.directory to another directory");
+        }
         if (!identity.equals(other)) {
             throw new JournalException("the journal belongs to " + describe(identity) + ", but this is "
                     + describe(other) + "; give this node a directory of its own");

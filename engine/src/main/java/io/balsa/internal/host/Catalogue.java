@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2IntCounterMap;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,8 @@ public final class Catalogue implements StateMachine {
     static final byte REPLACE = 4;
     static final byte FIND = 5;
     static final byte LIST = 6;
+    /** Only a query, because hosts may answer it differently. */
+    static final byte DEFAULTS = 7;
     /** First byte of a result. What follows is that of the command. */
     static final byte DONE = 0;
     /** First byte of a result. The reason follows. */
@@ -53,9 +56,13 @@ public final class Catalogue implements StateMachine {
 
     private State state = new State();
     private Listener listener = new Listener() {};
+    private @Nullable Supplier<Defaults> defaults;
 
     /** @param hosts where the replicas belong by now: the founders, or the hosts that replaced them */
     public record Entry(GroupSpec spec, List<Integer> hosts) {}
+
+    /** What the answering host would create a group with. A client puts it into its command, so that all replicas decide alike. */
+    record Defaults(int maxGroups, int replicas, List<Integer> hosts) {}
 
     /** Hears of changes, while a command is applied. */
     interface Listener {
@@ -125,6 +132,23 @@ public final class Catalogue implements StateMachine {
 
     void listen(Listener events) {
         listener = events;
+    }
+
+    void answerDefaults(Supplier<Defaults> ofThisHost) {
+        defaults = ofThisHost;
+    }
+
+    int size() {
+        return state.byId.size();
+    }
+
+    List<Integer> drained() {
+        return List.copyOf(state.drained);
+    }
+
+    /** By the id of each replaced host. */
+    Map<Integer, Integer> successors() {
+        return new TreeMap<>(state.successors);
     }
 
     /** The groups, by rising id. */
@@ -239,6 +263,7 @@ public final class Catalogue implements StateMachine {
             case REPLACE -> replace(in.readInt(), in.readInt());
             case FIND -> write(existing(in.readUTF()), out);
             case LIST -> list(in.readInt(), out);
+            case DEFAULTS -> writeDefaults(out, mayChange);
             default -> throw new Refused("the catalogue has no command " + code);
         }
     }
@@ -342,6 +367,16 @@ public final class Catalogue implements StateMachine {
         for (Entry entry : page) {
             write(entry, out);
         }
+    }
+
+    private void writeDefaults(DataOutput out, boolean isCommand) throws IOException, Refused {
+        if (isCommand || defaults == null) {
+            throw new Refused("only a query to a running host can ask for its defaults");
+        }
+        Defaults now = defaults.get();
+        out.writeInt(now.maxGroups());
+        out.writeInt(now.replicas());
+        GroupSpec.writeIds(now.hosts(), out);
     }
 
     private static void write(Entry entry, DataOutput out) throws IOException {

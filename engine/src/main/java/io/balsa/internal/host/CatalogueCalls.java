@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The commands and queries of the {@link Catalogue}, from a host or a client. All are idempotent. A future fails with an
@@ -57,6 +58,40 @@ public final class CatalogueCalls {
             GroupSpec.writeIds(hosts, out);
         });
         return result(submit.apply(command), CatalogueCalls::readEntry);
+    }
+
+    /**
+     * For a client: creates a group with the limits and the hosts that the catalogue's leader has.
+     *
+     * @param hosts null for the catalogue's choice
+     */
+    public CompletableFuture<Entry> createWithDefaults(String name, String type, @Nullable List<Integer> hosts) {
+        check("name", name);
+        check("type", type);
+        return defaults().thenCompose(given -> {
+            if (hosts == null) {
+                return create(name, type, given.maxGroups(), given.replicas(), given.hosts());
+            }
+            hosts.forEach(host -> requireHost(host, given.hosts()));
+            return create(name, type, given.maxGroups(), 0, hosts);
+        });
+    }
+
+    /** For a client: fails unless the catalogue's leader knows that host. */
+    public CompletableFuture<Void> requireHost(int host) {
+        return defaults().thenAccept(given -> requireHost(host, given.hosts()));
+    }
+
+    public static void requireHost(int host, List<Integer> hosts) {
+        if (!hosts.contains(host)) {
+            throw new IllegalArgumentException("there is no host " + host + "; the hosts are " + hosts);
+        }
+    }
+
+    private CompletableFuture<Catalogue.Defaults> defaults() {
+        return result(
+                query.apply(new byte[] {Catalogue.DEFAULTS}),
+                in -> new Catalogue.Defaults(in.readInt(), in.readInt(), GroupSpec.readIds(in)));
     }
 
     /** The result is whether the group existed. */
@@ -106,7 +141,8 @@ public final class CatalogueCalls {
                 .thenCompose(count -> count == 0 ? CompletableFuture.completedFuture(all) : listOnto(all));
     }
 
-    private static void check(String what, String text) {
+    /** @param what "name" or "type" */
+    public static void check(String what, String text) {
         if (!NAME.matcher(text).matches()) {
             throw new IllegalArgumentException("\"" + text + "\" is not a group's " + what
                     + "; use 1 to 255 letters, digits and any of . _ : / -");

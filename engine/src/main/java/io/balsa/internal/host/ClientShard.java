@@ -1,5 +1,6 @@
 package io.balsa.internal.host;
 
+import io.balsa.codec.HostReportDecoder;
 import io.balsa.internal.client.ClientHandle;
 import io.balsa.internal.client.ClientSettings;
 import io.balsa.internal.eventloop.ClosingSteps;
@@ -46,6 +47,7 @@ public final class ClientShard implements Loop {
     private final ReceivedFrame header = new ReceivedFrame();
     private final ClientSettings settings;
     private final ClientLinks links;
+    private final ReportQuestions reports;
     private final GroupClient catalogue;
     private final LoopRunner runner;
     private volatile boolean isClosed;
@@ -58,6 +60,7 @@ public final class ClientShard implements Loop {
         tidiedAtNs = workedAtNs;
         pool = new BufferPool(settings.limits().submitRingBytes());
         queue = new RunQueue<>(1, workedAtNs);
+        reports = new ReportQuestions(settings.clusterName(), completers);
         links = new ClientLinks(transports, settings.times().connectNs(), this::onFrame);
         try {
             catalogue = add(Catalogue.GROUP_ID, settings.addresses());
@@ -99,12 +102,30 @@ public final class ClientShard implements Loop {
                 }
             });
         };
+        post(task);
+        return found;
+    }
+
+    /** The report of the host at an address. It is asked until the future is complete, so the caller must set a timeout. Any thread. */
+    public CompletableFuture<HostReport> report(String address) {
+        CompletableFuture<HostReport> answer = new CompletableFuture<>();
+        post(() -> {
+            if (isClosed) {
+                reports.refuse(answer);
+            } else {
+                workedAtNs = clock.nanoTime();
+                reports.ask(links.to(address, workedAtNs), answer, workedAtNs);
+            }
+        });
+        return answer;
+    }
+
+    private void post(Runnable task) {
         posted.add(task);
         runner.wake();
         if (isClosed && posted.remove(task)) {
             task.run();
         }
-        return found;
     }
 
     /** The preferred leader is asked first. The other hosts come last, in case all of the group's are replaced. */
@@ -166,7 +187,12 @@ public final class ClientShard implements Loop {
     }
 
     private void onFrame(ClientLinks.Link link, DirectBuffer frame, int offset, int length) {
-        if (header.wrap(frame, offset, length)) {
+        if (!header.wrap(frame, offset, length)) {
+            return;
+        }
+        if (header.template() == HostReportDecoder.TEMPLATE_ID) {
+            reports.onFrame(link, header, frame, length);
+        } else {
             GroupClient client = groups.get(header.groupId());
             if (client != null) {
                 client.onFrame(link, frame, offset, length);
@@ -177,7 +203,7 @@ public final class ClientShard implements Loop {
     @Override
     public int turn() {
         long nowNs = clock.nanoTime();
-        int work = links.poll(nowNs) + runPosted();
+        int work = links.poll(nowNs) + runPosted() + reports.poll(nowNs);
         if (nowNs - tidiedAtNs >= TIDY_NS) {
             tidiedAtNs = nowNs;
             links.closeUnused(catalogue.loop::isMemberAddress);
@@ -236,6 +262,7 @@ public final class ClientShard implements Loop {
             ending.step("end the client of a group", () -> client.finish(inGoodOrder));
         }
         ending.step("answer the last questions", this::runPosted);
+        ending.step("end the questions to hosts", reports::close);
         links.close(ending);
         ending.done();
     }

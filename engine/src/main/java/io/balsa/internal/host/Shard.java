@@ -67,6 +67,7 @@ public final class Shard implements Loop {
 
     private final Events events = new Events();
     private final HostRouter router = new HostRouter(this);
+    private final ReportAnswers receiver = new ReportAnswers(this, router);
     private final SharedJournal journal;
     private final Transport transport;
     private final Replica catalogueReplica;
@@ -78,6 +79,7 @@ public final class Shard implements Loop {
     private long probedAtNs;
     private long diskAtNs;
     private long diskPosition;
+    private HostSummary.Totals erased = HostSummary.Totals.NONE;
     private long turns;
     private long failures;
     private long longBlocks;
@@ -103,6 +105,8 @@ public final class Shard implements Loop {
                 nowNs,
                 events);
         placement = new Placement(catalogue, hosts);
+        catalogue.answerDefaults(
+                () -> new Catalogue.Defaults(hostConfig.maxGroups(), hostConfig.replicas(), memberHosts()));
         GroupSpec spec = new GroupSpec(Catalogue.GROUP_ID, "catalogue", "catalogue", List.of());
         catalogueReplica = new Replica(
                 this, spec, journal.open(spec.id()), setup.config().cluster().initialMembers(), () -> catalogue);
@@ -195,7 +199,7 @@ public final class Shard implements Loop {
         int polled;
         int polls = 0;
         do {
-            polled = transport.poll(router, setup.config().limits().framesPerTurn());
+            polled = transport.poll(receiver, setup.config().limits().framesPerTurn());
             work += polled;
         } while (polled > 0 && ++polls < POLLS_PER_ROUND);
         return work;
@@ -300,6 +304,7 @@ public final class Shard implements Loop {
         int groupId = replica.spec.id();
         idsByName.remove(replica.spec.name(), groupId);
         hosts.forget(groupId);
+        erased = erased.plus(replica);
         journal.delete(groupId);
         tasks.submit(
                 () -> {
@@ -316,6 +321,14 @@ public final class Shard implements Loop {
     /** This host's replica of a group; null when it has none. */
     public @Nullable Replica find(int groupId) {
         return replicas.get(groupId);
+    }
+
+    /** The members of the catalogue. Its leader keeps a link to a removed host for a while, so the links are not the measure. */
+    List<Integer> memberHosts() {
+        NodeLoop loop = catalogueReplica.loop();
+        return loop == null
+                ? List.of()
+                : loop.raft().membership().all().stream().map(Member::id).toList();
     }
 
     /** All replicas, the catalogue's too. */
@@ -389,7 +402,7 @@ public final class Shard implements Loop {
 
     /** Between rounds. */
     public HostSummary summarize() {
-        return HostSummary.of(this, catalogue, turns, router.dropped());
+        return HostSummary.of(this, erased, turns, router.dropped());
     }
 
     @Override

@@ -30,6 +30,7 @@ import picocli.CommandLine.IVersionProvider;
             BackupCommand.class,
             RestoreCommand.class,
             RecoverCommand.class,
+            GroupCommand.class,
             MemberCommand.class,
             LeaderCommand.class,
             TimeCommand.class,

@@ -5,6 +5,7 @@ import io.balsa.api.ClusterOutcome;
 import io.balsa.api.ClusterRefusal;
 import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
+import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
 import io.balsa.server.console.StillBusy;
 import io.balsa.transport.aeron.AeronClientTransport;
@@ -86,7 +87,12 @@ final class ClusterCall {
     /** As {@link #run(Function)}, with what to do when the outcome is unknown. */
     int run(Function<Caller, ClusterOutcome> call, String whenUnknown) {
         Given.requirePositive("--timeout", timeoutSeconds);
-        ClusterConfig cluster = NodeFile.load(file).cluster();
+        BalsaConfig config = NodeFile.load(file);
+        if (NodeFile.isOfHost(config)) {
+            throw new UserError(
+                    file + " is the file of a host, not of a node; use balsa host, balsa group and balsa status");
+        }
+        ClusterConfig cluster = config.cluster();
         List<String> addresses =
                 cluster.initialMembers().all().stream().map(Member::address).toList();
         try (StillBusy busy = new StillBusy(spec.commandLine().getErr(), "asking the cluster");
@@ -123,7 +129,7 @@ final class ClusterCall {
         return ExitCode.SOFTWARE;
     }
 
-    private static String reason(ClusterRefusal why) {
+    static String reason(ClusterRefusal why) {
         return switch (why) {
             case CHANGE_UNDER_WAY -> "another change is under way; try again when balsa member list shows its end";
             case OUTDATED -> "the members were changed meanwhile; look at balsa member list and begin anew";

@@ -1,18 +1,29 @@
 package io.balsa.server.cli;
 
+import io.balsa.api.Member;
+import io.balsa.server.cli.HostConnection.Failure;
 import io.balsa.server.host.RunningHost;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** {@code balsa host}: runs a host of many groups. */
+/** {@code balsa host}: runs a host of many groups, or changes the hosts of a running cluster. */
 @Command(
         name = "host",
-        description = "Runs one host of many key-value groups until SIGTERM or SIGINT.",
-        mixinStandardHelpOptions = true)
+        description = {
+            "Runs one host of many key-value groups until SIGTERM or SIGINT.",
+            "Its commands change running hosts, also embedded ones. All are safe to run again."
+        },
+        mixinStandardHelpOptions = true,
+        subcommands = CommandLine.HelpCommand.class)
 final class HostCommand implements Callable<Integer> {
+    private static final String HOST = "ID=HOST:PORT";
+
     @Option(names = "--config", paramLabel = "FILE", description = "The host's configuration (HOCON).")
     private @Nullable Path file;
 
@@ -24,6 +35,60 @@ final class HostCommand implements Callable<Integer> {
         try (RunningHost running = NodeCommand.open(file, RunningHost::start)) {
             StopOnSignal.install(running::close, running.closeLimit());
             return NodeCommand.exitCode("host", running.host().awaitStop());
+        }
+    }
+
+    @Command(
+            description = "Moves all leaderships off a host, and waits for that. It keeps its replicas.",
+            mixinStandardHelpOptions = true)
+    void drain(@Mixin HostCall call, @Parameters(paramLabel = "ID", description = "The host.") int id) throws Failure {
+        try (HostConnection hosts = call.connect()) {
+            new HostChanges(hosts).drain(id);
+        }
+    }
+
+    @Command(description = "Lets a drained host lead again.", mixinStandardHelpOptions = true)
+    void undrain(@Mixin HostCall call, @Parameters(paramLabel = "ID", description = "The host.") int id)
+            throws Failure {
+        try (HostConnection hosts = call.connect()) {
+            new HostChanges(hosts).undrain(id);
+        }
+    }
+
+    @Command(
+            description = "Adds a new host, moves all replicas of an old one there, and removes the old one.",
+            mixinStandardHelpOptions = true)
+    void replace(
+            @Mixin HostCall call,
+            @Parameters(index = "0", paramLabel = "ID", description = "The old host, dead or alive.") int id,
+            @Parameters(index = "1", paramLabel = HOST, description = "The new host, which must run already.")
+                    String successor)
+            throws Failure {
+        Member host = MemberCommand.member(successor);
+        try (HostConnection hosts = call.connect()) {
+            new HostChanges(hosts).replace(id, host);
+        }
+    }
+
+    @Command(
+            description = "Adds a host for new groups, or gives a present one another address.",
+            mixinStandardHelpOptions = true)
+    void add(
+            @Mixin HostCall call,
+            @Option(names = "--learner", description = "It holds replicas, but does not vote in the catalogue.")
+                    boolean isLearner,
+            @Parameters(paramLabel = HOST, description = "The host, which must run already.") String added)
+            throws Failure {
+        Member host = MemberCommand.member(added);
+        try (HostConnection hosts = call.connect()) {
+            new HostChanges(hosts).add(host, isLearner);
+        }
+    }
+
+    @Command(description = "Removes a host that has no replicas.", mixinStandardHelpOptions = true)
+    void remove(@Mixin HostCall call, @Parameters(paramLabel = "ID", description = "The host.") int id) throws Failure {
+        try (HostConnection hosts = call.connect()) {
+            new HostChanges(hosts).remove(id);
         }
     }
 }

@@ -118,6 +118,11 @@ final class MemberCommand {
         }
     }
 
+    /** From {@code ID=HOST:PORT}, with the default priority. */
+    static Member member(String text) {
+        return put(NOTHING, List.of(text), Member.DEFAULT_PRIORITY).members().getFirst();
+    }
+
     private static MembershipChange put(MembershipChange change, List<String> members, int priority) {
         MembershipChange all = change;
         for (String text : members) {

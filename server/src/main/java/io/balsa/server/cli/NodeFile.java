@@ -2,6 +2,8 @@ package io.balsa.server.cli;
 
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ConfigException;
+import io.balsa.journal.JournalConfig;
+import io.balsa.journal.JournalDump;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
@@ -31,5 +33,10 @@ final class NodeFile {
         } catch (ConfigException e) {
             throw new UserError(e.getMessage(), e);
         }
+    }
+
+    /** Hosts and nodes have the same keys, so only the data directory can tell; false if that is not on this machine. */
+    static boolean isOfHost(BalsaConfig config) {
+        return JournalDump.isOfHost(config.section(JournalConfig.class).directory());
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.server.cli;
 
 import io.balsa.server.console.Table;
+import io.balsa.server.host.HostsStatus;
 import io.balsa.server.survey.ClusterReport;
 import io.balsa.server.survey.MemberReport;
 import io.balsa.server.survey.Survey;
@@ -17,6 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
         name = "status",
         description = {
             "Tells how every member of a cluster stands: who leads, who lags and why.",
+            "For hosts, it counts their groups and names the unhealthy ones.",
             "Exit code 1 when anything is wrong."
         },
         mixinStandardHelpOptions = true)
@@ -26,6 +28,25 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        try (HostConnection hosts = options.connectToHosts()) {
+            return hosts == null ? ofNodes() : ofHosts(hosts);
+        }
+    }
+
+    private int ofHosts(HostConnection hosts) {
+        HostsStatus status = options.take(hosts, true);
+        if (status == null) {
+            options.explainSilence(hosts);
+            return ExitCode.SOFTWARE;
+        }
+        hosts.print(
+                options.isJson()
+                        ? new JsonMapper().writeValueAsString(status)
+                        : HostTables.status(status).stripTrailing());
+        return status.isWell() ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
+
+    private int ofNodes() {
         Survey survey = options.survey();
         ClusterReport report = options.take(survey);
         if (report == null) {

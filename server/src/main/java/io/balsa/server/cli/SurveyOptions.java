@@ -3,14 +3,17 @@ package io.balsa.server.cli;
 import io.balsa.config.BalsaConfig;
 import io.balsa.server.console.StillBusy;
 import io.balsa.server.doctor.Doctor;
+import io.balsa.server.host.HostsStatus;
 import io.balsa.server.survey.ClusterReport;
 import io.balsa.server.survey.Survey;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -18,6 +21,8 @@ import picocli.CommandLine.Spec;
 
 /** Which cluster is looked at, and how the answer is printed. */
 final class SurveyOptions {
+    private static final Duration HOST_PATIENCE = Duration.ofSeconds(10);
+
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec = CommandSpec.create();
 
@@ -36,7 +41,40 @@ final class SurveyOptions {
             description = "table or json (default: ${DEFAULT-VALUE}).")
     private ClusterCall.Output output = ClusterCall.Output.TABLE;
 
+    @Option(
+            names = "--hosts",
+            description = "The members are hosts of many groups. Not needed on the machine of a host.")
+    private boolean areHosts;
+
     private List<BalsaConfig> nodes = List.of();
+
+    /** Reads the files. @return a connection if they are those of hosts; null for nodes, which {@link #survey} asks */
+    @Nullable
+    HostConnection connectToHosts() {
+        nodes = files.stream().map(NodeFile::load).toList();
+        requireOneCluster();
+        return areHosts || nodes.stream().anyMatch(NodeFile::isOfHost)
+                ? new HostConnection(nodes, HOST_PATIENCE, spec.commandLine())
+                : null;
+    }
+
+    /** Null when no host answers. A second look lets elections end that are under way. */
+    @Nullable
+    HostsStatus take(HostConnection hosts, boolean isFirst) {
+        HostsStatus status = isFirst ? hosts.firstStatus() : hosts.status();
+        if (isFirst
+                && status != null
+                && status.hosts().stream().anyMatch(host -> host.leaderless().count() > 0)) {
+            LockSupport.parkNanos(nodes.getFirst().raft().electionTimeoutNs());
+            status = hosts.status();
+        }
+        return status;
+    }
+
+    void explainSilence(HostConnection hosts) {
+        spec.commandLine().getErr().println("balsa: " + hosts.silence());
+        spec.commandLine().getErr().flush();
+    }
 
     boolean isJson() {
         return output == ClusterCall.Output.JSON;
@@ -46,10 +84,8 @@ final class SurveyOptions {
         return spec;
     }
 
-    /** Made once, and asked as often as you like. */
+    /** After {@link #connectToHosts}. Made once, and asked as often as you like. */
     Survey survey() {
-        nodes = files.stream().map(NodeFile::load).toList();
-        requireOneCluster();
         Map<Integer, Doctor> doctors = new HashMap<>();
         nodes.forEach(config -> doctors.put(config.cluster().nodeId(), new Doctor(config)));
         return Survey.of(nodes, id -> {
@@ -90,7 +126,8 @@ final class SurveyOptions {
         ids.forEach(id -> err.println("  node " + id + ": " + survey.whySilent(id)));
         err.println(
                 "See the end of each node's log, and balsa doctor on its machine. A node that is embedded in another"
-                        + " program has no Redis port: ask it with balsa member list.");
+                        + " program has no Redis port: ask it with balsa member list. For hosts of many groups, add"
+                        + " --hosts.");
         err.flush();
     }
 }

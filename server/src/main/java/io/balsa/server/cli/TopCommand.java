@@ -1,14 +1,18 @@
 package io.balsa.server.cli;
 
 import io.balsa.server.console.Table;
+import io.balsa.server.host.HostsStatus;
 import io.balsa.server.survey.ClusterReport;
 import io.balsa.server.survey.MemberReport;
 import io.balsa.server.survey.Survey;
 import java.io.PrintWriter;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntPredicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -49,28 +53,81 @@ final class TopCommand implements Callable<Integer> {
     public Integer call() {
         Given.requirePositive("--interval", intervalSeconds);
         Given.requireWithin("--count", count, 0, Integer.MAX_VALUE);
-        Survey survey = options.survey();
-        PrintWriter out = options.spec().commandLine().getOut();
-        boolean isTerminal = System.console() != null && System.console().isTerminal();
+        try (HostConnection hosts = options.connectToHosts()) {
+            if (hosts != null) {
+                return repeat(shown -> showHosts(hosts, shown == 0));
+            }
+            Survey survey = options.survey();
+            return repeat(shown -> showNodes(survey));
+        }
+    }
+
+    /** @param show gets the number of pictures so far, and returns whether all is well */
+    private int repeat(IntPredicate show) {
         boolean isWell = false;
         for (int shown = 0; count == 0 || shown < count; shown++) {
             if (shown > 0) {
                 LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(intervalSeconds));
             }
-            ClusterReport report = options.take(survey);
-            isWell = report != null && report.isWell();
-            if (report != null) {
-                rates.note(report, System.nanoTime());
-                out.print(options.isJson() ? json(report) : picture(report, isTerminal));
-                out.flush();
-            } else {
-                // The last picture must not stay on the screen as if it were still true.
-                out.print(isTerminal && !options.isJson() ? HOME_AND_CLEAR : "");
-                out.flush();
-                options.explainSilence(survey);
-            }
+            isWell = show.test(shown);
         }
         return isWell ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
+
+    private boolean showNodes(Survey survey) {
+        ClusterReport report = options.take(survey);
+        if (report == null) {
+            clear();
+            options.explainSilence(survey);
+            return false;
+        }
+        rates.note(report, System.nanoTime());
+        print(options.isJson() ? json(report) : picture(table(report)));
+        return report.isWell();
+    }
+
+    private boolean showHosts(HostConnection hosts, boolean isFirst) {
+        HostsStatus status = options.take(hosts, isFirst);
+        if (status == null) {
+            clear();
+            options.explainSilence(hosts);
+            return false;
+        }
+        Map<Integer, Long> commands = new HashMap<>();
+        status.hosts().stream()
+                .filter(HostsStatus.Host::answers)
+                .forEach(host -> commands.put(host.id(), host.commands()));
+        rates.note(commands, System.nanoTime());
+        print(options.isJson() ? json(status) : picture(HostTables.top(status, host -> rates.of(host.id()))));
+        return status.isWell();
+    }
+
+    /** The last picture must not stay on the screen as if it were still true. */
+    private void clear() {
+        print(isTerminal() && !options.isJson() ? HOME_AND_CLEAR : "");
+    }
+
+    private void print(String text) {
+        PrintWriter out = options.spec().commandLine().getOut();
+        out.print(text);
+        out.flush();
+    }
+
+    private static boolean isTerminal() {
+        return System.console() != null && System.console().isTerminal();
+    }
+
+    private static String picture(String text) {
+        return isTerminal() ? HOME_AND_CLEAR + text : text + "\n";
+    }
+
+    private String json(HostsStatus status) {
+        JsonMapper mapper = new JsonMapper();
+        ObjectNode all = mapper.valueToTree(status);
+        all.withArray("hosts")
+                .forEach(host -> ((ObjectNode) host)
+                        .put("commandsPerSecond", rates.of(host.get("id").asInt())));
+        return mapper.writeValueAsString(all) + "\n";
     }
 
     /** The report as {@code status} has it, and how fast each member works. */
@@ -85,7 +142,7 @@ final class TopCommand implements Callable<Integer> {
         return mapper.writeValueAsString(all) + "\n";
     }
 
-    private String picture(ClusterReport report, boolean isTerminal) {
+    private String table(ClusterReport report) {
         Table table = new Table("id", "role", "entries/s", "lag", "heard", "note");
         for (MemberReport member : report.members()) {
             long rate = rates.of(member);
@@ -97,6 +154,6 @@ final class TopCommand implements Callable<Integer> {
                     member.id() == report.leader() ? "-" : StatusCommand.heard(member.silentMs()),
                     member.isWell() ? "ok" : member.note());
         }
-        return (isTerminal ? HOME_AND_CLEAR : "") + report.summary() + "\n\n" + table + (isTerminal ? "" : "\n");
+        return report.summary() + "\n\n" + table;
     }
 }

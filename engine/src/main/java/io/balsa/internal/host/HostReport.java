@@ -1,0 +1,161 @@
+package io.balsa.internal.host;
+
+import io.balsa.api.Member;
+import io.balsa.api.Membership;
+import io.balsa.core.Raft;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What a host tells a client about itself. Its size does not depend on the number of groups. {@code RaftHost.Status} explains the counts.
+ * Fields are only appended to its encoding.
+ */
+public record HostReport(
+        int id,
+        CatalogueView catalogue,
+        int replicas,
+        int asleep,
+        Groups leaders,
+        Groups moving,
+        Groups leaderless,
+        Groups blocked,
+        Groups stopped,
+        List<Integer> hostsDown,
+        long commands) {
+    /** Names in one {@link Groups}. */
+    static final int NAMES = 20;
+
+    /** How many groups are in some state, and the names of a few. */
+    public record Groups(int count, List<String> names) {
+        static Groups of(int count, List<String> names) {
+            return new Groups(count, names.stream().limit(NAMES).sorted().toList());
+        }
+
+        private static Groups of(List<String> all) {
+            return of(all.size(), all);
+        }
+
+        private void writeTo(DataOutput out) throws IOException {
+            out.writeInt(count);
+            out.writeInt(names.size());
+            for (String name : names) {
+                out.writeUTF(name);
+            }
+        }
+
+        private static Groups readFrom(DataInput in) throws IOException {
+            int count = in.readInt();
+            List<String> names = new ArrayList<>();
+            for (int left = in.readInt(); left > 0; left--) {
+                names.add(in.readUTF());
+            }
+            return new Groups(count, List.copyOf(names));
+        }
+    }
+
+    /**
+     * The catalogue as this host knows it, which may be out of date.
+     *
+     * @param leader 0 if it knows none
+     * @param hostsIndex the index of the configuration that {@code hosts} is from
+     * @param successors by the id of each replaced host
+     */
+    public record CatalogueView(
+            int leader,
+            long hostsIndex,
+            List<Member> hosts,
+            int groups,
+            List<Integer> drained,
+            Map<Integer, Integer> successors) {
+        private void writeTo(DataOutput out) throws IOException {
+            out.writeInt(leader);
+            out.writeLong(hostsIndex);
+            out.writeInt(hosts.size());
+            for (Member host : hosts) {
+                out.writeInt(host.id());
+                out.writeUTF(host.address());
+                out.writeInt(host.priority());
+            }
+            out.writeInt(groups);
+            GroupSpec.writeIds(drained, out);
+            out.writeInt(successors.size());
+            for (Map.Entry<Integer, Integer> replaced : successors.entrySet()) {
+                out.writeInt(replaced.getKey());
+                out.writeInt(replaced.getValue());
+            }
+        }
+
+        private static CatalogueView readFrom(DataInput in) throws IOException {
+            int leader = in.readInt();
+            long hostsIndex = in.readLong();
+            List<Member> hosts = new ArrayList<>();
+            for (int left = in.readInt(); left > 0; left--) {
+                hosts.add(new Member(in.readInt(), in.readUTF(), in.readInt()));
+            }
+            int groups = in.readInt();
+            List<Integer> drained = GroupSpec.readIds(in);
+            Map<Integer, Integer> successors = new TreeMap<>();
+            for (int left = in.readInt(); left > 0; left--) {
+                successors.put(in.readInt(), in.readInt());
+            }
+            return new CatalogueView(leader, hostsIndex, hosts, groups, drained, successors);
+        }
+    }
+
+    /** @param raft of the catalogue's replica */
+    static HostReport of(Shard shard, Raft raft) {
+        HostSummary now = shard.summarize();
+        Membership hosts = raft.membership();
+        Catalogue catalogue = shard.catalogue;
+        return new HostReport(
+                shard.hosts.self(),
+                new CatalogueView(
+                        raft.leaderId(),
+                        raft.members().configurationIndex(),
+                        hosts.all(),
+                        now.groups(),
+                        catalogue.drained(),
+                        catalogue.successors()),
+                now.replicas(),
+                now.asleep(),
+                Groups.of(now.leaders(), now.someLeaders()),
+                Groups.of(now.moving(), now.someMoving()),
+                Groups.of(now.leaderless()),
+                Groups.of(now.blocked()),
+                Groups.of(now.stopped()),
+                now.hostsDown(),
+                now.totals().commands());
+    }
+
+    void writeTo(DataOutput out) throws IOException {
+        out.writeInt(id);
+        catalogue.writeTo(out);
+        out.writeInt(replicas);
+        out.writeInt(asleep);
+        for (Groups groups : List.of(leaders, moving, leaderless, blocked, stopped)) {
+            groups.writeTo(out);
+        }
+        GroupSpec.writeIds(hostsDown, out);
+        out.writeLong(commands);
+    }
+
+    static HostReport readFrom(DataInput in) throws IOException {
+        return new HostReport(
+                in.readInt(),
+                CatalogueView.readFrom(in),
+                in.readInt(),
+                in.readInt(),
+                Groups.readFrom(in),
+                Groups.readFrom(in),
+                Groups.readFrom(in),
+                Groups.readFrom(in),
+                Groups.readFrom(in),
+                GroupSpec.readIds(in),
+                in.readLong());
+    }
+}
