@@ -56,6 +56,11 @@ public final class FailureDetector {
         entries = next;
     }
 
+    /** Before a turn that may come long after the last one. Without this, its frames count as heard at the time of that one. */
+    public void onResumed(long turnNs) {
+        nowNs = turnNs;
+    }
+
     /** A frame of a member was admitted. */
     public void onHeard(int member) {
         for (Entry entry : entries) {

@@ -459,6 +459,11 @@ public final class NodeLoop implements Loop, JournalEvents {
         return dueMs == Long.MAX_VALUE || !context.isLeader() ? Long.MAX_VALUE : dueMs - clock.nowMs();
     }
 
+    /** Before each turn of a loop that is not turned all the time. */
+    public void onResumed(long nowNs) {
+        failureDetector.onResumed(nowNs);
+    }
+
     /** The group has no heartbeats, and those between its hosts stand in for them. Before a turn. */
     public void onHostsHeard(Quiescence.Hosts hosts) {
         failureDetector.onHostsHeard(hosts);

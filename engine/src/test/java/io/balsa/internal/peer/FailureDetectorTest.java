@@ -55,6 +55,17 @@ class FailureDetectorTest {
     }
 
     @Test
+    void aFrameInALateTurnCountsAsHeardInThatTurn() {
+        presence.onResumed(SECOND);
+        presence.onHeard(2);
+        presence.look(1, SECOND);
+        for (long now = SECOND; now < SECOND + 400; now += 100) {
+            presence.look(1, now);
+        }
+        assertThat(told).containsExactly("2 answers", "3 is silent");
+    }
+
+    @Test
     void aMemberThatGoesAndComesBackIsToldEachTime() {
         presence.onHeard(2);
         presence.onHeard(3);
