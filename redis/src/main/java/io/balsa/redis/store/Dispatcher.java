@@ -6,6 +6,7 @@ final class Dispatcher {
     private final RequestReader request;
     private final Answer answer;
     private final Introductions introductions;
+    private final UserTable users;
     private final Writes writes;
     private final TimedWrites timedWrites;
     private final Reads reads;
@@ -21,7 +22,14 @@ final class Dispatcher {
     private final SortedAlgebra sortedAlgebra;
 
     /** @param maxScan most keys or members that one SCAN looks at */
-    Dispatcher(KeyTable table, RequestReader request, Answer answer, Introductions introductions, int maxScan) {
+    Dispatcher(
+            KeyTable table,
+            RequestReader request,
+            Answer answer,
+            Introductions introductions,
+            UserTable users,
+            int maxScan) {
+        this.users = users;
         this.table = table;
         this.request = request;
         this.answer = answer;
@@ -62,6 +70,8 @@ final class Dispatcher {
             case Operation.NOTIFY -> table.events().choose(request, answer);
             case Operation.SET_IF, Operation.DELETE_IF, Operation.EXPIRE, Operation.GET_AND_EXPIRE ->
                 timedWrites.execute(operation);
+            case Operation.SET_USER -> users.set();
+            case Operation.DELETE_USERS -> users.delete();
             case Operation.ADD_FRACTION -> fractions.addToValue();
             case Operation.HASH_ADD_FRACTION -> fractions.addToField();
             case Operation.OVERWRITE -> bits.overwrite();

@@ -28,6 +28,7 @@ public final class KeyValueStore implements StateMachine {
     private final Transactions transactions;
     private final ExpiryTimer expiryTimer;
     private final Introductions introductions;
+    private final UserTable users;
     private final KeyspaceCell published = new KeyspaceCell();
     private final Occupancy occupancy;
 
@@ -42,8 +43,10 @@ public final class KeyValueStore implements StateMachine {
         answer = new Answer(maxResultLength);
         occupancy = new Occupancy(maxResultLength);
         introductions = new Introductions(request, answer);
-        dispatcher = new Dispatcher(table, request, answer, introductions, maxScan);
-        transactions = new Transactions(table, request, answer, introductions, operation -> execute((byte) operation));
+        users = new UserTable(request, answer);
+        dispatcher = new Dispatcher(table, request, answer, introductions, users, maxScan);
+        transactions =
+                new Transactions(table, request, answer, introductions, users, operation -> execute((byte) operation));
         expiryTimer = new ExpiryTimer(table);
         published.set(0, 0, table.stateHash());
     }
@@ -76,6 +79,7 @@ public final class KeyValueStore implements StateMachine {
         answer.wrap(result);
         table.changeIndex(introductions.allKnow(Operation.TYPES_VERSION) ? command.index() : 0);
         table.reach(command.clusterTimeMs());
+        users.begin(command.index());
         byte operation = request.readByte();
         if (operation == Operation.EXECUTE && introductions.allKnow(Operation.EXPIRY_VERSION)) {
             transactions.execute(result);
@@ -84,6 +88,7 @@ public final class KeyValueStore implements StateMachine {
         } else {
             execute(operation);
         }
+        users.commit();
         expiryTimer.set();
         publish(command.index());
     }
@@ -115,7 +120,7 @@ public final class KeyValueStore implements StateMachine {
     /** Maintained with every write, in time that depends on the bytes that it changes. */
     @Override
     public long stateHash() {
-        return table.stateHash();
+        return table.stateHash() + users.users().hash();
     }
 
     /** Later commands copy an entry before they change it, while the snapshot is written. */
@@ -127,7 +132,8 @@ public final class KeyValueStore implements StateMachine {
                 introductions.roster(),
                 occupancy.rooms().bytesByNode(),
                 table.nowMs(),
-                table.events().classes());
+                table.events().classes(),
+                users.users());
     }
 
     @Override
@@ -153,12 +159,13 @@ public final class KeyValueStore implements StateMachine {
         expiryTimer.restored();
         table.events().restore(read.events());
         introductions.restore(read.roster());
+        users.restore(read.users());
         occupancy.setRooms(new Rooms(read.rooms()));
         publish(read.index());
     }
 
     private void publish(long index) {
-        published.set(index, table.size(), table.stateHash());
+        published.set(index, table.size(), stateHash());
         occupancy.setLargestCollection(table.largestCollection());
         occupancy.set(index, table.usedBytes(), table.longestValue());
     }
@@ -202,5 +209,10 @@ public final class KeyValueStore implements StateMachine {
     /** What the nodes said of themselves, as of the last command applied. Any thread. */
     public Roster roster() {
         return introductions.roster();
+    }
+
+    /** The users of the Redis port, as of the last command applied. Any thread. */
+    public Users users() {
+        return users.users();
     }
 }

@@ -130,6 +130,12 @@ public final class Operation {
      */
     public static final byte EXECUTE_WHOLE = 0x28;
 
+    /** Version 9. blob name, list(u8 code of a {@link UserChange.Kind}, blob operand). Creates the user if there is none. */
+    public static final byte SET_USER = 0x29;
+
+    /** Version 9. list(blob name). Answers with the number of deleted users. The default user stays. */
+    public static final byte DELETE_USERS = 0x2a;
+
     // Version 6: fractions, bits and stored combinations.
 
     /** blob number, blob key: adds in decimal, and answers with the sum as text. */
@@ -261,7 +267,7 @@ public final class Operation {
     public static final byte COUNT_BITS = 0x6f;
 
     /** Of the operations that this program knows. */
-    public static final int VERSION = 8;
+    public static final int VERSION = 9;
 
     /** The version of a code that this release does not know: later than any. */
     public static final int UNKNOWN_VERSION = Integer.MAX_VALUE;
@@ -363,6 +369,7 @@ public final class Operation {
         addedIn(COLLECTIONS_VERSION, HASH_SET, SORTED_REMOVE_RANGE);
         addedIn(EXPIRY_VERSION, SET_IF, NOTIFY);
         addedIn(WHOLE_VERSION, EXECUTE_WHOLE, EXECUTE_WHOLE);
+        addedIn(9, SET_USER, DELETE_USERS);
         addedIn(6, ADD_FRACTION, SORTED_STORE_RANGE);
         addedIn(1, ROOM, GET_RANGE);
         addedIn(TYPES_VERSION, TYPE, TYPE);
@@ -401,6 +408,7 @@ public final class Operation {
     public static boolean concernsKeys(byte operation) {
         return switch (operation) {
             case CLEAR, INTRODUCE, ROOM, EXECUTE, EXECUTE_WHOLE, NOTIFY, NOTIFIED, SIZE, KEYS, SCAN, SCAN_TYPE -> false;
+            case SET_USER, DELETE_USERS -> false;
             default -> true;
         };
     }
@@ -428,6 +436,8 @@ public final class Operation {
                     NOTIFY -> false;
             case HASH_DELETE, LIST_POP, LIST_REMOVE, LIST_TRIM, SET_REMOVE, SET_POP, SET_MOVE -> false;
             case SORTED_REMOVE, SORTED_POP, SORTED_REMOVE_RANGE -> false;
+            // Users are not counted, so that access can be changed while the store is full.
+            case SET_USER, DELETE_USERS -> false;
             default -> operation < FIRST_READ;
         };
     }
@@ -459,7 +469,7 @@ public final class Operation {
             case HASH_SET, HASH_DELETE, HASH_ADD, HASH_LENGTH, COUNT_MEMBERS -> true;
             case LIST_PUSH, LIST_SET, LIST_REMOVE, LIST_TRIM, LIST_INSERT, SET_ADD, SET_REMOVE, SET_MOVE -> true;
             case SORTED_ADD, SORTED_REMOVE, SORTED_REMOVE_RANGE, SORTED_RANK, SORTED_COUNT -> true;
-            case OVERWRITE, SET_BIT, GET_BIT, COUNT_BITS -> true;
+            case OVERWRITE, SET_BIT, GET_BIT, COUNT_BITS, SET_USER, DELETE_USERS -> true;
             case SET_STORE, SORTED_STORE, SORTED_STORE_RANGE, COUNT_COMMON -> true;
             default -> false;
         };

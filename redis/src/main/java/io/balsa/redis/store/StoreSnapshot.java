@@ -22,18 +22,23 @@ import java.util.TreeMap;
  * @param rooms  how much each can hold, by node
  * @param nowMs  the cluster's time, which tells what has expired
  * @param events that subscribers are told
+ * @param users  of the Redis port
  */
-record StoreSnapshot(long index, KeyTableView keys, Roster roster, Map<Integer, Long> rooms, long nowMs, int events)
+record StoreSnapshot(
+        long index, KeyTableView keys, Roster roster, Map<Integer, Long> rooms, long nowMs, int events, Users users)
         implements StateSnapshot {
-    /** The first format holds strings that stay, the second has type, expiry and last change of each value, the third the last two. */
-    private static final int NEWEST_FORMAT = 3;
+    /**
+     * The first format holds strings that stay, the second has type, expiry and last change of each value, the third the time and the
+     * events. The fourth adds the users, and is written only if they differ from the initial ones.
+     */
+    private static final int NEWEST_FORMAT = 4;
 
     private static final int BUFFER = 1 << 16;
 
     @Override
     public void writeTo(OutputStream target) throws IOException {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(target, BUFFER));
-        int format = formatFor(roster.version());
+        int format = users.isInitial() ? formatFor(roster.version()) : NEWEST_FORMAT;
         out.writeInt(format);
         out.writeLong(index);
         out.writeInt(roster.version());
@@ -54,12 +59,15 @@ record StoreSnapshot(long index, KeyTableView keys, Roster roster, Map<Integer, 
             out.writeLong(nowMs);
             out.writeInt(events);
         }
+        if (format > 3) {
+            users.writeTo(out);
+        }
         out.flush();
     }
 
     private static int formatFor(int version) {
         if (version >= Operation.EXPIRY_VERSION) {
-            return NEWEST_FORMAT;
+            return 3;
         }
         return version >= Operation.TYPES_VERSION ? 2 : 1;
     }
@@ -77,7 +85,8 @@ record StoreSnapshot(long index, KeyTableView keys, Roster roster, Map<Integer, 
             int longestValue,
             Roster roster,
             Map<Integer, Long> rooms,
-            int events) {}
+            int events,
+            Users users) {}
 
     static Read read(InputStream source) throws IOException {
         DataInputStream in = new DataInputStream(source);
@@ -108,7 +117,8 @@ record StoreSnapshot(long index, KeyTableView keys, Roster roster, Map<Integer, 
             table.reach(in.readLong());
             events = in.readInt();
         }
-        return new Read(index, table, lastNumber, longestValue, new Roster(version, nodes), rooms, events);
+        Users users = format > 3 ? Users.read(in) : Users.INITIAL;
+        return new Read(index, table, lastNumber, longestValue, new Roster(version, nodes), rooms, events, users);
     }
 
     private static void readEntry(DataInputStream in, KeyTable table, boolean typed) throws IOException {

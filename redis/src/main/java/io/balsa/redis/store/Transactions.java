@@ -14,6 +14,7 @@ final class Transactions {
     private final RequestReader request;
     private final Answer answer;
     private final Introductions introductions;
+    private final UserTable users;
     private final IntConsumer operations;
     private final RequestReader whole = new RequestReader();
     private final Answers answers;
@@ -25,7 +26,13 @@ final class Transactions {
 
     /** @param operations carries out the operation of that code, whose operands the reader has */
     Transactions(
-            KeyTable table, RequestReader request, Answer answer, Introductions introductions, IntConsumer operations) {
+            KeyTable table,
+            RequestReader request,
+            Answer answer,
+            Introductions introductions,
+            UserTable users,
+            IntConsumer operations) {
+        this.users = users;
         this.table = table;
         this.request = request;
         this.answer = answer;
@@ -68,6 +75,7 @@ final class Transactions {
         if (areDone) {
             wholeAnswers.writeTo(result, own);
         } else {
+            users.rollBack();
             answer.wrap(result).put(Result.TOO_MANY);
         }
     }
