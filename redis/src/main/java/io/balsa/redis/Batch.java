@@ -2,6 +2,7 @@ package io.balsa.redis;
 
 import io.balsa.redis.store.Operation;
 import io.balsa.redis.store.RequestEncoder;
+import io.balsa.redis.store.Users;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -34,6 +35,10 @@ final class Batch {
 
     private long longestAnswer;
     private int neededVersion;
+
+    /** The users as the commands so far will leave them; null if none has changed any. */
+    @Nullable
+    Users users;
 
     void add(RequestEncoder request, Shape shape, int version) {
         byte[] bytes = request.toByteArray();

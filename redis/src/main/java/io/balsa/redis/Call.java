@@ -6,8 +6,10 @@ import io.balsa.redis.resp.ReplyWriter;
 import io.balsa.redis.store.Decimal;
 import io.balsa.redis.store.Operation;
 import io.balsa.redis.store.RequestEncoder;
+import io.balsa.redis.store.Users;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,7 @@ final class Call {
     final Session session;
     final Transaction transaction;
     final Subscriber subscriber;
+    final Access access;
     /** Of the command that is carried out: what the parser holds, or one of a transaction. */
     Arguments arguments;
 
@@ -37,7 +40,8 @@ final class Call {
     /** What the request may add to the store beyond its own length. */
     private long addition;
 
-    Call(Node node, Session session, Arguments arguments, ReplyQueue queue, Subscriber subscriber) {
+    Call(Node node, Session session, Arguments arguments, ReplyQueue queue, Subscriber subscriber, Access access) {
+        this.access = access;
         this.node = node;
         this.session = session;
         this.arguments = arguments;
@@ -112,7 +116,12 @@ final class Call {
         try {
             for (Transaction.Queued command : commands) {
                 arguments = command.words();
-                command.spec().action().carryOut(this);
+                Denial denial = access.check(command.spec(), arguments);
+                if (denial == null) {
+                    command.spec().action().carryOut(this);
+                } else {
+                    error(denial.atExec());
+                }
                 if (reply.length() > 0) {
                     gathered.addAnswer(reply.toByteArray(), session.version);
                     reply.clear();
@@ -133,6 +142,38 @@ final class Call {
     /** Submits a transaction. */
     void write(Batch commands) {
         submit(Reply.Kind.WRITE, Shape.PLAIN, commands);
+    }
+
+    /** The users on this node, with the changes of earlier commands in the same transaction. */
+    Users users() {
+        return batch == null || batch.users == null ? node.access().users() : batch.users;
+    }
+
+    /**
+     * Submits the request, which changes users. Outside a transaction, it answers only when this node enforces the change.
+     *
+     * @param change what the request will do
+     */
+    void changeUsers(Consumer<Users.Editor> change) {
+        if (batch != null) {
+            Users.Editor changed = users().edit();
+            change.accept(changed);
+            batch.users = changed.build();
+            write(Shape.PLAIN);
+            return;
+        }
+        Question question = submitAndWait();
+        Reason reason = question.reason();
+        if (reason != null) {
+            error(
+                    question.isUnknown()
+                            ? ErrorText.unknown(reason)
+                            : node.redirection().notApplied(reason, true));
+            return;
+        }
+        // The leader's answer can arrive before this node has applied the command.
+        node.access().lease().renew(this);
+        new ReplyEncoder(reply(), node.redirection()).encode(question.answer(), Shape.PLAIN);
     }
 
     /** The connection ends after this answer. */
@@ -198,7 +239,7 @@ final class Call {
     /** One that gathers what commands of a script ask of the store, in the second version of the protocol. */
     Call forScript() {
         Session own = new Session(session.id, session.remoteAddress, session.localAddress);
-        return new Call(node, own, arguments, queue, subscriber);
+        return new Call(node, own, arguments, queue, subscriber, access);
     }
 
     /**

@@ -31,7 +31,10 @@ final class ClientCommand {
             case "SETNAME" -> setName(call);
             case "SETINFO" -> setInfo(call);
             case "INFO" ->
-                call.reply().verbatim(call.session.describe(System.nanoTime(), call.subscriber.describe()) + "\n");
+                call.reply()
+                        .verbatim(
+                                call.session.describe(System.nanoTime(), call.subscriber.describe(), call.access.name())
+                                        + "\n");
             case "LIST" -> list(call);
             case "NO-EVICT", "NO-TOUCH" -> acceptSwitch(call);
             case "HELP" -> help(call);

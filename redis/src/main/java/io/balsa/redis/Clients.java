@@ -42,6 +42,11 @@ final class Clients {
         return byId.values();
     }
 
+    /** How many have sent requests without TLS. */
+    long plainText() {
+        return all().stream().filter(Connection::isPlainText).count();
+    }
+
     /** Most at a time. */
     int limit() {
         return limit;

@@ -38,6 +38,7 @@ final class CommandTable {
                 ScriptCommands.ALL,
                 ConnectionCommands.ALL,
                 ClientCommand.ALL,
+                AclCommand.ALL,
                 IntrospectionCommands.ALL,
                 InfoCommand.ALL,
                 Replication.ALL,

@@ -9,13 +9,14 @@ import io.balsa.redis.resp.TooLarge;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.util.concurrent.CancellationException;
 
 /** One client: a reader that parses and carries out, and a {@link ReplySender}, each on a virtual thread. */
 final class Connection {
     private static final System.Logger LOG = System.getLogger("io.balsa.server");
     private static final byte[] NOTHING = {};
 
-    private final SocketChannel channel;
+    private final ClientSocket socket;
     private final Node node;
     private final Session session;
     private final RequestParser parser;
@@ -23,28 +24,43 @@ final class Connection {
     private final ReplySender sender;
     private final Subscriber subscriber;
     private final Call call;
+    private final Access access;
+    private final CommandGate gate;
+    private volatile boolean isInHandshake;
+
+    /** Whether the limits for unauthenticated clients applied to the last input. Reader only. */
+    private boolean isLimited;
+
+    private boolean hasReceived;
     private ByteBuffer input = ByteBuffer.allocate(0);
 
     Connection(SocketChannel channel, Node node, Session session) {
-        this.channel = channel;
+        this.socket = new ClientSocket(channel);
         this.node = node;
         this.session = session;
         ServerConfig config = node.config();
         parser = new RequestParser(
                 new RequestLimits(config.maxArguments(), config.maxValueLength(), config.maxRequestLength()));
         queue = new ReplyQueue(config.maxPipeline(), config.outputBufferBytes(), node.memory());
-        sender = new ReplySender(channel, queue, node.redirection());
+        access = new Access(node.access());
+        sender = new ReplySender(socket, queue, node.redirection());
         subscriber = new Subscriber(
                 node.subscriptions(),
                 session,
                 queue,
                 new SubscriptionMemory(node.memory(), config.memory().maxSubscriptions()),
-                this::close);
-        call = new Call(node, session, parser.arguments(), queue, subscriber);
+                this::close,
+                access);
+        call = new Call(node, session, parser.arguments(), queue, subscriber, access);
+        gate = new CommandGate(call);
     }
 
-    /** Starts both threads. */
-    void start() {
+    /** Starts both threads. If the client has to authenticate, this first waits until there is a place for it. */
+    void start() throws InterruptedException {
+        if (!isAuthenticated()) {
+            isLimited = true;
+            node.access().unauthenticated().admit(this);
+        }
         Thread.ofVirtual().name("redis-" + session.id + "-reader").start(this::read);
         Thread.ofVirtual().name("redis-" + session.id + "-sender").start(this::send);
     }
@@ -55,13 +71,42 @@ final class Connection {
 
     /** One line of CLIENT LIST. */
     String describe(long nowNs) {
-        return session.describe(nowNs, subscriber.describe());
+        return session.describe(nowNs, subscriber.describe(), access.name());
+    }
+
+    /** Whether it is past its handshake and needs no AUTH. Any thread. */
+    boolean isAuthenticated() {
+        return !isInHandshake && access.isAuthenticated();
+    }
+
+    boolean isClosed() {
+        return queue.isAbandoned();
+    }
+
+    /** Whether the client has sent requests without TLS. Any thread. */
+    boolean isPlainText() {
+        return access.encryption() == Access.Encryption.PLAIN_TEXT;
+    }
+
+    /** Applies changes of the users, the mode and the membership, even if the client sends nothing. Called now and then. */
+    void enforceAccess() {
+        int member = access.memberId();
+        if (member != 0 && !node.access().acceptsMember(member)
+                || subscriber.isSubscribed() && !subscriber.isAllowedBy(access.grant())) {
+            close();
+        } else if (access.isRevoked()) {
+            leave();
+        } else if (!isAuthenticated()) {
+            node.access().unauthenticated().add(this);
+        } else {
+            node.access().unauthenticated().remove(this);
+        }
     }
 
     /** Reads no more; what is under way is still answered. Any thread. */
     void leave() {
         try {
-            channel.shutdownInput();
+            socket.shutdownInput();
         } catch (IOException e) {
             close();
         }
@@ -71,7 +116,7 @@ final class Connection {
     void close() {
         queue.abandon();
         try {
-            channel.close();
+            socket.close();
         } catch (IOException e) {
             LOG.log(System.Logger.Level.DEBUG, "closing " + session.remoteAddress, e);
         }
@@ -137,7 +182,7 @@ final class Connection {
             node.statistics().protocolErrors.incrementAndGet();
             byte[] error = new ReplyWriter().error("ERR " + e.getMessage()).toByteArray();
             queue.addLocal(error, true);
-        } catch (IOException e) {
+        } catch (IOException | InterruptedException | CancellationException e) {
             close();
         } catch (RuntimeException | Error e) {
             close();
@@ -145,20 +190,75 @@ final class Connection {
         }
     }
 
-    private boolean receive() throws IOException {
+    private boolean receive() throws IOException, InterruptedException, ProtocolException {
+        updateLimits();
+        requireWithinLimit(parser.pending());
         parser.makeRoom();
         queue.arriving(parser.bytes().length - RequestParser.INITIAL_LENGTH + call.transaction.bytes());
         if (input.array() != parser.bytes()) {
             input = ByteBuffer.wrap(parser.bytes());
         }
         input.limit(input.capacity()).position(parser.end());
-        int length = channel.read(input);
+        int length = socket.read(input);
+        if (length > 0 && !hasReceived) {
+            hasReceived = true;
+            boolean isTls = ClientSocket.isTls(parser.bytes()[0]);
+            if (!shakeHands(isTls, length)) {
+                return false;
+            }
+            if (isTls) {
+                return true;
+            }
+        }
         if (length > 0) {
             session.lastReadNs = System.nanoTime();
             node.statistics().bytesReceived.add(length);
             parser.received(length);
         }
         return length >= 0;
+    }
+
+    /**
+     * @param length of the first input, which is at the start of the parser's buffer
+     * @return whether the client is accepted
+     */
+    private boolean shakeHands(boolean isTls, int length) throws IOException, InterruptedException {
+        Handshake handshake = new Handshake(node.access(), access, session.remoteAddress);
+        if (isTls) {
+            isInHandshake = true;
+            isLimited = true;
+            node.access().unauthenticated().admit(this);
+        }
+        String refusal = isTls ? handshake.acceptTls(socket, parser.bytes(), length) : handshake.acceptPlainText();
+        if (refusal != null) {
+            queue.addLocal(new ReplyWriter().error(refusal).toByteArray(), false);
+            return false;
+        }
+        isInHandshake = false;
+        return true;
+    }
+
+    private void updateLimits() {
+        if (isLimited == isAuthenticated()) {
+            isLimited = !isLimited;
+            if (isLimited) {
+                node.access().unauthenticated().add(this);
+            } else {
+                node.access().unauthenticated().remove(this);
+            }
+        }
+    }
+
+    /** @param bytes of an incomplete request, or of unread replies */
+    private void requireWithinLimit(long bytes) throws ProtocolException {
+        if (isLimited && bytes >= node.access().config().maxUnauthenticatedBytes() && !isAuthenticated()) {
+            String why =
+                    "too much data before authentication (balsa.server.max-unauthenticated-bytes); send AUTH first";
+            node.access()
+                    .failures()
+                    .report(AccessFailures.Kind.LIMIT, UnauthenticatedClients.Limit.BYTES, session.remoteAddress, why);
+            throw new ProtocolException(why);
+        }
     }
 
     /** @return whether the connection goes on */
@@ -168,6 +268,10 @@ final class Connection {
             carryOutOne();
             if (!call.finish()) {
                 return false;
+            }
+            if (isLimited) {
+                updateLimits();
+                requireWithinLimit(queue.heldBytes());
             }
             if (queue.isOverflown()) {
                 closeForOutput();
@@ -190,10 +294,9 @@ final class Connection {
         CommandSpec spec = node.commands().find(arguments);
         if (spec != null && spec.takes(arguments.count())) {
             session.lastCommand = spec.name();
-            String instead = node.redirection().answer(spec, arguments);
-            if (instead != null) {
-                call.refuse(instead);
-            } else if (!PublishCommands.isRefused(call, spec) && !TransactionCommands.isQueued(call, spec)) {
+            if (gate.admits(spec, arguments)
+                    && !PublishCommands.isRefused(call, spec)
+                    && !TransactionCommands.isQueued(call, spec)) {
                 spec.action().carryOut(call);
             }
         } else if (HttpRequest.isLineOf(arguments)) {
@@ -226,6 +329,7 @@ final class Connection {
             subscriber.end();
             queue.end();
             node.clients().remove(this);
+            node.access().unauthenticated().remove(this);
         }
     }
 

@@ -12,6 +12,7 @@ final class ConnectionCommands {
             spec("ping", -1, "1.0.0", "Returns PONG, or what it is given.", ConnectionCommands::ping),
             spec("echo", 2, "1.0.0", "Returns what it is given.", ConnectionCommands::echo),
             spec("hello", -1, "6.0.0", "Changes the version of the protocol.", ConnectionCommands::hello),
+            spec("auth", -2, "1.0.0", "Authenticates the connection.", AuthCommand::auth),
             spec("select", 2, "1.0.0", "Selects the database; there is only 0.", ConnectionCommands::select),
             spec("quit", -1, "1.0.0", "Closes the connection.", ConnectionCommands::quit),
             spec("reset", 1, "6.2.0", "Resets the connection.", ConnectionCommands::reset));
@@ -57,24 +58,43 @@ final class ConnectionCommands {
             }
             version = asked.intValue();
         }
+        if (areOptionsApplied(call)) {
+            call.session.version = version;
+            describeServer(call);
+        }
+    }
+
+    /** @return false if the client was sent an error; then nothing has changed */
+    private static boolean areOptionsApplied(Call call) {
+        Arguments words = call.arguments;
         String name = call.session.name;
-        for (int i = 2; i < words.count(); i += 2) {
-            if (!words.is(i, "SETNAME") || i + 1 == words.count()) {
-                call.error(
-                        words.is(i, "AUTH")
-                                ? Unsupported.NO_AUTH
-                                : "ERR Syntax error in HELLO option '" + words.shown(i, 64) + "'");
-                return;
-            }
-            name = words.text(i + 1);
-            if (!ClientCommand.isValidName(name)) {
-                call.error(ClientCommand.INVALID_NAME);
-                return;
+        int user = 0;
+        for (int i = 2; i < words.count(); ) {
+            if (words.is(i, "AUTH") && i + 2 < words.count()) {
+                user = i + 1;
+                i += 3;
+            } else if (words.is(i, "SETNAME") && i + 1 < words.count()) {
+                name = words.text(i + 1);
+                i += 2;
+            } else {
+                call.error("ERR Syntax error in HELLO option '" + words.shown(i, 64) + "'");
+                return false;
             }
         }
-        call.session.version = version;
+        String error = null;
+        if (!ClientCommand.isValidName(name)) {
+            error = ClientCommand.INVALID_NAME;
+        } else if (user > 0) {
+            error = AuthCommand.authenticate(call, words.copy(user), words.copy(user + 1));
+        } else if (!call.access.isAuthenticated()) {
+            error = AuthCommand.HELLO_NEEDS_AUTH;
+        }
+        if (error != null) {
+            call.error(error);
+            return false;
+        }
         call.session.name = name;
-        describeServer(call);
+        return true;
     }
 
     private static void describeServer(Call call) {
@@ -110,6 +130,7 @@ final class ConnectionCommands {
             call.onLoop(false, call.subscriber::end);
         }
         call.session.reset();
+        call.access.logIn(null);
         call.transaction.end();
         call.reply().status("RESET");
     }

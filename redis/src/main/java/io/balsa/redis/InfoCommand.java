@@ -108,6 +108,7 @@ final class InfoCommand {
                         .collect(Collectors.joining())
                 + line("refused_by_members", word(node.replicated().refusedBy()))
                 + lines(node.replicated().facts())
+                + line("redis_plain_text_clients", node.clients().plainText())
                 + line("state_index", keyspace.index())
                 + line("state_hash", String.format("%016x", keyspace.stateHash()));
     }
@@ -135,7 +136,11 @@ final class InfoCommand {
 
     private static String clients(Node node) {
         return line("connected_clients", node.clients().count())
-                + line("maxclients", node.clients().limit());
+                + line("maxclients", node.clients().limit())
+                + line("plain_text_clients", node.clients().plainText())
+                + line(
+                        "unauthenticated_clients",
+                        node.access().unauthenticated().count());
     }
 
     private static String memory(Node node) {
@@ -154,7 +159,8 @@ final class InfoCommand {
                 + line("total_commands_processed", statistics.commands)
                 + line("total_net_input_bytes", statistics.bytesReceived)
                 + line("client_output_buffer_limit_disconnections", statistics.closedForOutput)
-                + line("protocol_errors", statistics.protocolErrors);
+                + line("protocol_errors", statistics.protocolErrors)
+                + line("acl_access_denied_auth", node.access().failures().count(AccessFailures.Kind.PASSWORD));
     }
 
     private static String keyspace(Node node) {

@@ -38,10 +38,10 @@ final class Introduction implements Runnable {
         int id = node.replicated().status().nodeId();
         String host = address.getAddress().isAnyLocalAddress() ? "" : address.getHostString();
         Introduced self = new Introduced(id, Operation.VERSION, host, address.getPort());
-        RequestEncoder size = new RequestEncoder().begin(Operation.SIZE);
+
         while (!closed) {
             // A linearizable answer means that the store has applied all that was said before this node's start.
-            Reason reason = Question.query(node.replicated(), size).reason();
+            Reason reason = node.access().lease().renew();
             boolean isKnown = reason == null && self.equals(node.roster().get().node(id));
             if (isKnown || reason == Reason.CLOSED || reason == null && isSaid(self)) {
                 node.redirection().rehearse();

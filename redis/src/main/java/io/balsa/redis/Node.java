@@ -21,6 +21,7 @@ import java.util.function.Supplier;
  * @param scripts    that clients sent
  * @param subscriptions of the clients
  * @param redirection for clients when the node goes
+ * @param access decides who may connect and what they may do
  */
 record Node(
         Replicated replicated,
@@ -35,4 +36,5 @@ record Node(
         CommandTable commands,
         Scripts scripts,
         Subscriptions subscriptions,
-        Redirection redirection) {}
+        Redirection redirection,
+        AccessControl access) {}

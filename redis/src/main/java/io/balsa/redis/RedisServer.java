@@ -103,7 +103,8 @@ public final class RedisServer implements AutoCloseable {
                     CommandTable.all(),
                     new Scripts(config.scripts()),
                     new Subscriptions(),
-                    new Redirection(replicated, roster));
+                    new Redirection(replicated, roster),
+                    new AccessControl(replicated, config.access()));
             server = new RedisServer(listener, node);
             replicated.tell(node.subscriptions());
         } catch (IOException e) {
@@ -112,6 +113,7 @@ public final class RedisServer implements AutoCloseable {
         }
         Thread.ofVirtual().name("redis-accept").start(server::accept);
         Thread.ofVirtual().name("redis-sweep").start(server::sweep);
+        Thread.ofVirtual().name("redis-users-lease").start(server::renewLease);
         return server;
     }
 
@@ -206,7 +208,7 @@ public final class RedisServer implements AutoCloseable {
             try {
                 serve(listener.accept(), id);
                 failures = 0;
-            } catch (ClosedChannelException e) {
+            } catch (ClosedChannelException | InterruptedException e) {
                 return;
             } catch (IOException | RuntimeException e) {
                 // Out of file descriptors, most likely: those that are connected go on.
@@ -222,7 +224,7 @@ public final class RedisServer implements AutoCloseable {
         }
     }
 
-    private void serve(SocketChannel channel, long id) {
+    private void serve(SocketChannel channel, long id) throws InterruptedException {
         if (!node.clients().reserve()) {
             node.statistics().refusedConnections.incrementAndGet();
             reportFull();
@@ -297,7 +299,27 @@ public final class RedisServer implements AutoCloseable {
         }
     }
 
+    /** Keeps the lease valid while clients are connected, so that their commands do not wait for it. */
+    private void renewLease() {
+        UsersLease lease = node.access().lease();
+        while (!closing) {
+            LockSupport.parkNanos(lease.renewalIntervalNs());
+            try {
+                if (!closing
+                        && node.clients().count() > 0
+                        && node.replicated().status().leaderId() != 0) {
+                    lease.renew();
+                }
+            } catch (RuntimeException e) {
+                LOG.log(System.Logger.Level.ERROR, "confirming the users", e);
+            }
+        }
+    }
+
     private void sweep(long nowNs) {
+        node.clients().all().forEach(Connection::enforceAccess);
+        node.access().unauthenticated().closeExpired(nowNs);
+        node.access().passwords().retain(node.access().users());
         node.clients().all().forEach(connection -> connection.closeIfStuck(nowNs));
         if (node.memory().wasWanted()) {
             node.clients().all().stream()

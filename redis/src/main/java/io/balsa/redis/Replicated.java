@@ -3,8 +3,10 @@ package io.balsa.redis;
 import io.balsa.api.NodeStatus;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Refusal;
+import io.balsa.internal.security.Credentials;
 import io.balsa.redis.store.Draft;
 import io.balsa.redis.store.Subscribers;
+import io.balsa.redis.store.Users;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,14 @@ public interface Replicated {
 
     /** A recent picture of the node. */
     NodeStatus status();
+
+    /** The users in the node's store, as of the last command applied. */
+    Users users();
+
+    /** The node's TLS mode and keys; null if it never uses TLS. The caller does not close them. */
+    default @Nullable Credentials credentials() {
+        return null;
+    }
 
     /** Why the node does not listen to a member that it hears, or null. */
     default @Nullable Refusal refused(int member) {

@@ -3,14 +3,13 @@ package io.balsa.redis;
 import io.balsa.redis.resp.ReplyWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
 
 /** Sends a connection's answers in order: all that are ready go out in one write. Runs on a virtual thread of its own. */
 final class ReplySender {
     private static final int FLUSH_LENGTH = 64 * 1024;
     private static final int WRITE_LENGTH = 256 * 1024;
 
-    private final SocketChannel channel;
+    private final ClientSocket socket;
     private final ReplyQueue queue;
     private final ReplyWriter out = new ReplyWriter();
     private final ReplyEncoder encoder;
@@ -19,8 +18,8 @@ final class ReplySender {
     /** When the write that is going on began; 0 when none is. */
     private volatile long writingSinceNs;
 
-    ReplySender(SocketChannel channel, ReplyQueue queue, Redirection redirection) {
-        this.channel = channel;
+    ReplySender(ClientSocket socket, ReplyQueue queue, Redirection redirection) {
+        this.socket = socket;
         this.queue = queue;
         this.encoder = new ReplyEncoder(out, redirection);
     }
@@ -47,6 +46,8 @@ final class ReplySender {
             }
         }
         flush();
+        writingSinceNs = System.nanoTime() | 1;
+        socket.finishOutput();
     }
 
     /** How long the write that is going on has been waiting for the client; 0 when none is. Any thread. */
@@ -65,7 +66,7 @@ final class ReplySender {
             // The JDK copies what it writes into direct memory, and keeps that.
             buffer.limit(Math.min(end, buffer.position() + WRITE_LENGTH));
             writingSinceNs = System.nanoTime() | 1;
-            channel.write(buffer);
+            socket.write(buffer);
         }
         writingSinceNs = 0;
         out.clear();

@@ -22,6 +22,7 @@ import io.balsa.config.Rules;
  * @param farewellNs        a node that goes tells clients where others are, until it has told none for so long; 0 for not at all
  * @param memory            how the heap is shared out
  * @param scripts           what they may take
+ * @param access            TLS and users
  */
 public record ServerConfig(
         String address,
@@ -40,7 +41,8 @@ public record ServerConfig(
         long keepAliveNs,
         long farewellNs,
         MemoryConfig memory,
-        ScriptConfig scripts) {
+        ScriptConfig scripts,
+        AccessConfig access) {
 
     /** Bytes of a request around a single value: its name, its key's header and the like. */
     private static final int REQUEST_OVERHEAD = 64;
@@ -103,7 +105,8 @@ public record ServerConfig(
                 keepAliveNs,
                 farewellNs,
                 memory,
-                ScriptConfig.USUAL);
+                ScriptConfig.USUAL,
+                AccessConfig.DEFAULT);
     }
 
     /** With parts of the heap, the keep-alive of Redis, and the usual farewell. */
@@ -161,6 +164,7 @@ public record ServerConfig(
                 keepAliveNs,
                 farewellNs,
                 shares,
-                scripts);
+                scripts,
+                access);
     }
 }

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /** What the server counts, for monitoring. Any thread. */
@@ -52,6 +53,26 @@ final class ServerMeters implements MeterBinder {
                 "bytes",
                 "What keys and values may take.",
                 it -> it.room().room());
+        bindAccess(registry);
+    }
+
+    private void bindAccess(MeterRegistry registry) {
+        gauge(
+                registry,
+                "balsa.redis.clients.plain.text",
+                "",
+                "Redis clients connected without TLS.",
+                it -> it.clients().plainText());
+        for (AccessFailures.Kind kind : AccessFailures.Kind.values()) {
+            FunctionCounter.builder(
+                            "balsa.redis.access.failures",
+                            node,
+                            it -> it.access().failures().count(kind))
+                    .tag("cause", kind.name().toLowerCase(Locale.ROOT))
+                    .description(
+                            "Redis clients refused for their TLS, their password, or a limit before authentication.")
+                    .register(registry);
+        }
     }
 
     private void count(MeterRegistry registry, String name, String help, ToDoubleFunction<Statistics> number) {

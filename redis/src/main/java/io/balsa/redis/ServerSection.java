@@ -52,6 +52,17 @@ public final class ServerSection implements ConfigSection<ServerConfig> {
                         in.bytes("script-memory", 64 * KIB, 16L * KIB * MIB),
                         in.bytes("script-cache", 64 * KIB, 16L * KIB * MIB),
                         in.bytes("script-memory-total", 0, LONGEST),
-                        in.integer("script-processors", 0, 1024)));
+                        in.integer("script-processors", 0, 1024)),
+                readAccess(in));
+    }
+
+    private static AccessConfig readAccess(SectionReader in) {
+        return new AccessConfig(
+                in.choice("client-certificates", AccessConfig.ClientCertificates.class),
+                in.integer("max-unauthenticated", 1, 1_000_000),
+                (int) in.bytes("max-unauthenticated-bytes", KIB, 64 * MIB),
+                in.durationNs("authentication-timeout", 10 * MS, HOUR),
+                in.durationNs("max-user-staleness", 10 * MS, HOUR),
+                in.integer("password-iterations", 1000, PasswordHash.MAX_ITERATIONS));
     }
 }

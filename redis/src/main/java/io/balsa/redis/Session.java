@@ -33,11 +33,12 @@ final class Session {
     }
 
     /** One line of CLIENT LIST. @param subscriptions as it shows them */
-    String describe(long nowNs, String subscriptions) {
+    String describe(long nowNs, String subscriptions, String user) {
         return "id=" + id + " addr=" + remoteAddress + " laddr=" + localAddress + " name=" + name + " age="
                 + Duration.ofNanos(nowNs - createdNs).toSeconds() + " idle="
                 + Duration.ofNanos(idleNs(nowNs)).toSeconds() + " flags=N db=0 " + subscriptions + " multi=-1 cmd="
                 + lastCommand
-                + " user=default lib-name=" + libraryName + " lib-ver=" + libraryVersion + " resp=" + version;
+                + " user=" + user.replace(' ', '_') + " lib-name=" + libraryName + " lib-ver=" + libraryVersion
+                + " resp=" + version;
     }
 }

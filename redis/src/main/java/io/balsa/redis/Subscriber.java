@@ -15,12 +15,22 @@ final class Subscriber {
     private final ReplyQueue queue;
     private final SubscriptionMemory memory;
     private final Runnable close;
+    private final Access access;
     private final Set<String> channels = ConcurrentHashMap.newKeySet();
     private final Set<String> patterns = ConcurrentHashMap.newKeySet();
 
+    /** Under which all subscriptions were last found to be allowed; null after a new one. The node's loop. */
+    private Access.@Nullable Grant checked;
+
     /** @param close ends the connection; may wait */
     Subscriber(
-            Subscriptions subscriptions, Session session, ReplyQueue queue, SubscriptionMemory memory, Runnable close) {
+            Subscriptions subscriptions,
+            Session session,
+            ReplyQueue queue,
+            SubscriptionMemory memory,
+            Runnable close,
+            Access access) {
+        this.access = access;
         this.subscriptions = subscriptions;
         this.session = session;
         this.queue = queue;
@@ -41,9 +51,27 @@ final class Subscriber {
         return session.version;
     }
 
-    /** Never waits. */
+    /** Never waits. A change of the user applies from its position in the log on, because the node's loop calls this. */
+    @SuppressWarnings("ReferenceEquality") // A grant is replaced on every change.
     void push(byte[] message) {
+        Access.Grant grant = access.grant();
+        if (grant != checked) {
+            if (!isAllowedBy(grant)) {
+                // The sender closes the connection.
+                queue.abandon();
+                return;
+            }
+            checked = grant;
+        }
         queue.push(message);
+    }
+
+    /** Whether the connection may keep all its subscriptions. Any thread. */
+    boolean isAllowedBy(Access.Grant grant) {
+        Permissions permissions = grant.permissions();
+        return grant.denial() == null
+                && channels.stream().allMatch(name -> permissions.allowChannel(name, false))
+                && patterns.stream().allMatch(name -> permissions.allowChannel(name, true));
     }
 
     /** What it heard would have a gap. */
@@ -72,6 +100,7 @@ final class Subscriber {
 
     /** Begins to listen, and says so. The node's loop. */
     void subscribe(List<String> names, boolean isPattern) {
+        checked = null;
         for (String name : names) {
             own(isPattern).add(name);
             subscriptions.add(this, name, isPattern);

@@ -114,6 +114,13 @@ final class Trial implements Commands {
         return carryOut(gatherer, new Transaction.Queued(spec, arguments));
     }
 
+    @Override
+    public @Nullable Boolean isPermitted(List<byte[]> words) {
+        Arguments arguments = Arguments.of(words);
+        CommandSpec spec = call.node.commands().find(arguments);
+        return spec == null || !spec.takes(arguments.count()) ? null : call.access.check(spec, arguments) == null;
+    }
+
     /** Carries out a command of a transaction, which fails when the command needs more than keys, or is not known to all members. */
     byte[] callWhole(Transaction.Queued command) {
         return carryOut(call, command);
@@ -160,6 +167,10 @@ final class Trial implements Commands {
         }
         if (!spec.takes(arguments.count())) {
             return "ERR Wrong number of args calling Redis command from script";
+        }
+        Denial denial = call.access.check(spec, arguments);
+        if (denial != null) {
+            return denial.inScript();
         }
         return readsOnly && spec.flags().contains("write")
                 ? "ERR Write commands are not allowed from read-only scripts."

@@ -66,6 +66,11 @@ final class Trials {
             reply.raw(answer, 0, answer.length);
             return;
         }
+        Denial denial = call.access.check(command.spec(), command.words());
+        if (denial != null) {
+            reply.error(denial.atExec());
+            return;
+        }
         ReplyWriter part = new ReplyWriter().version(call.session.version);
         int before = trial.effects();
         try {

@@ -11,7 +11,6 @@ import java.util.Map;
  * locks of Redisson go on without.
  */
 final class Unsupported {
-    static final String NO_AUTH = "ERR AUTH is not supported: this server has no users and no passwords";
 
     private static final int SHOWN_LENGTH = 128;
     private static final Map<String, String> REASONS = new HashMap<>();
@@ -43,9 +42,7 @@ final class Unsupported {
         String name = words.shown(0, SHOWN_LENGTH);
         String upper = name.toUpperCase(Locale.ROOT);
         String reason = REASONS.get(upper);
-        if (upper.equals("AUTH")) {
-            call.error(NO_AUTH);
-        } else if (reason != null) {
+        if (reason != null) {
             call.error("ERR " + upper + " is not supported: " + reason);
         } else {
             call.error("ERR unknown command '" + name + "', with args beginning with: " + beginning(words));

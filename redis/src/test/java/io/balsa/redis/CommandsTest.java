@@ -126,7 +126,7 @@ class CommandsTest {
 
     @Test
     void whatIsNotSupportedIsRefusedNotIgnored() throws IOException {
-        for (String command : new String[] {"ssubscribe c", "blpop l 1", "auth x"}) {
+        for (String command : new String[] {"ssubscribe c", "blpop l 1"}) {
             assertThat(served.say(command)).contains(" is not supported: ");
         }
     }
@@ -153,7 +153,9 @@ class CommandsTest {
     void theTableOfCommandsIsReal() throws IOException {
         int count = CommandTable.all().specs().size();
         answers(":" + count + "\r\n", "command count");
-        assertThat(served.say("command")).startsWith("*" + count + "\r\n*10\r\n$6\r\nappend\r\n:3\r\n");
+        assertThat(served.say("command"))
+                .startsWith("*" + count + "\r\n*10\r\n$3\r\nacl\r\n:-2\r\n")
+                .contains("*10\r\n$6\r\nappend\r\n:3\r\n");
         assertThat(served.say("command info get nonsense"))
                 .startsWith("*2\r\n*10\r\n$3\r\nget\r\n:2\r\n")
                 .endsWith("$-1\r\n");

@@ -9,11 +9,13 @@ import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.RoleName;
+import io.balsa.internal.security.Credentials;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.redis.store.Draft;
 import io.balsa.redis.store.KeyValueStore;
 import io.balsa.redis.store.Operation;
 import io.balsa.redis.store.Subscribers;
+import io.balsa.redis.store.Users;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -51,6 +53,11 @@ final class OneNode implements Replicated, AutoCloseable {
     /** How many of the next queries are taken, and refused by the loop. */
     final AtomicInteger congested = new AtomicInteger();
 
+    /** What the node reports as its users until it has answered a query, as if it lagged; null for the store's. */
+    volatile @Nullable Users staleUsers;
+
+    volatile @Nullable Credentials credentials;
+    volatile List<Member> members = List.of(new Member(1, "localhost:1", 1));
     volatile boolean paused;
     volatile boolean full;
     private volatile boolean closed;
@@ -75,6 +82,26 @@ final class OneNode implements Replicated, AutoCloseable {
     }
 
     @Override
+    public Users users() {
+        Users stale = staleUsers;
+        return stale == null ? store.users() : stale;
+    }
+
+    @Override
+    public @Nullable Credentials credentials() {
+        return credentials;
+    }
+
+    int waitingQueries() {
+        return queries.size();
+    }
+
+    /** Whether a command with this operation waits for the loop. */
+    boolean isWaiting(byte operation) {
+        return commands.stream().anyMatch(command -> command.request[0] == operation);
+    }
+
+    @Override
     public void tell(Subscribers subscribers) {
         store.tell(subscribers);
     }
@@ -86,7 +113,7 @@ final class OneNode implements Replicated, AutoCloseable {
 
     @Override
     public NodeStatus status() {
-        Membership membership = Membership.of(List.of(new Member(1, "localhost:1", 1)));
+        Membership membership = Membership.of(members);
         return new NodeStatus(
                 1,
                 RoleName.LEADER,
@@ -124,6 +151,7 @@ final class OneNode implements Replicated, AutoCloseable {
             if (query != null && congested.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
                 query.handler.onNotAppended(query.correlationId, Reason.BUSY);
             } else if (query != null) {
+                staleUsers = null;
                 fireDueTimers();
                 result.length = 0;
                 store.query(new UnsafeBuffer(query.request), 0, query.request.length, result);

@@ -38,7 +38,8 @@ class ScriptLimitsTest {
                 c.keepAliveNs(),
                 c.farewellNs(),
                 c.memory(),
-                scripts));
+                scripts,
+                c.access()));
     }
 
     private static String eval(String script) {

@@ -2,6 +2,8 @@ package io.balsa.redis;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.balsa.internal.security.Credentials;
+import io.balsa.redis.AccessConfig.ClientCertificates;
 import io.balsa.redis.store.Operation;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,10 +11,15 @@ import java.net.Socket;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 
 /** A server over {@link OneNode} on a free port, and raw conversations with it. */
 public final class Served implements AutoCloseable {
     public static final int PATIENCE_MS = 20_000;
+
+    /** Hashes are cheap, and no limit of time passes during a test. */
+    static final AccessConfig ACCESS = new AccessConfig(
+            ClientCertificates.OPTIONAL, 256, 16 * 1024, TimeUnit.HOURS.toNanos(1), TimeUnit.HOURS.toNanos(1), 1000);
 
     final OneNode node = new OneNode();
     volatile RedisServer server;
@@ -22,7 +29,12 @@ public final class Served implements AutoCloseable {
     }
 
     Served(UnaryOperator<ServerConfig> change) throws IOException {
-        this(change, Operation.VERSION);
+        this(change, Operation.VERSION, ACCESS, null);
+    }
+
+    /** @param credentials null for no TLS */
+    Served(AccessConfig access, @Nullable Credentials credentials) throws IOException {
+        this(config -> config, Operation.VERSION, access, credentials);
     }
 
     /** For {@link #restart}, which needs a port that the system does not give to outgoing connections in the meantime. */
@@ -36,13 +48,20 @@ public final class Served implements AutoCloseable {
 
     /** All members know the operations up to that version. */
     static Served knowing(int version) throws IOException {
-        return new Served(config -> config, version);
+        return new Served(config -> config, version, ACCESS, null);
     }
 
-    private Served(UnaryOperator<ServerConfig> change, int version) throws IOException {
+    private Served(
+            UnaryOperator<ServerConfig> change, int version, AccessConfig access, @Nullable Credentials credentials)
+            throws IOException {
+        node.credentials = credentials;
         node.version = version;
         server = RedisServer.open(
-                change.apply(config()), node, node.store::keyspace, node.store::roster, node.store.occupancy());
+                with(change.apply(config()), access),
+                node,
+                node.store::keyspace,
+                node.store::roster,
+                node.store.occupancy());
         Awaitility.await().until(() -> node.store.roster().version() == version);
     }
 
@@ -67,9 +86,31 @@ public final class Served implements AutoCloseable {
                 TimeUnit.SECONDS.toNanos(5));
     }
 
+    private static ServerConfig with(ServerConfig c, AccessConfig access) {
+        return new ServerConfig(
+                c.address(),
+                c.port(),
+                c.maxConnections(),
+                c.maxPipeline(),
+                c.maxArguments(),
+                c.maxValueLength(),
+                c.maxRequestLength(),
+                c.maxScan(),
+                c.outputBufferBytes(),
+                c.writeTimeoutNs(),
+                c.idleTimeoutNs(),
+                c.busyTimeoutNs(),
+                c.closeTimeoutNs(),
+                c.keepAliveNs(),
+                c.farewellNs(),
+                c.memory(),
+                c.scripts(),
+                access);
+    }
+
     /** The server goes, with all its connections, and another comes at the same address. */
     public void restart() throws IOException {
-        ServerConfig config = config(port());
+        ServerConfig config = with(config(port()), ACCESS);
         server.close();
         server = RedisServer.open(config, node, node.store::keyspace, node.store::roster, node.store.occupancy());
     }

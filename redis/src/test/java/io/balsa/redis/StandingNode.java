@@ -12,6 +12,7 @@ import io.balsa.redis.store.Keyspace;
 import io.balsa.redis.store.Occupancy;
 import io.balsa.redis.store.Roster;
 import io.balsa.redis.store.Roster.Introduced;
+import io.balsa.redis.store.Users;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
@@ -55,11 +56,17 @@ final class StandingNode {
                 CommandTable.all(),
                 new Scripts(ScriptConfig.USUAL),
                 new Subscriptions(),
-                new Redirection(new Standing(status), () -> roster));
+                new Redirection(new Standing(status), () -> roster),
+                new AccessControl(new Standing(status), AccessConfig.DEFAULT));
     }
 
     /** A node that does nothing but tell its status. */
     private record Standing(NodeStatus status) implements Replicated {
+        @Override
+        public Users users() {
+            return Users.INITIAL;
+        }
+
         @Override
         public boolean submit(
                 DirectBuffer request, int offset, int length, long correlationId, OutcomeHandler handler) {

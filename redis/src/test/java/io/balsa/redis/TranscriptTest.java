@@ -30,7 +30,8 @@ class TranscriptTest {
                 "positions",
                 "sets",
                 "sorted-sets",
-                "transactions"
+                "transactions",
+                "users"
             })
     void answersAsRedisDoes(String name) throws Exception {
         List<String> commands = new ArrayList<>();

@@ -1,6 +1,7 @@
 package io.balsa.redis.script;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What {@code redis.call} reaches. */
 @FunctionalInterface
@@ -13,4 +14,9 @@ public interface Commands {
      * @return the reply as the protocol writes it, errors too
      */
     byte[] call(List<byte[]> words, int version);
+
+    /** Whether the script's user may run a command; null if there is no such command, or it takes another number of words. */
+    default @Nullable Boolean isPermitted(List<byte[]> words) {
+        return true;
+    }
 }

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.balsa.redis.resp.Real;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** {@code redis}. */
 final class RedisLibrary {
@@ -39,6 +40,7 @@ final class RedisLibrary {
 
     private static final System.Logger LOG = System.getLogger("io.balsa.server.script.RedisLibrary");
     private static final String NO_COMMAND = "Please specify at least one argument for this redis lib call";
+    private static final String NO_WORD = "Lua redis lib command arguments must be strings or integers";
     private static final String WRONG_ARGUMENTS = "wrong number or type of arguments";
     /** Copies of a command's words that exist at a time while it is encoded. */
     private static final int COPIES_OF_A_COMMAND = 2;
@@ -57,24 +59,40 @@ final class RedisLibrary {
         if (args.count() == 0) {
             return error(args, NO_COMMAND);
         }
+        List<byte[]> words = words(args);
+        if (words == null) {
+            return error(args, NO_WORD);
+        }
+        long length = bytesOf(words);
+        args.budget.hold(length);
+        byte[] reply = args.lua.commands.call(words, args.lua.protocol);
+        args.budget.hold(-length);
+        args.budget.check();
+        return new ReplyReader(args, reply).read();
+    }
+
+    /** The arguments as the words of a command; null if one is neither a string nor a number. */
+    private static @Nullable List<byte[]> words(Args args) {
         List<byte[]> words = new ArrayList<>(args.count());
-        long length = 0;
         for (int i = 1; i <= args.count(); i++) {
             if (args.get(i) instanceof Double number) {
                 words.add(Real.format(number).getBytes(ISO_8859_1));
             } else if (args.get(i) instanceof Bytes text) {
                 words.add(text.array);
             } else {
-                return error(args, "Lua redis lib command arguments must be strings or integers");
+                return null;
             }
-            length += COPIES_OF_A_COMMAND * (long) words.getLast().length;
         }
-        // One long string may be given thousands of times.
-        args.budget.hold(length);
-        byte[] reply = args.lua.commands.call(words, args.lua.protocol);
-        args.budget.hold(-length);
-        args.budget.check();
-        return new ReplyReader(args, reply).read();
+        return words;
+    }
+
+    /** The memory that a command takes while it is encoded. One long string may be given thousands of times. */
+    private static long bytesOf(List<byte[]> words) {
+        long length = 0;
+        for (byte[] word : words) {
+            length += COPIES_OF_A_COMMAND * (long) word.length;
+        }
+        return length;
     }
 
     /** An error reply as scripts hold it. */
@@ -148,10 +166,21 @@ final class RedisLibrary {
         return Values.NONE;
     }
 
-    /** There are no users, so everything is. */
     private static Object isPermitted(Args args) {
         require(args, args.count() > 0, NO_COMMAND);
-        return true;
+        List<byte[]> words = words(args);
+        if (words == null) {
+            throw new LuaError(error(args, NO_WORD));
+        }
+        long length = bytesOf(words);
+        args.budget.hold(length);
+        Boolean isPermitted = args.lua.commands.isPermitted(words);
+        args.budget.hold(-length);
+        args.budget.check();
+        if (isPermitted == null) {
+            throw new LuaError(error(args, "Invalid command passed to redis.acl_check_cmd()"));
+        }
+        return isPermitted;
     }
 
     private static int integerOrZero(Object value) {

@@ -5,11 +5,13 @@ import io.balsa.api.NodeStatus;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.api.Refusal;
+import io.balsa.internal.security.Credentials;
 import io.balsa.node.Counter;
 import io.balsa.redis.Replicated;
 import io.balsa.redis.store.Draft;
 import io.balsa.redis.store.KeyValueStore;
 import io.balsa.redis.store.Subscribers;
+import io.balsa.redis.store.Users;
 import io.balsa.server.admin.Home;
 import io.balsa.server.admin.NodeNews;
 import java.util.LinkedHashMap;
@@ -24,8 +26,16 @@ final class ReplicatedNode implements Replicated {
     private final Home home;
     private final KeyValueStore store;
     private final int maxCommandLength;
+    private final Credentials credentials;
 
-    ReplicatedNode(RaftNode node, NodeNews news, Home home, KeyValueStore store, int maxCommandLength) {
+    ReplicatedNode(
+            RaftNode node,
+            NodeNews news,
+            Home home,
+            KeyValueStore store,
+            int maxCommandLength,
+            Credentials credentials) {
+        this.credentials = credentials;
         this.node = node;
         this.store = store;
         this.news = news;
@@ -47,6 +57,16 @@ final class ReplicatedNode implements Replicated {
     @Override
     public NodeStatus status() {
         return node.status();
+    }
+
+    @Override
+    public Users users() {
+        return store.users();
+    }
+
+    @Override
+    public Credentials credentials() {
+        return credentials;
     }
 
     @Override

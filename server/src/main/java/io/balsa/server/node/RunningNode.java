@@ -6,6 +6,7 @@ import io.balsa.config.LimitsConfig;
 import io.balsa.config.Rules;
 import io.balsa.internal.platform.JvmFlags;
 import io.balsa.internal.runtime.FrameFit;
+import io.balsa.internal.security.Credentials;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.redis.RedisServer;
 import io.balsa.redis.Replicated;
@@ -31,9 +32,16 @@ public final class RunningNode implements AutoCloseable {
     private final RaftNode node;
     private final RedisServer server;
     private final @Nullable AdminServer admin;
+    private final Credentials credentials;
     private final Duration closeLimit;
 
-    private RunningNode(RaftNode node, RedisServer server, @Nullable AdminServer admin, Duration closeLimit) {
+    private RunningNode(
+            RaftNode node,
+            RedisServer server,
+            @Nullable AdminServer admin,
+            Credentials credentials,
+            Duration closeLimit) {
+        this.credentials = credentials;
         this.node = node;
         this.server = server;
         this.admin = admin;
@@ -51,10 +59,21 @@ public final class RunningNode implements AutoCloseable {
     public static RunningNode start(BalsaConfig config) throws IOException {
         // The store's buffers need the flags before the node looks at them.
         JvmFlags.checkForNode();
+        ServerConfig serverConfig = config.section(ServerConfig.class);
+        requireAnswersForValues(serverConfig, config.limits());
+        RedisServer.checkAddress(serverConfig);
+        Credentials credentials = Credentials.open(config);
+        try {
+            return start(config, credentials);
+        } catch (IOException | RuntimeException e) {
+            credentials.close();
+            throw e;
+        }
+    }
+
+    private static RunningNode start(BalsaConfig config, Credentials credentials) throws IOException {
         LimitsConfig limits = config.limits();
         ServerConfig serverConfig = config.section(ServerConfig.class);
-        requireAnswersForValues(serverConfig, limits);
-        RedisServer.checkAddress(serverConfig);
         KeyValueStore store = new KeyValueStore(limits.maxResultLength(), serverConfig.maxScan());
         NodeNews news = new NodeNews(config.cluster().nodeId());
         RaftNode node = RaftNode.builder(config)
@@ -65,7 +84,7 @@ public final class RunningNode implements AutoCloseable {
                 .start();
         try {
             Home home = new Home(config);
-            Replicated replicated = new ReplicatedNode(node, news, home, store, limits.maxCommandLength());
+            Replicated replicated = new ReplicatedNode(node, news, home, store, limits.maxCommandLength(), credentials);
             ServerConfig fitted = serverConfig.with(serverConfig.memory().of(heapBytes(limits)));
             RedisServer server =
                     RedisServer.open(fitted, replicated, store::keyspace, store::roster, store.occupancy());
@@ -74,7 +93,7 @@ public final class RunningNode implements AutoCloseable {
             long closeNs = serverConfig.longestFarewellNs()
                     + serverConfig.closeTimeoutNs()
                     + (CLOSE_STEPS + 1) * limits.closeTimeoutNs();
-            return new RunningNode(node, server, admin, Duration.ofNanos(closeNs));
+            return new RunningNode(node, server, admin, credentials, Duration.ofNanos(closeNs));
         } catch (IOException | RuntimeException e) {
             node.close();
             throw e;
@@ -190,5 +209,6 @@ public final class RunningNode implements AutoCloseable {
         if (admin != null) {
             admin.close();
         }
+        credentials.close();
     }
 }

@@ -1,0 +1,35 @@
+package io.balsa.redis;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The settings of {@code balsa.server} for TLS and users.
+ *
+ * @param maxUnauthenticated connections at a time that have yet to complete their handshake or to authenticate
+ * @param maxUnauthenticatedBytes of an incomplete request, and of unread replies, of one such connection
+ * @param authenticationTimeoutNs after which such a connection is closed
+ * @param maxUserStalenessNs how old a node's knowledge of the users may be when it accepts a command
+ * @param passwordIterations of PBKDF2, for new passwords
+ */
+public record AccessConfig(
+        ClientCertificates clientCertificates,
+        int maxUnauthenticated,
+        int maxUnauthenticatedBytes,
+        long authenticationTimeoutNs,
+        long maxUserStalenessNs,
+        int passwordIterations) {
+    /** The defaults of {@code reference.conf}. */
+    static final AccessConfig DEFAULT = new AccessConfig(
+            ClientCertificates.OPTIONAL,
+            256,
+            16 * 1024,
+            TimeUnit.SECONDS.toNanos(10),
+            TimeUnit.SECONDS.toNanos(3),
+            200_000);
+
+    /** Whether a TLS client must present a certificate. */
+    public enum ClientCertificates {
+        OPTIONAL,
+        REQUIRED
+    }
+}

@@ -1,0 +1,57 @@
+package io.balsa.redis;
+
+import io.balsa.api.Reason;
+import io.balsa.redis.store.Operation;
+import io.balsa.redis.store.RequestEncoder;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds the age of the users against which this node checks commands. A node that lags or has just restarted does not know of recent
+ * changes, but could still forward writes to the leader. After a linearizable read, the node has applied every change that was
+ * committed before the read began, so the lease runs from that moment. Any thread.
+ */
+final class UsersLease {
+    private final Replicated replicated;
+    private final long durationNs;
+    private final AtomicLong endNs = new AtomicLong(System.nanoTime());
+
+    UsersLease(Replicated replicated, long durationNs) {
+        this.replicated = replicated;
+        this.durationNs = durationNs;
+    }
+
+    /** Whether the local users are recent enough for a command that arrived at that time. */
+    boolean covers(long receivedNs) {
+        return receivedNs - endNs.get() < 0;
+    }
+
+    /** Waits for a linearizable read. @return why it failed; null if it succeeded */
+    @Nullable
+    Reason renew() {
+        long startNs = System.nanoTime();
+        Reason reason = Question.query(replicated, new RequestEncoder().begin(Operation.SIZE))
+                .reason();
+        return extendUnless(reason, startNs);
+    }
+
+    /** The same, behind the writes of a connection. */
+    @Nullable
+    Reason renew(Call call) {
+        long startNs = System.nanoTime();
+        call.request(Operation.SIZE);
+        return extendUnless(call.ask().reason(), startNs);
+    }
+
+    /** How often to renew so that commands never wait for it. */
+    long renewalIntervalNs() {
+        return durationNs / 3;
+    }
+
+    private @Nullable Reason extendUnless(@Nullable Reason failure, long startNs) {
+        if (failure == null) {
+            endNs.accumulateAndGet(startNs + durationNs, (a, b) -> a - b > 0 ? a : b);
+        }
+        return failure;
+    }
+}
