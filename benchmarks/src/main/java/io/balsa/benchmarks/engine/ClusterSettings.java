@@ -4,6 +4,8 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.config.RaftConfig;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -12,7 +14,8 @@ import java.util.stream.IntStream;
  *
  * @param durability {@code fsync} or {@code page-cache}
  * @param profile    {@code low-latency} or {@code balanced}
- * @param overrides  further keys in HOCON, as in a file of a user's; may be empty
+ * @param overrides  further keys in HOCON, as in a file of a user's; may be empty. A line {@code tls = DIRECTORY} requires TLS, with the
+ *                   files that {@code balsa cert} wrote there for the members and for the client {@code load}
  */
 public record ClusterSettings(String durability, String profile, String overrides) {
     /** Of every cluster that is measured. */
@@ -22,6 +25,7 @@ public record ClusterSettings(String durability, String profile, String override
     public static final String DIFFERENCES = "election-timeout = 1s, heartbeat-interval = 100ms";
 
     private static final long MS = 1_000_000;
+    private static final Pattern TLS = Pattern.compile("(?m)^ *tls *= *(.+?) *$");
 
     /** What undoes them: the times of who sets none. */
     public static String usualTimes() {
@@ -58,6 +62,26 @@ public record ClusterSettings(String durability, String profile, String override
             """.formatted(
                 CLUSTER_NAME, members, nodeId, DIFFERENCES, profile, directory.resolve("node-" + nodeId), durability);
         // One text, whose later lines count: a configuration that is changed afterwards is read anew.
-        return BalsaConfig.parse(text + overrides, "the benchmark's configuration");
+        return BalsaConfig.parse(
+                text + TLS.matcher(overrides).replaceAll("") + security("member-" + nodeId),
+                "the benchmark's configuration");
+    }
+
+    /** The keys of {@code balsa.security} for a client; empty without TLS. */
+    public String clientSecurity() {
+        return security("load");
+    }
+
+    private String security(String holder) {
+        Matcher tls = TLS.matcher(overrides);
+        if (!tls.find()) {
+            return "";
+        }
+        return """
+
+            balsa.security {
+              mode = require, authorities = "%1$s/ca.pem", certificate = "%1$s/%2$s.pem", key = "%1$s/%2$s.key"
+            }
+            """.formatted(tls.group(1), holder);
     }
 }

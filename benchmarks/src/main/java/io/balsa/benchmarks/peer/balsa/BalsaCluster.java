@@ -111,7 +111,8 @@ final class BalsaCluster implements Cluster {
     @Override
     public void connectMany(int count, ManyClients many) {
         AeronConfig transport = AeronConfig.of("balsa.transport.driver { mode = external, directory = \"%s\" }"
-                .formatted(many.driver().directory()));
+                        .formatted(many.driver().directory())
+                + clientSecurity(spec));
         List<String> addresses = List.of("127.0.0.1:" + ports.get(nodes.indexOf(leader())));
         // The default queues are for thousands of commands in flight, and would take gigabytes here.
         int maxCommandLength = BitUtil.findNextPositivePowerOfTwo(Math.max(spec.payload(), SMALL_COMMAND));
@@ -139,8 +140,12 @@ final class BalsaCluster implements Cluster {
     static Session remote(Spec spec, List<String> addresses, Replies replies) {
         RaftClient.Builder client = RaftClient.builder(addresses)
                 .cluster(ClusterSettings.CLUSTER_NAME)
-                .transport(AeronClientTransport::open);
+                .transport(() -> AeronClientTransport.open(AeronConfig.of(clientSecurity(spec))));
         return BalsaSession.remote(client, profile(spec), replies);
+    }
+
+    private static String clientSecurity(Spec spec) {
+        return new ClusterSettings(spec.durability(), spec.mode(), spec.settings()).clientSecurity();
     }
 
     private static LoopConfig.Profile profile(Spec spec) {
