@@ -22,7 +22,7 @@ public record AeronConfig(
     /** Aeron sends no more than this part of a term in one piece. */
     private static final int PIECES_PER_TERM = 8;
 
-    /** @throws io.balsa.config.ConfigException when a datagram would be longer than what Aeron sends in one piece */
+    /** @hidden Internal, not part of the API. */
     public AeronConfig {
         int shorterTerm = Math.min(links.termLength(), links.clientTermLength());
         int longest = udp.longestMtu();
@@ -38,9 +38,19 @@ public record AeronConfig(
                 .enforce();
     }
 
-    /** A configuration without TLS. */
+    /**
+     * A configuration without TLS.
+     *
+     * @throws io.balsa.config.ConfigException when a datagram would be longer than what Aeron sends in one piece
+     */
     public AeronConfig(DriverConfig driver, UdpConfig udp, LinkConfig links) {
         this(driver, udp, links, HandshakeConfig.DEFAULT, SecurityConfig.OFF);
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public SecurityConfig security() {
+        return security;
     }
 
     /**
@@ -247,7 +257,6 @@ public record AeronConfig(
      * @param maxPerHost the same for one IP address
      * @param maxBytes what a peer may send before it is authenticated
      * @param timeoutNs how long a handshake may take
-     * @hidden Internal, not part of the API.
      */
     public record HandshakeConfig(int max, int maxPerHost, int maxBytes, long timeoutNs) {
         static final HandshakeConfig DEFAULT = new HandshakeConfig(64, 32, 32 * 1024, 5_000_000_000L);

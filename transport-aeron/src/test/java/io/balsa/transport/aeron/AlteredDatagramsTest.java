@@ -77,6 +77,7 @@ class AlteredDatagramsTest {
     }
 
     @Test
+    @Tag("thorough")
     void plainTextInPlaceOfARecordIsNotDelivered() {
         breakOnce(Channels.CLIENT_STREAM, datagram -> {
             System.arraycopy(new byte[Long.BYTES], 0, datagram, DataHeaderFlyweight.RESERVED_VALUE_OFFSET, Long.BYTES);

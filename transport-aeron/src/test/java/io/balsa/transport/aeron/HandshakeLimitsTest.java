@@ -15,6 +15,7 @@ import java.nio.channels.DatagramChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ class HandshakeLimitsTest {
     }
 
     @Test
+    @Tag("thorough")
     void aStalledHandshakeEndsAndMakesRoom() throws IOException {
         String settings =
                 "balsa.transport { handshakes { max-per-host = 1, timeout = 1s }, links.liveness-timeout = 500ms }";
@@ -91,6 +93,13 @@ class HandshakeLimitsTest {
             network.until(() -> network.hasLogged("", "balsa.transport.handshakes.max-bytes"));
             assertThat(one.callers).isEmpty();
         }
+    }
+
+    @Test
+    void theReleasedConstructorGivesTheDefaultLimits() {
+        AeronConfig defaults = AeronConfig.defaults();
+        assertThat(new AeronConfig(defaults.driver(), defaults.udp(), defaults.links()).handshakes())
+                .isEqualTo(defaults.handshakes());
     }
 
     private static long images(Path drivers) {

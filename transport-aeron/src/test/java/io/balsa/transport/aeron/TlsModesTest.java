@@ -2,6 +2,8 @@ package io.balsa.transport.aeron;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.ThreadingMode;
 import io.balsa.api.Identity;
 import io.balsa.internal.security.TestCertificates;
 import io.balsa.transport.aeron.TlsNetwork.Client;
@@ -12,10 +14,12 @@ import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every pair of modes, and every change of mode and certificate on links that are in use. */
 class TlsModesTest {
@@ -69,6 +73,7 @@ class TlsModesTest {
 
     @ParameterizedTest
     @CsvSource({"require, off", "off, require"})
+    @Tag("thorough")
     void requireRefusesOffAndBothEndsSayWhy(String first, String second) {
         Node one = network.node(1, first);
         Client client = network.client(second);
@@ -84,6 +89,7 @@ class TlsModesTest {
     }
 
     @Test
+    @Tag("thorough")
     void noFrameIsLostFromOffToRequireAndThroughARotation() {
         Node one = network.node(1, "off");
         Node two = network.node(2, "off");
@@ -126,6 +132,7 @@ class TlsModesTest {
     }
 
     @Test
+    @Tag("thorough")
     void linksReturnToPlainTextWhenTlsIsTurnedOff() {
         Node one = network.node(1, "prefer");
         Node two = network.node(2, "prefer");
@@ -171,6 +178,25 @@ class TlsModesTest {
         client.keys.replaceWith(network.authority.client("alice", Identity.Role.READ));
         network.until(() -> one.callers.contains(new Identity("alice", Identity.Role.READ)));
         assertThat(one.goneClients).containsExactly(first);
+    }
+
+    @ParameterizedTest
+    @Tag("thorough")
+    @ValueSource(strings = {"dedicated", "external"})
+    void driversWithThreadsOfTheirOwnCarryTlsAndRefusePlainText(String mode) {
+        String drivers = directory.resolve("drivers").toString();
+        MediaDriver.Context context =
+                new MediaDriver.Context().aeronDirectoryName(drivers).threadingMode(ThreadingMode.SHARED);
+        String settings = "balsa.transport.driver { mode = %s, directory = \"%s\" }".formatted(mode, drivers);
+        try (MediaDriver _ = mode.equals("external") ? MediaDriver.launch(context) : null;
+                TlsNetwork threaded = new TlsNetwork(directory, settings)) {
+            Node one = threaded.node(1, "require");
+            Node two = threaded.node(2, "require");
+            threaded.untilFlowing(one.from(2), two.from(1), threaded.client("require").echoes);
+            threaded.client("off");
+            threaded.until(() -> threaded.hasLogged("client", "plain text refused"));
+            assertThat(one.callers).containsExactly(ALICE);
+        }
     }
 
     @Test

@@ -80,6 +80,7 @@ class WrongCertificatesTest {
         "other cluster, wrong id",
         "nameless, wrong id"
     })
+    @Tag("thorough")
     void aClientWithAWrongCertificateIsRefused(String kind, String cause) {
         Issued keys = switch (kind) {
             case "expired" -> network.authority.expiredClient("mallory", WRITE);
@@ -98,6 +99,7 @@ class WrongCertificatesTest {
     @ParameterizedTest
     @CsvSource({"expired, expired", "other authority, unknown authority", "other cluster, wrong id", "client, wrong id"
     })
+    @Tag("thorough")
     void aClientRefusesANodeThatIsNoMemberOfItsCluster(String kind, String cause) {
         Node one = network.node(1, "require", memberKeys(kind, 1), network.membership);
         Client client = network.client("require");
