@@ -13,7 +13,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.balsa.codec"
                    id="8112"
-                   version="6"
+                   version="7"
                    semanticVersion="1.0"
                    description="Balsa Raft protocol"
                    byteOrder="littleEndian">
@@ -66,6 +66,7 @@
             <validValue name="TIME_ERA" description="A NO_OP whose time has an era above 0, which earlier releases would misread: resets the time, or opens a term after a reset">6</validValue>
             <validValue name="COMMAND_BATCH" description="Many of COMMAND, with consecutive indexes and sequences; payload is the template `BatchHeader` and what follows it">7</validValue>
             <validValue name="ONCE_BATCH" description="Many of ONCE, with consecutive indexes and numbers, applied all or not at all; payload as for COMMAND_BATCH">8</validValue>
+            <validValue name="CALLER" description="Defines its `callerId`, and ends all higher ones. Payload: one byte for the role (1 read, 2 write, 3 operate), then the name in UTF-8">9</validValue>
         </enum>
         <enum name="RequestKind" encodingType="uint8">
             <validValue name="SUBMIT" description="Through the log">1</validValue>
@@ -356,6 +357,7 @@
         <field name="sequence" id="7" type="int64"/>
         <field name="payloadLength" id="8" type="int32"/>
         <field name="entryType" id="9" type="EntryType"/>
+        <field name="callerId" id="10" type="uint16" offset="54" sinceVersion="7" description="Who sent it, as an earlier entry CALLER of the same term defined; 0: not authenticated"/>
     </sbe:message>
 
     <sbe:message name="BatchHeader" id="26" sinceVersion="6" description="Begins the payload of a batch. For each command an int32 length and its bytes follow, without padding">

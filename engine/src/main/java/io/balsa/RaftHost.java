@@ -3,6 +3,7 @@ package io.balsa;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
+import io.balsa.api.NodeStatus;
 import io.balsa.api.OutcomeException;
 import io.balsa.api.RaftListener;
 import io.balsa.api.StateMachine;
@@ -74,6 +75,7 @@ public final class RaftHost implements AutoCloseable {
      * @param isDrained whether this host is {@linkplain #drain drained}
      * @param turns of all groups' event loops since the start
      * @param framesDropped frames that were damaged, for a group without a replica here, or beyond {@code balsa.host.max-inbox-bytes}
+     * @param security which links are not protected by TLS, and what was refused
      * @hidden A preview, not part of the API yet.
      */
     public record Status(
@@ -87,7 +89,8 @@ public final class RaftHost implements AutoCloseable {
             List<Integer> hostsDown,
             boolean isDrained,
             long turns,
-            long framesDropped) {}
+            long framesDropped,
+            NodeStatus.Security security) {}
 
     private RaftHost(HostThreads threads, BalsaConfig config) {
         this.threads = threads;
@@ -219,7 +222,8 @@ public final class RaftHost implements AutoCloseable {
                 now.hostsDown(),
                 now.isDrained(),
                 now.turns(),
-                now.framesDropped());
+                now.framesDropped(),
+                catalogueNode.status().security());
     }
 
     /** The metrics of this host, summed over its replicas. Their number does not depend on that of the groups. Wakes no group. */

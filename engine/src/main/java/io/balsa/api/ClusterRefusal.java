@@ -51,7 +51,11 @@ public enum ClusterRefusal {
     /** No majority of the voters has clocks that agree, so the right time is not known. Set the clocks, and start the members that are down. */
     CLOCKS_DISAGREE(18),
     /** The cluster time was reset more than 500 times. */
-    TIME_RESET_TOO_OFTEN(19);
+    TIME_RESET_TOO_OFTEN(19),
+    /** The request needs a certificate with the role {@code operate}. */
+    OPERATE_ROLE_NEEDED(20),
+    /** The client presented the certificate of a member that was removed. Use a client's certificate, or that of a current member. */
+    REMOVED_MEMBER(21);
 
     private static final ClusterRefusal[] BY_CODE = values();
 

@@ -1,6 +1,7 @@
 package io.balsa.api;
 
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** One committed command as a state machine sees it. A flyweight: valid only during the call that received it. */
 public interface Command {
@@ -19,6 +20,17 @@ public interface Command {
 
     /** Identity of the client session that submitted the command. */
     long session();
+
+    /**
+     * Who submitted the command, as the leader authenticated it. It is stored in the log, so it is the same on every replica and on every
+     * replay. A command from a member's own process has the name {@code member-ID} and the role {@code operate}.
+     *
+     * @return never null for a command that was appended with {@code balsa.security.mode = require}, and always null with {@code off}. With
+     *     {@code prefer}, null for a plain-text client, and for all callers until every member supports identities
+     */
+    default @Nullable Identity caller() {
+        return null;
+    }
 
     /** Sequence number of the command within its session. */
     long sequence();

@@ -26,7 +26,13 @@ public enum Reason {
     /** The client connected to a node of another cluster; the client's log names both clusters. */
     OTHER_CLUSTER(10),
     /** The outcome is no longer recorded: the command's session ended before it was looked up. */
-    FORGOTTEN(11);
+    FORGOTTEN(11),
+    /** The client's certificate has the role {@code read}, and commands need {@code write}. */
+    WRITE_ROLE_NEEDED(12),
+    /** The request needs a certificate with the role {@code operate}. */
+    OPERATE_ROLE_NEEDED(13),
+    /** The client presented the certificate of a member that was removed. Use a client's certificate, or that of a current member. */
+    REMOVED_MEMBER(14);
 
     private static final Reason[] BY_CODE = new Reason[values().length + 1];
 

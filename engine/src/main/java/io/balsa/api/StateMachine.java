@@ -38,6 +38,16 @@ public interface StateMachine {
     void query(DirectBuffer query, int offset, int length, ResultWriter result);
 
     /**
+     * Answers a read for a caller. The node always calls this method; override it to authorize reads. By default it ignores the caller and
+     * calls {@link #query(DirectBuffer, int, int, ResultWriter)}.
+     *
+     * @param caller as {@link Command#caller()}, but authenticated by the node that answers
+     */
+    default void query(@Nullable Identity caller, DirectBuffer query, int offset, int length, ResultWriter result) {
+        query(query, offset, length, result);
+    }
+
+    /**
      * Provides timers and messages to this state machine. Called once, before all other methods.
      *
      * @param effects keep it, and use it while a command is applied or a timer fires

@@ -176,8 +176,11 @@ final class Contacts {
             return false;
         }
         boolean isCommitted = message.committedRaw() == BooleanType.TRUE.value();
-        state.bootstrap.onIntroduction(from, membership);
-        onTold(message.index(), message.term(), isCommitted, membership);
+        // A removed member is still answered, so that it learns of its removal, but not believed.
+        if (!state.isShutOut(from)) {
+            state.bootstrap.onIntroduction(from, membership);
+            onTold(message.index(), message.term(), isCommitted, membership);
+        }
         answer(from, message.index(), message.term(), membership);
         return true;
     }

@@ -105,6 +105,11 @@ final class Learners {
         return needLaterRelease && wasHeard(peer) && peer.version < Members.GENERATIONS_FROM;
     }
 
+    /** It would stop at the first entry that defines a caller (Rule 42). */
+    private boolean cannotReadLog(Progress peer) {
+        return peer.hasReplied && peer.version < state.leastVersion;
+    }
+
     /** It would stop at the next batch entry (Rule 37). */
     private boolean lacksBatches(Progress peer) {
         return peer.hasReplied && !peer.storesBatches && replicator.maxBatchLength() > 0;
@@ -119,7 +124,7 @@ final class Learners {
             if (peer != null && nowNs - peer.heardAtNs() > patienceNs(peer)) {
                 return ClusterRefusal.SILENT_MEMBER;
             }
-            if (peer != null && (isTooEarly(peer) || lacksBatches(peer))) {
+            if (peer != null && (isTooEarly(peer) || lacksBatches(peer) || cannotReadLog(peer))) {
                 return ClusterRefusal.EARLIER_RELEASE;
             }
         }

@@ -172,6 +172,21 @@ public final class Members {
         return taken != null && state.membership().find(id) == null && taken.find(id) != null;
     }
 
+    /** Whether a node was removed by the configuration in force, committed or not, and TLS is in use (Rule 41). Allocates nothing. */
+    public boolean isShutOut(int id) {
+        return state.isShutOut(id);
+    }
+
+    /** Whether this node knows that the removal of that one is committed. */
+    public boolean isRemovalCommitted(int id) {
+        return state.configurations.isRemovedAt(id, state.commitIndex());
+    }
+
+    /** The log has entries that need this version of the schema: no member that speaks an earlier one is added from now on. */
+    public void requireVersion(int version) {
+        state.leastVersion = Math.max(state.leastVersion, version);
+    }
+
     /** Whether this node calls the members at new addresses from its file, which the log does not have yet. */
     public boolean isRelocated() {
         return state.configurations.isRelocated();

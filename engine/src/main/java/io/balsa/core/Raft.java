@@ -199,6 +199,11 @@ public final class Raft {
         }
     }
 
+    /** Leader, after {@link #origin}: the {@link EntryFrame#callerId} of the next entries. */
+    public void caller(int id) {
+        state.log.caller(id);
+    }
+
     /**
      * Appends one entry that callers wait for, when this node is the leader.
      *

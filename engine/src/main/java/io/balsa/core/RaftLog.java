@@ -148,6 +148,11 @@ final class RaftLog {
         writer.origin(session, sequence, timeStamp);
     }
 
+    /** After {@link #origin}: who sent the next entries. */
+    void caller(int id) {
+        writer.caller(id);
+    }
+
     /** The next entry has this stamp, of a later era. The log reaches it only once that entry is appended. */
     void originOfReset(long stamp) {
         writer.origin(0, 0, stamp);

@@ -59,6 +59,8 @@ final class RaftState {
 
     /** The node shuts down, and does not campaign any more. */
     boolean isStopping;
+    /** Version of the schema that a new member must speak to read this log; 0 for any. */
+    int leastVersion;
 
     /** See {@link Raft#limitBatches}. */
     int batchLimit;
@@ -265,6 +267,11 @@ final class RaftState {
     void connect() {
         setup.transport().connect(contacts.reached());
         observer.onContacts(contacts.heard(), contacts.reached());
+    }
+
+    /** Rule 41: whether that node was removed, and TLS proves which frames come from it. */
+    boolean isShutOut(int id) {
+        return configurations.isRemoved(id) && setup.transport().offersTls();
     }
 
     /**

@@ -26,6 +26,7 @@ public final class EntryFrame implements Command {
     private static final int SEQUENCE = EntryDecoder.sequenceEncodingOffset();
     private static final int PAYLOAD_LENGTH = EntryDecoder.payloadLengthEncodingOffset();
     private static final int TYPE_SHIFT = (EntryDecoder.entryTypeEncodingOffset() - PAYLOAD_LENGTH) * Byte.SIZE;
+    private static final int CALLER_SHIFT = (EntryDecoder.callerIdEncodingOffset() - PAYLOAD_LENGTH) * Byte.SIZE;
     private static final int CHECKED_FROM = INDEX;
     /** Instead of a length. */
     private static final int CUT_OFF = Integer.MIN_VALUE;
@@ -41,6 +42,7 @@ public final class EntryFrame implements Command {
     private long sequence;
     private int payloadLength;
     private short type;
+    private char callerId;
     private int indexCount;
 
     /** Bytes of the frame of a payload, with header and padding. */
@@ -69,6 +71,7 @@ public final class EntryFrame implements Command {
         word = Words.get(array, at + PAYLOAD_LENGTH);
         payloadLength = (int) word;
         type = (short) (word >>> TYPE_SHIFT & 0xff);
+        callerId = (char) (word >>> CALLER_SHIFT);
         indexCount = 1;
         if (isBatch()) {
             boolean hasHeader = buffer.capacity() - offset >= HEADER_LENGTH + CommandBatch.HEADER_LENGTH;
@@ -88,6 +91,7 @@ public final class EntryFrame implements Command {
         sequence = 0;
         payloadLength = CUT_OFF;
         type = 0;
+        callerId = 0;
         indexCount = 1;
     }
 
@@ -158,6 +162,15 @@ public final class EntryFrame implements Command {
     /** The raw type code. Unlike {@link #type}, this does not throw for a type that this version does not know. */
     public int typeRaw() {
         return type;
+    }
+
+    /**
+     * Who sent it, as an earlier entry of the same term defined; 0 if nobody was authenticated. {@link #caller} cannot resolve it.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public int callerId() {
+        return callerId;
     }
 
     /** Whether it holds one or more commands that belong to no session. */
@@ -241,12 +254,19 @@ public final class EntryFrame implements Command {
         private long session;
         private long sequence;
         private long clusterTimeMs;
+        private int callerId;
 
         /** What the next frame says of its origin; stays until set again. */
         public Writer origin(long session, long sequence, long clusterTimeMs) {
             this.session = session;
             this.sequence = sequence;
             this.clusterTimeMs = clusterTimeMs;
+            return caller(0);
+        }
+
+        /** The {@link EntryFrame#callerId} of the next frames, until {@link #origin} is called again. */
+        public Writer caller(int id) {
+            callerId = id;
             return this;
         }
 
@@ -269,7 +289,8 @@ public final class EntryFrame implements Command {
                     .session(session)
                     .sequence(sequence)
                     .payloadLength(payloadLength)
-                    .entryType(type);
+                    .entryType(type)
+                    .callerId(callerId);
             return frameLength;
         }
 

@@ -137,7 +137,7 @@ class AppendBatchTest {
     /** A newer release wrote them: the node stops before it takes them over. */
     @Test
     void throwsForEntriesOfNoKnownType() {
-        for (int type : new int[] {0, 9, 77, 255}) {
+        for (int type : new int[] {0, 10, 77, 255}) {
             byte[] frame = Wire.encode(2, 1, Message.Append.of(5).entries(5));
             frame[FRAMES_AT + io.balsa.codec.EntryDecoder.entryTypeEncodingOffset()] = (byte) type;
             seal(frame);

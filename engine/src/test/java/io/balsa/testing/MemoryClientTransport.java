@@ -1,5 +1,6 @@
 package io.balsa.testing;
 
+import io.balsa.internal.security.CertificateName;
 import io.balsa.spi.ClientTransport;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -13,6 +14,7 @@ public final class MemoryClientTransport implements ClientTransport {
     private final Deque<byte[]> frames = new ArrayDeque<>();
     private @Nullable String address;
     private @Nullable MemoryTransport node;
+    private @Nullable CertificateName certificate;
     private long link;
     private boolean closed;
     private int capacity = Integer.MAX_VALUE;
@@ -30,6 +32,18 @@ public final class MemoryClientTransport implements ClientTransport {
     @Override
     public boolean isConnected() {
         return node != null;
+    }
+
+    /** Ends the present link. Later ones are authenticated with that certificate, or are plain text if it is null. */
+    public void present(@Nullable CertificateName name) {
+        unlink();
+        address = null;
+        certificate = name;
+    }
+
+    /** The present link goes on with that certificate. */
+    public void upgrade(CertificateName name) {
+        certificate = name;
     }
 
     /** Most frames that wait for the client; more are refused, as by back-pressure. */
@@ -71,7 +85,7 @@ public final class MemoryClientTransport implements ClientTransport {
         if (node == null) {
             return false;
         }
-        node.receiveFromClient(link, MemoryNetwork.copy(frame, offset, length));
+        node.receiveFromClient(link, certificate, MemoryNetwork.copy(frame, offset, length));
         return true;
     }
 

@@ -2,6 +2,7 @@ package io.balsa.testing;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import io.balsa.config.SecurityConfig.Mode;
 import io.balsa.spi.Transport;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,6 +28,7 @@ public final class MemoryNetwork {
     private final Map<Long, MemoryClientTransport> linkedClients = new HashMap<>();
     private final Map<Long, MemoryLink> links = new HashMap<>();
     private long lastClientLink;
+    private Mode mode = Mode.OFF;
 
     /** The members 1 to {@code count}, at addresses of this network. */
     public static Membership membership(int count) {
@@ -50,6 +52,15 @@ public final class MemoryNetwork {
         MemoryTransport opened = new MemoryTransport(this, nodeId);
         nodes.put(nodeId, opened);
         return opened;
+    }
+
+    /** The security mode that every node reports from now on. No frame is refused because of it. */
+    public void security(Mode next) {
+        mode = next;
+    }
+
+    Mode security() {
+        return mode;
     }
 
     /** Opens a client. */

@@ -1,14 +1,21 @@
 package io.balsa.testing;
 
+import io.balsa.api.Identity;
 import io.balsa.api.Membership;
+import io.balsa.api.NodeStatus;
+import io.balsa.config.SecurityConfig.Mode;
+import io.balsa.internal.security.CertificateName;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportHandler;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** A node's end of a {@link MemoryNetwork}. */
 final class MemoryTransport implements Transport {
@@ -17,6 +24,9 @@ final class MemoryTransport implements Transport {
     private final Deque<ClientFrame> fromClients = new ArrayDeque<>();
     private final Deque<Long> goneClients = new ArrayDeque<>();
     private final Set<Integer> connected = new HashSet<>();
+    /** Of the client whose frame is being delivered. */
+    private @Nullable CertificateName certificate;
+
     private boolean closed;
 
     MemoryTransport(MemoryNetwork network, int nodeId) {
@@ -24,7 +34,7 @@ final class MemoryTransport implements Transport {
         this.nodeId = nodeId;
     }
 
-    private record ClientFrame(long link, byte[] bytes) {}
+    private record ClientFrame(long link, @Nullable CertificateName certificate, byte[] bytes) {}
 
     int nodeId() {
         return nodeId;
@@ -63,7 +73,9 @@ final class MemoryTransport implements Transport {
         }
         while (frames < limit && !fromClients.isEmpty()) {
             ClientFrame frame = fromClients.remove();
+            certificate = frame.certificate();
             handler.onClientFrame(frame.link(), new UnsafeBuffer(frame.bytes()), 0, frame.bytes().length);
+            certificate = null;
             frames++;
         }
         return frames;
@@ -109,6 +121,31 @@ final class MemoryTransport implements Transport {
     }
 
     @Override
+    public @Nullable Identity identityOf(long clientLink) {
+        return certificate == null ? null : certificate.identity();
+    }
+
+    @Override
+    public int memberOf(long clientLink) {
+        return certificate instanceof CertificateName.Member member ? member.id() : 0;
+    }
+
+    @Override
+    public boolean offersTls() {
+        return network.security() != Mode.OFF;
+    }
+
+    @Override
+    public boolean requiresTls() {
+        return network.security() == Mode.REQUIRE;
+    }
+
+    @Override
+    public NodeStatus.Security security() {
+        return new NodeStatus.Security(network.security().toString(), List.of(), List.of(), 0, 0, Map.of());
+    }
+
+    @Override
     public int flush() {
         return 0;
     }
@@ -126,8 +163,8 @@ final class MemoryTransport implements Transport {
         }
     }
 
-    void receiveFromClient(long link, byte[] frame) {
-        fromClients.add(new ClientFrame(link, frame));
+    void receiveFromClient(long link, @Nullable CertificateName from, byte[] frame) {
+        fromClients.add(new ClientFrame(link, from, frame));
     }
 
     void clientGone(long link) {

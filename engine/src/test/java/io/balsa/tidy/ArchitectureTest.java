@@ -43,7 +43,8 @@ class ArchitectureTest {
         "internal.snapshot, api codec config spi core metrics internal.platform internal.eventloop internal.wire"
                 + " internal.peer internal.statemachine",
         "internal.request, api codec config spi core metrics node internal.platform internal.eventloop"
-                + " internal.membership internal.wire internal.peer internal.client internal.statemachine",
+                + " internal.membership internal.wire internal.peer internal.client internal.statemachine"
+                + " internal.security",
         "internal.runtime, api codec config spi core metrics node internal",
         "internal.host, api codec config spi core metrics node internal"
     })

@@ -153,6 +153,9 @@ final class ErrorText {
             case SUPERSEDED -> "the leader changed and another command took its place";
             case CLOSED -> "the node is closing";
             case FAILED -> "the store failed to answer, and the node's log says why";
+            case WRITE_ROLE_NEEDED -> "this needs a certificate with the role write";
+            case OPERATE_ROLE_NEEDED -> "this needs a certificate with the role operate";
+            case REMOVED_MEMBER -> "the certificate belongs to a removed member";
             case FORGOTTEN -> "nobody remembers what became of the command";
             case LEADER_LOST -> "the leader changed, or the way to it was lost, while the command was under way";
         };

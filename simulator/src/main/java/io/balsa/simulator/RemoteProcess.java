@@ -51,6 +51,7 @@ final class RemoteProcess implements Caller {
                 UNUSED,
                 ClientSettings.Times.DEFAULT);
         transport = new SimClientTransport(simulation.wires(), id, this::wake);
+        simulation.certificates.onRemoteClient(-id, transport);
         pendingCalls = new PendingCalls(
                 settings.limits(),
                 clock::monotonicNs,

@@ -2,6 +2,7 @@ package io.balsa.simulator;
 
 import io.balsa.api.Command;
 import io.balsa.api.Effects;
+import io.balsa.api.Identity;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
@@ -113,11 +114,16 @@ final class Replica implements StateMachine {
 
     @Override
     public void query(DirectBuffer query, int offset, int length, ResultWriter writer) {
+        query(null, query, offset, length, writer);
+    }
+
+    @Override
+    public void query(@Nullable Identity caller, DirectBuffer query, int offset, int length, ResultWriter writer) {
         requireState("a query");
         coverage.exercised(Coverage.Feature.QUERY);
         long before = first.stateHash();
-        first.query(query, offset, length, result.over(writer));
-        second.query(query, offset, length, repeated.over(null));
+        first.query(caller, query, offset, length, result.over(writer));
+        second.query(caller, query, offset, length, repeated.over(null));
         long index = node.appliedIndex();
         try {
             require(result.holdsTheSameAs(repeated), "two answers to a query at", index);

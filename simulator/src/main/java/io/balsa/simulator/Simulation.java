@@ -1,6 +1,7 @@
 package io.balsa.simulator;
 
 import io.balsa.api.Command;
+import io.balsa.api.Identity;
 import io.balsa.api.Membership;
 import io.balsa.internal.client.CallForms;
 import io.balsa.simulator.machine.Chance;
@@ -64,6 +65,13 @@ public final class Simulation implements AutoCloseable {
      * @hidden Internal, not part of the API.
      */
     public final Lender lender;
+
+    /**
+     * Security modes and certificates.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public final Certificates certificates = new Certificates(this);
 
     private long lastOperationId;
     private boolean hasSessions;
@@ -264,6 +272,18 @@ public final class Simulation implements AutoCloseable {
         return client;
     }
 
+    /**
+     * A new remote client with a certificate, whose identity the state machine sees as {@link Command#caller()}. From this call on the cluster
+     * requires TLS: a remote client that was given no identity is {@code client-ID} with the role {@code write}, and one in a node's process
+     * is that member.
+     */
+    public SimClient remoteClient(Identity identity) {
+        certificates.require();
+        SimClient client = remoteClient();
+        certificates.present(client, certificates.ofClient(identity));
+        return client;
+    }
+
     /** Every client so far. */
     public List<SimClient> clients() {
         return List.copyOf(clients);
@@ -364,6 +384,10 @@ public final class Simulation implements AutoCloseable {
 
     long draw(Range range) {
         return pace.between(range.minNs(), range.maxNs());
+    }
+
+    long lastOperationId() {
+        return lastOperationId;
     }
 
     long nextOperationId() {

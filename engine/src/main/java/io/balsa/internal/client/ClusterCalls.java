@@ -80,7 +80,7 @@ public final class ClusterCalls {
     }
 
     /** Whether the payload of such a call only asks for the members, so that it can be sent any number of times. */
-    static boolean asksForMembers(DirectBuffer payload, int offset, int length) {
+    public static boolean asksForMembers(DirectBuffer payload, int offset, int length) {
         return length >= ClusterRequestEncoder.BLOCK_LENGTH
                 && payload.getByte(offset + ClusterRequestEncoder.kindEncodingOffset())
                         == ClusterRequestKind.MEMBERS.value();
@@ -97,7 +97,13 @@ public final class ClusterCalls {
     private static ClusterOutcome outcomeOf(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Applied applied -> decode(applied.result());
-            case Outcome.NotAppended refused -> new ClusterOutcome.Refused(ClusterRefusal.NOT_ASKED);
+            case Outcome.NotAppended refused ->
+                new ClusterOutcome.Refused(
+                        switch (refused.reason()) {
+                            case OPERATE_ROLE_NEEDED -> ClusterRefusal.OPERATE_ROLE_NEEDED;
+                            case REMOVED_MEMBER -> ClusterRefusal.REMOVED_MEMBER;
+                            default -> ClusterRefusal.NOT_ASKED;
+                        });
             case Outcome.Unknown unknown -> new ClusterOutcome.Unknown(unknown.reason());
         };
     }

@@ -57,6 +57,13 @@ public final class OwnSession {
         this.calls = calls;
     }
 
+    /** Whether that refusal is due to this process's certificate, so that asking again is of no use. */
+    static boolean isDenial(Reason reason) {
+        return reason == Reason.WRITE_ROLE_NEEDED
+                || reason == Reason.OPERATE_ROLE_NEEDED
+                || reason == Reason.REMOVED_MEMBER;
+    }
+
     /** Whether commands may leave: with a session, or without one where there is none to be had. */
     public boolean isReady() {
         isWanted |= id == 0;
@@ -203,7 +210,9 @@ public final class OwnSession {
         @Override
         public void onNotAppended(long correlationId, Reason reason) {
             isOpening = false;
-            isWithout |= reason == Reason.FAILED;
+            // After a denial the commands leave without a session, and each gets that refusal.
+            isWithout |= reason == Reason.FAILED || isDenial(reason);
+            isWanted &= !isDenial(reason);
             openAtNs = nowNs + (isWithout ? LONG_PAUSE_NS : PAUSE_NS);
         }
 
@@ -223,7 +232,11 @@ public final class OwnSession {
 
         @Override
         public void onNotAppended(long number, Reason reason) {
-            askLater(number);
+            if (isDenial(reason)) {
+                end(Objects.requireNonNull(asked.remove(number)), new Outcome.Unknown(reason));
+            } else {
+                askLater(number);
+            }
         }
 
         @Override

@@ -374,6 +374,8 @@ public final class Sender {
         boolean isElsewhere = reason == Reason.NO_LEADER || reason == Reason.NOT_LEADER || reason == Reason.CLOSED;
         if (!isOnce && request.answered() > 0) {
             calls.unknown(request, Reason.LEADER_LOST);
+        } else if (OwnSession.isDenial(reason) && request.isInDoubt) {
+            calls.unknown(request, reason);
         } else if (reason == Reason.TOO_LARGE && request.count() > 1) {
             request.isTooLarge = true;
             sendAgain(request);

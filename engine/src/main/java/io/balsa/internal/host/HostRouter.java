@@ -2,12 +2,14 @@ package io.balsa.internal.host;
 
 import io.balsa.codec.GroupSleepDecoder;
 import io.balsa.codec.HostHeartbeatDecoder;
+import io.balsa.internal.request.Principal;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.TransportHandler;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntHashSet;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Puts each received frame into the inbox of its group, which validates it. No frame creates a group. Shard thread. */
 final class HostRouter implements TransportHandler {
@@ -15,11 +17,18 @@ final class HostRouter implements TransportHandler {
 
     private final ReceivedFrame header = new ReceivedFrame();
     private final GroupSleepDecoder asleep = new GroupSleepDecoder();
-    /** The groups that each client has sent to, which must hear when its link is gone. */
-    private final Long2ObjectHashMap<IntHashSet> groupsByLink = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<Client> clients = new Long2ObjectHashMap<>();
 
     private final Shard shard;
     private long dropped;
+
+    private static final class Client {
+        /** That it has sent to, which must hear when its link is gone. */
+        final IntHashSet groups = new IntHashSet();
+        /** Of its last frame; null for plain text. */
+        @Nullable
+        Principal principal;
+    }
 
     HostRouter(Shard shard) {
         this.shard = shard;
@@ -35,16 +44,22 @@ final class HostRouter implements TransportHandler {
         boolean isTaken = header.wrap(frame, offset, length)
                 && switch (header.template()) {
                     case HostHeartbeatDecoder.TEMPLATE_ID ->
-                        shard.hosts.isOfCluster(header) && shard.hosts.onHeartbeat(header, frame, length);
+                        isFromHost() && shard.hosts.onHeartbeat(header, frame, length);
                     case GroupSleepDecoder.TEMPLATE_ID -> onSleep(frame, length);
                     default -> toGroup(frame, offset, length);
                 };
         dropped += isTaken ? 0 : 1;
     }
 
+    private boolean isFromHost() {
+        return shard.hosts.isOfCluster(header) && !shard.security.isShutOut(header.sender());
+    }
+
     private boolean toGroup(DirectBuffer frame, int offset, int length) {
         Replica replica = shard.find(header.groupId());
-        if (replica == null || !replica.transport.offer(GroupTransport.PEER, 0, frame, offset, length)) {
+        if (replica == null
+                || !replica.transport.isOpenTo(header.sender())
+                || !replica.transport.offer(GroupTransport.PEER, 0, frame, offset, length)) {
             return false;
         }
         GroupSleep sleep = replica.sleep();
@@ -56,7 +71,7 @@ final class HostRouter implements TransportHandler {
     }
 
     private boolean onSleep(DirectBuffer frame, int length) {
-        if (!shard.hosts.isOfCluster(header) || !HostLinks.hasBlock(header, GroupSleepDecoder.BLOCK_LENGTH, length)) {
+        if (!isFromHost() || !HostLinks.hasBlock(header, GroupSleepDecoder.BLOCK_LENGTH, length)) {
             return false;
         }
         asleep.wrap(frame, header.bodyOffset(), header.blockLength(), header.version());
@@ -73,20 +88,25 @@ final class HostRouter implements TransportHandler {
     @Override
     public void onClientFrame(long link, DirectBuffer frame, int offset, int length) {
         Replica replica = header.wrap(frame, offset, length) ? shard.find(header.groupId()) : null;
-        if (replica == null || !replica.transport.offer(GroupTransport.CLIENT, link, frame, offset, length)) {
+        Client client = clients.computeIfAbsent(link, (long unused) -> new Client());
+        Principal principal = Principal.of(shard.setup.transport(), link, client.principal);
+        client.principal = principal;
+        // Whether that member was removed is not known yet. The client asks again.
+        boolean isTooEarly = principal != null && principal.member() != 0 && !shard.security.knowsHosts();
+        if (replica == null || isTooEarly || !replica.transport.offerClient(link, principal, frame, offset, length)) {
             dropped++;
             return;
         }
-        groupsByLink.computeIfAbsent(link, (long unused) -> new IntHashSet()).add(header.groupId());
+        client.groups.add(header.groupId());
         replica.hasClientFrame = true;
         shard.queue.add(replica);
     }
 
     @Override
     public void onClientGone(long link) {
-        IntHashSet groups = groupsByLink.remove(link);
-        if (groups != null) {
-            groups.forEachInt(groupId -> {
+        Client client = clients.remove(link);
+        if (client != null) {
+            client.groups.forEachInt(groupId -> {
                 Replica replica = shard.find(groupId);
                 if (replica != null && replica.transport.offer(GroupTransport.CLIENT_GONE, link, NOTHING, 0, 0)) {
                     shard.queue.addPaced(replica);

@@ -1,5 +1,6 @@
 package io.balsa.internal.host;
 
+import io.balsa.api.Identity.Role;
 import io.balsa.api.Membership;
 import io.balsa.api.RoleName;
 import io.balsa.api.StateMachine;
@@ -91,7 +92,9 @@ public final class Replica extends RunQueue.Item {
                 shard.setup.transport(),
                 shard.pool,
                 shard.hostConfig.maxInboxBytes(),
-                isCatalogue() ? shard.hosts::connect : members -> {});
+                isCatalogue() ? shard.hosts::connect : members -> {},
+                shard.security,
+                isCatalogue());
     }
 
     public GroupSpec spec() {
@@ -202,6 +205,7 @@ public final class Replica extends RunQueue.Item {
             endUnstarted(e);
             return;
         }
+        loop.authorizer().useRules(isCatalogue() ? Role.OPERATE : Role.WRITE, shard.security::isShutOut);
         long nowNs = shard.nowNs();
         sleep = new GroupSleep(loop, shard.hosts, shard.hostConfig.sleepAfterNs(), nowNs);
         placeAtNs = nowNs;

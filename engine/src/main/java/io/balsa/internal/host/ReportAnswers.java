@@ -63,12 +63,12 @@ final class ReportAnswers implements TransportHandler {
         router.onPeerProgress(received, offset, receivedLength);
     }
 
-    /** Every role may ask. Sends nothing while the catalogue's replica starts; the client asks again. */
+    /** Every role may ask. Sends nothing while the catalogue's replica starts, and the client asks again; nor to a removed host. */
     private void answer(long link) {
         Replica catalogue = shard.find(Catalogue.GROUP_ID);
         NodeLoop loop = catalogue == null ? null : catalogue.loop();
         Transport transport = shard.setup.transport();
-        if (loop == null || (transport.requiresTls() && transport.identityOf(link) == null)) {
+        if (loop == null || !shard.security.mayRead(link)) {
             return;
         }
         long beganNs = shard.nowNs();

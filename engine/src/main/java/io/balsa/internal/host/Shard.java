@@ -57,6 +57,7 @@ public final class Shard implements Loop {
     final HostLinks hosts;
     final Placement placement;
     final Catalogue catalogue = new Catalogue();
+    final HostSecurity security = new HostSecurity(this);
 
     private final Int2ObjectHashMap<Replica> replicas = new Int2ObjectHashMap<>();
     private final Map<String, Integer> idsByName = new HashMap<>();

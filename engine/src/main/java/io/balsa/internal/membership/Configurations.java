@@ -5,6 +5,7 @@ import io.balsa.api.Membership;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,6 +28,8 @@ public final class Configurations {
     /** Of the entry that the first leader of a cluster writes from its file. */
     private static final long FIRST_INDEX = 1;
 
+    private static final int[] NOBODY = {};
+
     /**
      * @param logged what the entry says; {@code membership} may have the file's addresses and priorities
      * @param taken  ids of all who were members by this entry or an earlier one
@@ -42,6 +45,9 @@ public final class Configurations {
     private final Membership file;
     private final List<At> history = new ArrayList<>();
     private Quorum quorum;
+    /** Sorted ids of those that were members, and are none by the configuration in force. */
+    private int[] removed = NOBODY;
+
     private @Nullable Relocation relocation;
 
     public Configurations(Membership initial, Recovered recovered) {
@@ -51,6 +57,7 @@ public final class Configurations {
             add(entry.index(), entry.payload());
         }
         quorum = new Quorum(membership());
+        removed = removedIds();
     }
 
     public Membership membership() {
@@ -102,6 +109,7 @@ public final class Configurations {
         }
         add(index, payload, offset);
         quorum = new Quorum(membership());
+        removed = removedIds();
     }
 
     private void add(long index, byte[] payload) {
@@ -161,6 +169,25 @@ public final class Configurations {
     /** Ids of all who ever were members, as the log or the snapshot before it says. Every leader has the latest configuration that was committed. */
     public Set<Integer> taken() {
         return history.getLast().taken();
+    }
+
+    private int[] removedIds() {
+        return taken().stream()
+                .filter(id -> membership().find(id) == null)
+                .mapToInt(Integer::intValue)
+                .sorted()
+                .toArray();
+    }
+
+    /** Whether that node was a member, and the configuration in force lacks it. Allocates nothing. */
+    public boolean isRemoved(int id) {
+        return Arrays.binarySearch(removed, id) >= 0;
+    }
+
+    /** As {@link #isRemoved}, by the configuration that was in force at an index. */
+    public boolean isRemovedAt(int id, long index) {
+        At inForce = inForceAt(index);
+        return inForce.taken().contains(id) && inForce.membership().find(id) == null;
     }
 
     /** Whether members were ever changed through the cluster: then the files need not name everybody. */
@@ -240,6 +267,7 @@ public final class Configurations {
             add(head.configurationIndex(), head.configuration());
         }
         quorum = new Quorum(membership());
+        removed = removedIds();
     }
 
     /** What a snapshot of an index says of the configuration in force there. */
@@ -258,6 +286,7 @@ public final class Configurations {
         }
         if (changed) {
             quorum = new Quorum(membership());
+            removed = removedIds();
         }
         return changed;
     }

@@ -193,6 +193,7 @@ public final class Clients {
     /** A client's link is no more. */
     public void onGone(long link) {
         seen.remove(link);
+        context.authorizer().remove(link);
     }
 
     /** Forgets a client. */

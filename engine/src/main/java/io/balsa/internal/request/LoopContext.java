@@ -21,7 +21,8 @@ public record LoopContext(
         RaftConfig raftConfig,
         LoopClock clock,
         LoopCounters counters,
-        BufferPool pool) {
+        BufferPool pool,
+        Authorizer authorizer) {
     /** The leader as known here, or 0. */
     public int leaderId() {
         return raft.leaderId();

@@ -1,8 +1,10 @@
 package io.balsa.internal.request;
 
 import io.balsa.api.Member;
+import io.balsa.api.Membership;
 import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.core.Raft;
+import java.util.List;
 import org.agrona.collections.Int2IntHashMap;
 
 /** Which version of the schema each member spoke last, so that nobody is sent what it does not know. Loop thread. */
@@ -41,10 +43,17 @@ public final class MemberVersions {
         return false;
     }
 
-    /** Whether every member was heard, and speaks that version or a later one. */
+    /** Whether every member was heard, and speaks that version or a later one. Allocates nothing. */
     boolean areAllFrom(int version, Raft raft) {
-        for (Member member : raft.membership().all()) {
-            if (of(member.id(), raft) < version) {
+        Membership members = raft.membership();
+        return areAllFrom(version, members.voters(), raft)
+                && areAllFrom(version, members.outgoing(), raft)
+                && areAllFrom(version, members.learners(), raft);
+    }
+
+    private boolean areAllFrom(int version, List<Member> members, Raft raft) {
+        for (int i = 0; i < members.size(); i++) {
+            if (of(members.get(i).id(), raft) < version) {
                 return false;
             }
         }

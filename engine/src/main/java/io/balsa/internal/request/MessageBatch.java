@@ -5,6 +5,7 @@ import io.balsa.codec.MessagesEncoder.MessageEncoder;
 import io.balsa.internal.client.SessionMessage;
 import io.balsa.internal.wire.Envelope;
 import org.agrona.ExpandableArrayBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Messages to the session of one client: those of a turn travel together. What its link has no room for waits, up to a limit; what is lost
@@ -18,6 +19,10 @@ final class MessageBatch {
 
     final long session;
     final long clientLink;
+    /** That of another principal which names the same session. */
+    @Nullable
+    MessageBatch other;
+
     private ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
     private final MessagesEncoder messages = new MessagesEncoder();
 

@@ -1,5 +1,6 @@
 package io.balsa.internal.request;
 
+import io.balsa.api.Identity;
 import io.balsa.api.Reason;
 import io.balsa.codec.EntryType;
 import io.balsa.codec.RequestKind;
@@ -13,6 +14,7 @@ import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.Request;
 import io.balsa.internal.client.Sender;
+import io.balsa.internal.statemachine.Callers;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.node.Counter;
 import io.balsa.node.DropReason;
@@ -23,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The leader's side of requests, from clients, from other members and from this process: it checks each, appends it as one entry, and notes who
@@ -31,6 +34,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class Proposals implements Sender.LocalLeader {
     /** For so many election timeouts a session waits for members that were not heard. */
     private static final int SESSION_ELECTION_TIMEOUTS = 2;
+
+    /** The id of a session is an index, and no log gets so long. */
+    private static final long BEYOND_SESSIONS = 1L << 48;
 
     private final Int2ObjectHashMap<DuplicateFilter> seenFrom = new Int2ObjectHashMap<>();
     private final SessionEntryDecoder sessionRequest = new SessionEntryDecoder();
@@ -52,6 +58,12 @@ public final class Proposals implements Sender.LocalLeader {
     private final ProbeAnswers probes;
     private final MemberVersions versions;
     private final StageTimes stages;
+    private final CallerIds callerIds;
+
+    /** Of the frame that is being handled; null unless it comes from an authenticated client. */
+    private @Nullable Principal client;
+    /** Schema version of that frame. */
+    private int version;
 
     private int commandsInTurn;
 
@@ -80,6 +92,7 @@ public final class Proposals implements Sender.LocalLeader {
         this.probes = probes;
         this.versions = versions;
         this.stages = stages;
+        this.callerIds = new CallerIds(context, service, versions);
     }
 
     /** Requests that a member forwards. */
@@ -98,6 +111,8 @@ public final class Proposals implements Sender.LocalLeader {
     }
 
     private void onRemote(int kind, long source, DuplicateFilter seen, RequestsDecoder frame) {
+        client = kind == Requester.CLIENT ? context.authorizer().principalOf(source) : null;
+        version = frame.actingVersion();
         for (RequestDecoder request = frame.request(); request.hasNext(); ) {
             request.next();
             from.set(kind, source, request.correlationId());
@@ -115,7 +130,10 @@ public final class Proposals implements Sender.LocalLeader {
             return;
         }
         RequestKind kind = request.kind();
-        if (length > context.limits().maxCommandLength() && kind != RequestKind.SESSION) {
+        Reason denial = client == null ? null : context.authorizer().refusal(client, kind, payload, offset, length);
+        if (denial != null) {
+            deny(request, seen, denial);
+        } else if (length > context.limits().maxCommandLength() && kind != RequestKind.SESSION) {
             answers.notAppended(from, Reason.TOO_LARGE);
         } else if (kind == RequestKind.QUERY) {
             query(request.timeoutMs(), payload, offset, length);
@@ -124,15 +142,34 @@ public final class Proposals implements Sender.LocalLeader {
         } else if (isBatch(kind) && !CommandBatch.isValid(payload, offset, length, checksum)) {
             // No follower would accept the entry. The sender finds the request lost.
             context.counters().dropped(DropReason.CONTENT);
-        } else if (isOnce(kind)
-                ? seen.isNewSending(request.session(), from.correlationId, CommandNumber.number(request.sequence()))
-                : seen.isNew(request.session(), request.sequence())) {
+        } else if (isNew(request, seen)) {
             switch (kind) {
                 case CLUSTER -> cluster.takeRemote(from, request.session(), payload, offset, length);
                 case SESSION -> changeSession(payload, offset, length);
-                default -> submitRemote(kind, request.session(), request.sequence(), payload, offset, length);
+                default -> submitRemote(kind, sessionOf(request), request.sequence(), payload, offset, length);
             }
         }
+    }
+
+    private boolean isNew(RequestDecoder request, DuplicateFilter seen) {
+        return isOnce(request.kind())
+                ? seen.isNewSending(request.session(), from.correlationId, CommandNumber.number(request.sequence()))
+                : seen.isNew(request.session(), request.sequence());
+    }
+
+    /** A duplicate is not answered: the first copy may have been appended before its sender was removed. */
+    private void deny(RequestDecoder request, DuplicateFilter seen, Reason denial) {
+        if (request.kind() == RequestKind.QUERY || request.kind() == RequestKind.PROBE || isNew(request, seen)) {
+            // Earlier clients take a code that they do not know for a lost leader.
+            answers.notAppended(from, version < Callers.KNOWN_FROM ? Reason.FAILED : denial);
+        }
+    }
+
+    /** A client chooses what stands for the session in a command without one. It must not pass for somebody's session to the state machine. */
+    private long sessionOf(RequestDecoder request) {
+        long session = request.session();
+        boolean mayCollide = client != null && !isOnce(request.kind()) && session > 0 && session < BEYOND_SESSIONS;
+        return mayCollide ? session + BEYOND_SESSIONS : session;
     }
 
     /** Commands of a session that are sent twice are in the log twice, and applied once. */
@@ -201,7 +238,13 @@ public final class Proposals implements Sender.LocalLeader {
 
     /** Returns as {@link Raft#append} does. */
     private long append(EntryType type, long session, long sequence, DirectBuffer payload, int offset, int length) {
+        Identity caller = context.authorizer().callerOf(from);
+        long callerId = caller == null ? 0 : callerIds.idOf(caller);
+        if (callerId < 0) {
+            return callerId;
+        }
         raft.origin(session, sequence, context.clock().nowMs());
+        raft.caller((int) callerId);
         long index = raft.append(type, payload, offset, length);
         if (index > 0) {
             while (pending.lastIndex() >= index) {
@@ -285,6 +328,7 @@ public final class Proposals implements Sender.LocalLeader {
 
     /** Counts what this turn appended. */
     public void endTurn() {
+        callerIds.poll();
         if (commandsInTurn > 0) {
             context.counters().add(Counter.BATCHES, 1);
             context.counters().add(Counter.COMMANDS, commandsInTurn);

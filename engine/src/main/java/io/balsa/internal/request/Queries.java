@@ -310,7 +310,7 @@ public final class Queries {
     }
 
     private void answer(Requester from, DirectBuffer query, int offset, int length) {
-        Reason failure = machine.query(query, offset, length, result.reset());
+        Reason failure = machine.query(context.authorizer().callerOf(from), query, offset, length, result.reset());
         if (failure == null) {
             answers.applied(from, appliedIndex, context.raft().term(), result);
         } else {

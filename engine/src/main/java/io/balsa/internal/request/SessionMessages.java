@@ -8,8 +8,11 @@ import io.balsa.internal.statemachine.Outbox;
 import io.balsa.internal.statemachine.Service;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Brings messages of the state machine to those whose session they are for: this process, or a client that is linked to this node and said so.
@@ -42,10 +45,22 @@ public final class SessionMessages implements Outbox {
     @Override
     public void send(SessionMessage message) {
         ownMessages.onMessage(message);
-        MessageBatch batch = bySession.get(message.session());
-        if (batch != null && batch.add(message)) {
-            list(batch);
+        for (MessageBatch batch = bySession.get(message.session()); batch != null; batch = batch.other) {
+            if (mayListen(batch) && batch.add(message)) {
+                list(batch);
+            }
         }
+    }
+
+    private @Nullable Principal principalOf(MessageBatch batch) {
+        return context.authorizer().principalOf(batch.clientLink);
+    }
+
+    /** Rule 40. Decided for each message, because a hello may name a session before this node knows its owner. */
+    private boolean mayListen(MessageBatch batch) {
+        Principal client = principalOf(batch);
+        return client == null
+                || (context.authorizer().mayHaveSession(client) && service.isOpenTo(batch.session, client.identity()));
     }
 
     @Override
@@ -71,8 +86,19 @@ public final class SessionMessages implements Outbox {
     private MessageBatch add(long link, long session) {
         MessageBatch batch = new MessageBatch(session, link, context, service.messageQueueBytes());
         byLink.put(link, batch);
-        bySession.put(session, batch);
+        // A client's new link replaces its earlier one. It cannot take the place of another principal's.
+        unlist(session, earlier -> Objects.equals(principalOf(earlier), principalOf(batch)));
+        batch.other = bySession.put(session, batch);
         return batch;
+    }
+
+    private void unlist(long session, Predicate<MessageBatch> isGone) {
+        MessageBatch batch = bySession.remove(session);
+        while (batch != null) {
+            MessageBatch next = batch.other;
+            batch.other = isGone.test(batch) ? null : bySession.put(session, batch);
+            batch = next;
+        }
     }
 
     /** A client's link is no more. */
@@ -80,13 +106,17 @@ public final class SessionMessages implements Outbox {
         MessageBatch batch = byLink.remove(link);
         if (batch != null) {
             unsent.remove(batch);
-            bySession.remove(batch.session, batch);
+            unlist(batch.session, batch::equals);
         }
     }
 
     /** What the client does not know, and this node does. One that has not applied the beginning of a session knows nothing of it. */
     private void compare(MessageBatch batch) {
-        long sent = messagesTo(batch.session);
+        Principal client = principalOf(batch);
+        if (client != null && !context.authorizer().mayHaveSession(client)) {
+            return;
+        }
+        long sent = mayListen(batch) ? messagesTo(batch.session) : ENDED;
         if (sent == ENDED || sent > batch.heard()) {
             batch.tell(sent);
             list(batch);

@@ -15,6 +15,7 @@ import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.core.Raft;
+import io.balsa.internal.request.Authorizer;
 import io.balsa.internal.request.Clients;
 import io.balsa.internal.request.ClockMonitor;
 import io.balsa.internal.request.Forwards;
@@ -58,6 +59,8 @@ final class FrameRouter implements TransportHandler {
     private final @Nullable NodeSnapshots snapshots;
 
     private final LongFrames longFrames;
+    private final RemovedMembers removed;
+    private final Authorizer authorizer;
 
     FrameRouter(
             LoopContext context,
@@ -85,12 +88,14 @@ final class FrameRouter implements TransportHandler {
         this.clocks = clocks;
         this.snapshots = snapshots;
         this.longFrames = new LongFrames(raft);
+        this.removed = new RemovedMembers(raft);
+        this.authorizer = context.authorizer();
     }
 
     @Override
     public void onPeerFrame(DirectBuffer frame, int offset, int length) {
         counters.add(Counter.FRAMES, 1);
-        int template = admission.admitPeer(frame, offset, length);
+        int template = admitPeer(frame, offset, length);
         if (template >= 0) {
             longFrames.onWhole(received, frame, length);
         }
@@ -121,6 +126,15 @@ final class FrameRouter implements TransportHandler {
             case ClockNoticeDecoder.TEMPLATE_ID -> clocks.onNotice(received, frame);
             default -> raft.onMessage(frame, offset, length);
         }
+    }
+
+    private int admitPeer(DirectBuffer frame, int offset, int length) {
+        int template = admission.admitPeer(frame, offset, length);
+        if (template >= 0 && !removed.admits(received.sender(), template)) {
+            counters.dropped(DropReason.SENDER);
+            return -1;
+        }
+        return template;
     }
 
     @Override
@@ -155,6 +169,10 @@ final class FrameRouter implements TransportHandler {
     @Override
     public void onClientFrame(long clientLink, DirectBuffer frame, int offset, int length) {
         counters.add(Counter.FRAMES, 1);
+        if (!authorizer.authenticate(clientLink)) {
+            counters.dropped(DropReason.CLIENT);
+            return;
+        }
         switch (admission.admitClient(frame, offset, length)) {
             case RequestsDecoder.TEMPLATE_ID -> onClientRequests(clientLink, frame);
             case ClientHelloDecoder.TEMPLATE_ID -> onHello(clientLink, frame);

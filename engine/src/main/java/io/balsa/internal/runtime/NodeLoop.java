@@ -25,6 +25,7 @@ import io.balsa.internal.peer.Introductions;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.Answers;
+import io.balsa.internal.request.Authorizer;
 import io.balsa.internal.request.CallIntake;
 import io.balsa.internal.request.Clients;
 import io.balsa.internal.request.ClockMonitor;
@@ -169,8 +170,9 @@ public final class NodeLoop implements Loop, JournalEvents {
     }
 
     private LoopContext newContext(LoopSetup setup) {
-        return new LoopContext(
-                raft, transport, new Links(raft, transport), limits, setup.raft(), clock, counters, setup.pool());
+        Links links = new Links(raft, transport);
+        Authorizer authorizer = new Authorizer(raft, transport);
+        return new LoopContext(raft, transport, links, limits, setup.raft(), clock, counters, setup.pool(), authorizer);
     }
 
     private GuardedStateMachine newMachine(LoopSetup setup) {
@@ -325,6 +327,11 @@ public final class NodeLoop implements Loop, JournalEvents {
         messages.own().deliverTo(listener);
     }
 
+    /** Decides what clients may do. Loop thread, or before the first turn. */
+    public Authorizer authorizer() {
+        return context.authorizer();
+    }
+
     /** A leader hands over first. */
     @Override
     public void refuseCalls() {
@@ -415,7 +422,8 @@ public final class NodeLoop implements Loop, JournalEvents {
                 journal.durability(),
                 raft.membership(),
                 raft.peers(),
-                members());
+                members(),
+                transport.security());
     }
 
     private List<MemberStatus> members() {

@@ -45,6 +45,14 @@ public sealed interface CertificateName {
 
     /** A program or a person that calls the cluster. */
     record Client(String cluster, Identity identity) implements CertificateName {
+        /** @throws IllegalArgumentException for a member's name: a state machine could not distinguish the two */
+        public Client {
+            if (identity.name().matches("member-[0-9]+")) {
+                throw new IllegalArgumentException(
+                        "the name " + identity.name() + " is reserved for a member; give the client another");
+            }
+        }
+
         @Override
         public String uri() {
             return SCHEME + encode(cluster) + "/client/" + encode(identity.name()) + "/" + identity.role();

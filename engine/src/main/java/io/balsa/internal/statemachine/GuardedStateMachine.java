@@ -1,6 +1,7 @@
 package io.balsa.internal.statemachine;
 
 import io.balsa.api.Command;
+import io.balsa.api.Identity;
 import io.balsa.api.Reason;
 import io.balsa.internal.eventloop.TimeBudget;
 import io.balsa.internal.platform.BoundedBuffer;
@@ -43,6 +44,7 @@ public final class GuardedStateMachine {
     /** Of the entry that has begun; null where it has none. */
     private @Nullable Session session;
 
+    private @Nullable Identity caller;
     private boolean isRepeated;
 
     public GuardedStateMachine(
@@ -95,8 +97,9 @@ public final class GuardedStateMachine {
         }
         session = null;
         isRepeated = false;
+        caller = entry.isOnce() || entry.isCommand() ? service.callerOf(entry) : null;
         if (entry.isOnce()) {
-            Session known = service.touch(entry.session());
+            Session known = service.touch(entry.session(), caller);
             if (known == null) {
                 return Reason.FORGOTTEN;
             }
@@ -163,10 +166,11 @@ public final class GuardedStateMachine {
     }
 
     /** A query changes nothing, so one that fails concerns its caller and not the node. @return why it failed, or null */
-    public @Nullable Reason query(DirectBuffer query, int offset, int length, ResultBuffer result) {
+    public @Nullable Reason query(
+            @Nullable Identity asker, DirectBuffer query, int offset, int length, ResultBuffer result) {
         payload.wrap(query, offset, length);
         try {
-            service.query(payload, 0, length, result);
+            service.query(asker, payload, 0, length, result);
             return null;
         } catch (ResultBuffer.ResultTooLongException e) {
             counters.add(Counter.QUERY_FAILURES, 1);
@@ -215,6 +219,11 @@ public final class GuardedStateMachine {
         @Override
         public long session() {
             return commands.session();
+        }
+
+        @Override
+        public @Nullable Identity caller() {
+            return caller;
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.balsa.internal.statemachine;
 
 import io.balsa.api.Command;
 import io.balsa.api.Effects;
+import io.balsa.api.Identity;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
@@ -162,10 +163,33 @@ public final class Service implements Effects {
         }
     }
 
-    /** The client of a session sent something. @return null when the session has ended */
+    /** Whether an entry that defines a caller was ever applied to this state. */
+    public boolean hasCallers() {
+        return !sessions.callers.isEmpty();
+    }
+
+    /** Who sent the commands of an entry; null if nobody was authenticated. */
     @Nullable
-    Session touch(long id) {
+    Identity callerOf(EntryFrame entry) {
+        return sessions.callers.of(entry);
+    }
+
+    /** Whether a session is free of another owner than that caller. True also for one that does not exist. */
+    public boolean isOpenTo(long session, Identity caller) {
+        Session known = sessions.find(session);
+        return known == null || known.isOpenTo(caller);
+    }
+
+    /** Rule 40: to a caller, the session of another identity does not exist. */
+    private @Nullable Session claim(long id, @Nullable Identity caller) {
         Session session = sessions.find(id);
+        return session != null && session.claim(caller) ? session : null;
+    }
+
+    /** The client of a session sent something. @return null when the session has ended, or is not that caller's */
+    @Nullable
+    Session touch(long id, @Nullable Identity caller) {
+        Session session = claim(id, caller);
         if (session != null) {
             session.touch(sessionTimeMs());
         }
@@ -176,6 +200,8 @@ public final class Service implements Effects {
     void applyOther(EntryFrame entry, ResultBuffer result) {
         if (entry.typeRaw() == EntryType.SESSION.value()) {
             change(entry, result);
+        } else if (entry.typeRaw() == EntryType.CALLER.value()) {
+            sessions.callers.define(entry);
         } else if (entry.index() == 1) {
             begunWith = entry.sequence();
         }
@@ -224,8 +250,8 @@ public final class Service implements Effects {
         change.wrap(
                 entry.buffer(), entry.offset(), SessionEntryDecoder.BLOCK_LENGTH, SessionEntryDecoder.SCHEMA_VERSION);
         switch (change.change()) {
-            case OPEN -> sessions.open(entry.index(), change.timeoutMs(), sessionTimeMs());
-            case SETTLE -> settle(entry, change.command(), sessions.find(change.session()), result);
+            case OPEN -> sessions.open(entry.index(), change.timeoutMs(), sessionTimeMs()).owner = callerOf(entry);
+            case SETTLE -> settle(entry, change.command(), claim(change.session(), callerOf(entry)), result);
             default -> {}
         }
     }
@@ -322,8 +348,8 @@ public final class Service implements Effects {
     }
 
     /** Answers a read. */
-    public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
-        stateMachine.query(query, offset, length, result);
+    public void query(@Nullable Identity caller, DirectBuffer query, int offset, int length, ResultWriter result) {
+        stateMachine.query(caller, query, offset, length, result);
     }
 
     /** When the next timer is due, in the cluster's time; {@link Long#MAX_VALUE} for never. */

@@ -1,5 +1,6 @@
 package io.balsa.internal.statemachine;
 
+import io.balsa.api.Identity;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,10 @@ final class Session {
     /** Its key in the queue of {@link Sessions}: never later than {@link #endsAtMs}. Not replicated. */
     long queuedEndMs;
 
+    /** The first authenticated caller that used it; null while there was none. Only its name counts. */
+    @Nullable
+    Identity owner;
+
     private final long timeoutMs;
     private long activeMs;
     private long messages;
@@ -21,6 +26,19 @@ final class Session {
         this.id = id;
         this.timeoutMs = timeoutMs;
         this.activeMs = nowMs;
+    }
+
+    /** Whether that caller may use it. Where plain text is accepted at all, it may do everything. */
+    boolean isOpenTo(@Nullable Identity caller) {
+        return caller == null || owner == null || owner.name().equals(caller.name());
+    }
+
+    /** As {@link #isOpenTo}, for an entry that is applied: the first authenticated caller becomes the owner (Rule 40). */
+    boolean claim(@Nullable Identity caller) {
+        if (owner == null) {
+            owner = caller;
+        }
+        return isOpenTo(caller);
     }
 
     /** The client sent something. */

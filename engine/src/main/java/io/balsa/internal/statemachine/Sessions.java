@@ -1,12 +1,15 @@
 package io.balsa.internal.statemachine;
 
+import io.balsa.api.Identity;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.TreeMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,12 @@ final class Sessions {
 
     /** At the very end, in the place of an id: a batch entry was applied. Earlier releases refuse such a snapshot, as they would the log. */
     private static final long BATCHES = -1;
+
+    /**
+     * Behind the messages, in the place of an id: the {@link Callers}, and the owners of sessions. Earlier releases take it for a session that does
+     * not exist, and refuse the snapshot.
+     */
+    private static final long CALLERS = -2;
 
     private static final int MESSAGES_LENGTH = 2 * Long.BYTES;
 
@@ -34,6 +43,7 @@ final class Sessions {
             new PriorityQueue<>(1, Comparator.comparingLong(session -> session.queuedEndMs));
 
     private final BlockPool pool = new BlockPool();
+    final Callers callers = new Callers();
 
     private @Nullable Session recent;
     private boolean hasBatches;
@@ -64,9 +74,11 @@ final class Sessions {
         return recent;
     }
 
-    void open(long id, long timeoutMs, long nowMs) {
-        add(new Session(id, timeoutMs, nowMs, pool));
+    Session open(long id, long timeoutMs, long nowMs) {
+        Session session = new Session(id, timeoutMs, nowMs, pool);
+        add(session);
         nextLookMs = Math.min(nextLookMs, nowMs + TRIM_INTERVAL_MS);
+        return session;
     }
 
     private void add(Session session) {
@@ -132,16 +144,36 @@ final class Sessions {
         List<Session> sent =
                 open.stream().filter(session -> session.messages() > 0).toList();
         long length = open.stream().mapToLong(Session::maxLength).sum();
-        long messagesLength = sent.isEmpty() ? 0 : Long.BYTES + (long) sent.size() * MESSAGES_LENGTH;
-        ByteBuffer bytes = buffer(new byte[Math.toIntExact(length + messagesLength + Long.BYTES)]);
+        long messagesLength = Long.BYTES + (long) sent.size() * MESSAGES_LENGTH;
+        byte[] identities = callers.isEmpty() ? new byte[0] : callersToBytes(open);
+        ByteBuffer bytes = buffer(new byte[Math.toIntExact(length + messagesLength + identities.length + Long.BYTES)]);
         open.forEach(session -> session.write(bytes));
-        if (!sent.isEmpty()) {
+        if (!sent.isEmpty() || identities.length > 0) {
             bytes.putLong(MESSAGES);
             sent.forEach(session -> bytes.putLong(session.id).putLong(session.messages()));
         }
+        bytes.put(identities);
         if (hasBatches) {
             bytes.putLong(BATCHES);
         }
+        return Arrays.copyOf(bytes.array(), bytes.position());
+    }
+
+    private byte[] callersToBytes(List<Session> open) {
+        Map<Long, Identity> owners = new TreeMap<>();
+        for (Session session : open) {
+            if (session.owner != null) {
+                owners.put(session.id, session.owner);
+            }
+        }
+        long ownersLength = owners.values().stream()
+                .mapToLong(owner -> Long.BYTES + Callers.maxLength(owner))
+                .sum();
+        ByteBuffer bytes =
+                buffer(new byte[Math.toIntExact(Long.BYTES + callers.maxLength() + Integer.BYTES + ownersLength)]);
+        callers.write(bytes.putLong(CALLERS));
+        bytes.putInt(owners.size());
+        owners.forEach((id, owner) -> Callers.write(owner, bytes.putLong(id)));
         return Arrays.copyOf(bytes.array(), bytes.position());
     }
 
@@ -155,8 +187,10 @@ final class Sessions {
                 long id = bytes.getLong();
                 if (id == BATCHES && !bytes.hasRemaining()) {
                     sessions.hasBatches = true;
+                } else if (areMessages && id == CALLERS) {
+                    sessions.readCallers(bytes);
                 } else if (areMessages) {
-                    sessions.readMessages(id, bytes);
+                    sessions.require(id).messages(bytes.getLong());
                 } else if (id == MESSAGES) {
                     areMessages = true;
                 } else {
@@ -169,12 +203,20 @@ final class Sessions {
         return sessions;
     }
 
-    private void readMessages(long id, ByteBuffer from) {
+    private void readCallers(ByteBuffer from) {
+        callers.read(from);
+        for (int left = from.getInt(); left > 0; left--) {
+            Session session = require(from.getLong());
+            session.owner = Callers.readOne(from);
+        }
+    }
+
+    private Session require(long id) {
         Session session = find(id);
         if (session == null) {
-            throw new IllegalArgumentException("messages to session " + id + ", which there is not");
+            throw new IllegalArgumentException("there is no session " + id);
         }
-        session.messages(from.getLong());
+        return session;
     }
 
     private static ByteBuffer buffer(byte[] content) {

@@ -2,6 +2,7 @@ package io.balsa.internal.runtime;
 
 import io.balsa.api.Command;
 import io.balsa.api.Effects;
+import io.balsa.api.Identity;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
@@ -40,6 +41,15 @@ final class Adder implements StateMachine {
     int discarded;
     /** Runs within every command, query and timer: what takes the machine its time, for instance. */
     Runnable labour = () -> {};
+
+    /** Of the last command. */
+    @Nullable
+    Identity caller;
+
+    long session;
+    /** Of the last query. */
+    @Nullable
+    Identity asker;
 
     private long sum;
     private long lastIndex;
@@ -114,6 +124,8 @@ final class Adder implements StateMachine {
             throw new IllegalStateException("index " + command.index() + " after " + lastIndex);
         }
         lastIndex = command.index();
+        caller = command.caller();
+        session = command.session();
         if (command.length() == 2 * Long.BYTES) {
             long delayMs = command.buffer().getLong(command.offset() + Long.BYTES, ByteOrder.LITTLE_ENDIAN);
             Objects.requireNonNull(effects).schedule(number, command.clusterTimeMs() + delayMs);
@@ -128,6 +140,12 @@ final class Adder implements StateMachine {
         if (command.length() == 3 * Long.BYTES) {
             tell(command);
         }
+    }
+
+    @Override
+    public void query(@Nullable Identity from, DirectBuffer query, int offset, int length, ResultWriter result) {
+        asker = from;
+        query(query, offset, length, result);
     }
 
     @Override

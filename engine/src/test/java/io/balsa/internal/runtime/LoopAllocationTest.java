@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** In steady state nothing is allocated: callers, three loops, core, network, all in one thread that is measured. */
 @ParameterizedClass
-@ValueSource(booleans = {false, true})
+@CsvSource({"false, false", "true, false", "true, true"})
 @Timeout(120)
 class LoopAllocationTest {
     private static final int BATCH = 64;
@@ -52,9 +52,10 @@ class LoopAllocationTest {
     private final LongSupplier queriesToLeader = () -> run(leader(), false);
     private final LongSupplier queriesToFollower = () -> run((leader() + 1) % 3, false);
 
-    LoopAllocationTest(boolean isElastic) {
+    LoopAllocationTest(boolean isElastic, boolean hasCallers) {
         BufferPool pool = isElastic ? new BufferPool(1 << 20) : BufferPool.NONE;
         RingNetwork network = new RingNetwork();
+        network.offersTls = hasCallers;
         List<Member> members = List.of(new Member(1, "a:1", 1), new Member(2, "b:1", 1), new Member(3, "c:1", 1));
         for (int id = 1; id <= 3; id++) {
             NodeLoop loop = new NodeLoop(new LoopSetup(

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Members in one process, each with a ring that the others write to: for nodes on threads, and without any allocation. */
 public final class RingNetwork {
+    /** What its transports report. */
+    boolean offersTls;
+
     private static final int RING_BYTES = 4 << 20;
     private static final int FRAME = 1;
 
@@ -87,6 +90,11 @@ public final class RingNetwork {
 
         @Override
         public void disconnect(long clientLink) {}
+
+        @Override
+        public boolean offersTls() {
+            return offersTls;
+        }
 
         @Override
         public int flush() {

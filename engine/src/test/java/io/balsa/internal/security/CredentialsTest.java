@@ -96,6 +96,7 @@ class CredentialsTest {
                 "balsa://c/member/1/",
                 "balsa://c/client/app/root",
                 "balsa://c/client//read",
+                "balsa://c/client/member-1/read",
                 "balsa://c/client/a%0Ab/read",
                 "balsa:///member/1"
             })

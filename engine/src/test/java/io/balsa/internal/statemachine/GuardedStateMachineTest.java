@@ -31,7 +31,7 @@ class GuardedStateMachineTest {
         };
         GuardedStateMachine guarded =
                 new GuardedStateMachine(Service.of(service), 64, new LoopCounters(), new Interrupts(), BufferPool.NONE);
-        return guarded.query(new UnsafeBuffer(new byte[0]), 0, 0, new ResultBuffer(64));
+        return guarded.query(null, new UnsafeBuffer(new byte[0]), 0, 0, new ResultBuffer(64));
     }
 
     @Test

@@ -158,6 +158,8 @@ final class ClusterCall {
             case CLOCKS_DISAGREE ->
                 "no majority of the members has clocks that agree: set the clocks, and start the members that are down";
             case TIME_RESET_TOO_OFTEN -> "the cluster time was reset too often; move the data to a new cluster";
+            case OPERATE_ROLE_NEEDED -> "this needs a certificate with the role operate";
+            case REMOVED_MEMBER -> "the certificate belongs to a removed member; use one with the role operate";
             case VOTES_ALREADY -> "that member votes already";
             case READMITTED_TOO_OFTEN -> "that member was readmitted too often; replace it by one with another id";
         };

@@ -58,7 +58,8 @@ public final class Checkers implements StepObserver, NodeObserver {
             RemovedStayOut::new,
             LivesApart::new,
             WholeBatches::new,
-            BatchesAgreed::new);
+            BatchesAgreed::new,
+            TrueCallers::new);
 
     private final ClusterView cluster;
     private final List<Checker> checkers;
@@ -101,6 +102,7 @@ public final class Checkers implements StepObserver, NodeObserver {
 
     private Checkers(Simulation simulation, Predicate<String> wanted) {
         cluster = new ClusterView(simulation::where);
+        cluster.certificates = simulation.certificates;
         simulation.nodes().forEach(cluster::add);
         checkers = make(cluster).filter(checker -> wanted.test(checker.name())).toList();
         ofBatches = those("onBatch");

@@ -1,6 +1,7 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Membership;
+import io.balsa.simulator.Certificates;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
 import io.balsa.spi.EntryFrame;
@@ -21,6 +22,9 @@ final class ClusterView {
     private final Acknowledgements acknowledgements = new Acknowledgements();
     private final Supplier<String> where;
     private Ledger.@Nullable Batch openBatch;
+    /** Null without a simulation. */
+    @Nullable
+    Certificates certificates;
 
     /** {@code where}: seed, step and time, for messages. */
     ClusterView(Supplier<String> where) {

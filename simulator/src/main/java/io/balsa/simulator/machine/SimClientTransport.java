@@ -1,5 +1,6 @@
 package io.balsa.simulator.machine;
 
+import io.balsa.internal.security.CertificateName;
 import io.balsa.spi.ClientTransport;
 import java.util.ArrayDeque;
 import org.agrona.DirectBuffer;
@@ -19,6 +20,10 @@ public final class SimClientTransport implements ClientTransport {
     private final ArrayDeque<Message> inbox = new ArrayDeque<>();
     private int node = NOBODY;
     private long clientLink = NO_LINK;
+    private @Nullable CertificateName certificate;
+    /** Of the present link; null for plain text. */
+    private @Nullable CertificateName linkedAs;
+
     private boolean hasPart;
     private boolean isClosed;
 
@@ -49,6 +54,17 @@ public final class SimClientTransport implements ClientTransport {
         return node;
     }
 
+    /** Ends the present link. Later ones use this certificate with nodes that offer TLS. */
+    public void present(CertificateName name) {
+        certificate = name;
+        unlink();
+    }
+
+    /** The certificate of the present link; null for plain text. */
+    public @Nullable CertificateName linkedAs() {
+        return linkedAs;
+    }
+
     @Override
     public void connect(String address) {
         unlink();
@@ -64,6 +80,7 @@ public final class SimClientTransport implements ClientTransport {
     public int poll(FrameHandler handler, int limit) {
         if (clientLink == NO_LINK && node != NOBODY && !isClosed) {
             clientLink = network.linkClient(this);
+            linkedAs = network.tls().isOfferedBy(node) ? certificate : null;
         }
         int count = 0;
         while (count < limit && !inbox.isEmpty()) {

@@ -27,6 +27,7 @@ public final class SimNetwork {
     private final ArrayDeque<Message> pool = new ArrayDeque<>();
     private final List<Message> retired = new ArrayList<>();
     private final Long2ObjectHashMap<SimClientTransport> clients = new Long2ObjectHashMap<>();
+    private final SimTls tls = new SimTls();
     private long lastId;
     private long lastClientLink;
     private long minDelayNs;
@@ -174,6 +175,10 @@ public final class SimNetwork {
         }
         clients.put(++lastClientLink, client);
         return lastClientLink;
+    }
+
+    public SimTls tls() {
+        return tls;
     }
 
     /** The link is no more. {@code byClient}: who ended it; the other end is told. */

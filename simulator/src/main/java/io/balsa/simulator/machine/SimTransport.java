@@ -1,7 +1,9 @@
 package io.balsa.simulator.machine;
 
+import io.balsa.api.Identity;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import io.balsa.internal.security.CertificateName;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportHandler;
 import java.util.ArrayDeque;
@@ -155,6 +157,32 @@ public final class SimTransport implements Transport {
         if (network.client(clientLink, nodeId) != null) {
             network.unlinkClient(clientLink, false);
         }
+    }
+
+    @Override
+    public @Nullable Identity identityOf(long clientLink) {
+        CertificateName certificate = certificateOf(clientLink);
+        return certificate == null ? null : certificate.identity();
+    }
+
+    @Override
+    public int memberOf(long clientLink) {
+        return certificateOf(clientLink) instanceof CertificateName.Member member ? member.id() : 0;
+    }
+
+    private @Nullable CertificateName certificateOf(long clientLink) {
+        SimClientTransport client = network.client(clientLink, nodeId);
+        return client == null ? null : client.linkedAs();
+    }
+
+    @Override
+    public boolean offersTls() {
+        return network.tls().isOfferedBy(nodeId);
+    }
+
+    @Override
+    public boolean requiresTls() {
+        return network.tls().isRequired();
     }
 
     @Override

@@ -50,6 +50,9 @@ public record Mutant(
     /** In place of a plan: the simulation of hosts, which has checks of its own. */
     public static final String HOSTS = "with-hosts";
 
+    /** In place of a plan: drawn ones with TLS, and clients that exchange their certificates. */
+    public static final String IDENTITIES = "with-identities";
+
     private static final String SUFFIX = ".mutant";
 
     /** What is replaced in one source. */

@@ -33,6 +33,9 @@ public final class Nemesis {
     /** Of the plans with a minority, those in which something stays wrong before all is healed. */
     private static final double STANDING_SHARE = 0.5;
 
+    /** In plans with TLS, because only remote clients have certificates. */
+    private static final int LEAST_REMOTE_PERCENT = 60;
+
     private static final int NODES_OF_HALF_THE_PLANS = 3;
     private static final int[] OTHER_NODES = {1, 2, 4, 5, 5, 6, 7};
 
@@ -66,6 +69,15 @@ public final class Nemesis {
         plan = new BatchTrouble(new Chance(seed).branch(BATCHES), plan).draw();
         plan = plan.and(NarrowLinks.draw(new Chance(seed).branch(NARROW_LINKS), plan));
         return new ClockTrouble(new Chance(seed).branch(CLOCKS), plan).draw();
+    }
+
+    /** The plan of a seed with TLS, which most runs switch on under load. */
+    public static Plan drawWithIdentities(long seed) {
+        Plan plan = draw(seed);
+        int remotePercent = Math.max(LEAST_REMOTE_PERCENT, plan.parameters().get(Parameter.REMOTE_PERCENT));
+        return plan.with(plan.parameters()
+                .with(Parameter.IDENTITIES, seed % 3 == 0 ? 2 : 1)
+                .with(Parameter.REMOTE_PERCENT, remotePercent));
     }
 
     /** The plan of a seed, in which sessions last as long as by default. */

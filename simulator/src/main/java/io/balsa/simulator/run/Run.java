@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 public final class Run {
     private static final int LOAD = 3;
     private static final int BURSTS = 4;
+    private static final int CERTIFICATES = 4_001;
 
     private final Plan plan;
     private final Jury jury;
@@ -120,6 +121,7 @@ public final class Run {
         load.begin();
         Bursts bursts = new Bursts(simulation, judge, plan, new Chance(plan.seed()).branch(BURSTS));
         load.include(bursts.clients());
+        CertificateChanges.schedule(simulation, parameters, new Chance(plan.seed()).branch(CERTIFICATES));
         Stage stage = new Stage(simulation, parameters);
         stage.onBurst(burst -> bursts.perform(burst, stage));
         stage.restartNodes();

@@ -1,0 +1,130 @@
+package io.balsa.internal.request;
+
+import io.balsa.api.Identity;
+import io.balsa.api.Identity.Role;
+import io.balsa.api.Reason;
+import io.balsa.codec.RequestKind;
+import io.balsa.core.Raft;
+import io.balsa.internal.client.ClusterCalls;
+import io.balsa.internal.security.CertificateName;
+import io.balsa.spi.Transport;
+import java.util.function.IntPredicate;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows who is behind a request, and decides what a client may do (Rule 40). Members, and plain-text clients where they are accepted, may do
+ * everything. Loop thread.
+ */
+public final class Authorizer {
+    private final Raft raft;
+    private final Transport transport;
+    private IntPredicate isRemoved;
+    private Role commandRole = Role.WRITE;
+
+    // Made on demand, because a host has very many loops.
+    private @Nullable Long2ObjectHashMap<Principal> byLink;
+    private @Nullable Int2ObjectHashMap<Identity> members;
+
+    public Authorizer(Raft raft, Transport transport) {
+        this.raft = raft;
+        this.transport = transport;
+        this.isRemoved = raft.members()::isShutOut;
+    }
+
+    /**
+     * For a group of a host. Before the first turn.
+     *
+     * @param forCommands the role that commands and sessions need
+     * @param isRemovedHost whose certificate no client may use; a host that only left this group keeps its rights
+     */
+    public void useRules(Role forCommands, IntPredicate isRemovedHost) {
+        commandRole = forCommands;
+        isRemoved = isRemovedHost;
+    }
+
+    /**
+     * Notes who sent the client frame that is being delivered.
+     *
+     * @return false for plain text where TLS is required, which the transport should have dropped
+     */
+    public boolean authenticate(long link) {
+        Principal known = principalOf(link);
+        Principal principal = Principal.of(transport, link, known);
+        if (principal == null) {
+            return known == null && !transport.requiresTls();
+        }
+        if (!principal.equals(known)) {
+            byLink = byLink == null ? new Long2ObjectHashMap<>() : byLink;
+            byLink.put(link, principal);
+        }
+        return true;
+    }
+
+    void remove(long link) {
+        if (byLink != null) {
+            byLink.remove(link);
+        }
+    }
+
+    /** Of a client that has sent a frame; null for plain text. */
+    @Nullable
+    Principal principalOf(long link) {
+        return byLink == null ? null : byLink.get(link);
+    }
+
+    /** The identity that the state machine sees. */
+    @Nullable
+    Identity callerOf(Requester from) {
+        if (from.kind == Requester.CLIENT) {
+            Principal principal = principalOf(from.source);
+            return principal == null ? null : principal.identity();
+        }
+        if (!transport.offersTls()) {
+            return null;
+        }
+        return ofMember(
+                from.kind == Requester.MEMBER
+                        ? (int) from.source
+                        : raft.envelope().nodeId());
+    }
+
+    private Identity ofMember(int id) {
+        members = members == null ? new Int2ObjectHashMap<>() : members;
+        Identity identity = members.get(id);
+        if (identity == null) {
+            identity = new CertificateName.Member(raft.envelope().clusterName(), id).identity();
+            members.put(id, identity);
+        }
+        return identity;
+    }
+
+    /** @return why that client may not make the request; null if it may */
+    @Nullable
+    Reason refusal(Principal client, RequestKind kind, DirectBuffer payload, int offset, int length) {
+        Role needed = switch (kind) {
+            case QUERY, PROBE -> Role.READ;
+            case SUBMIT, SUBMIT_BATCH, ONCE, ONCE_BATCH, SESSION -> commandRole;
+            case CLUSTER -> ClusterCalls.asksForMembers(payload, offset, length) ? Role.READ : Role.OPERATE;
+            default -> Role.OPERATE;
+        };
+        return refusal(client, needed);
+    }
+
+    /** Whether that client may have a session, and so receive messages. */
+    boolean mayHaveSession(Principal client) {
+        return refusal(client, commandRole) == null;
+    }
+
+    private @Nullable Reason refusal(Principal client, Role needed) {
+        if (client.member() != 0 && isRemoved.test(client.member())) {
+            return Reason.REMOVED_MEMBER;
+        }
+        if (client.identity().role().includes(needed)) {
+            return null;
+        }
+        return needed == Role.WRITE ? Reason.WRITE_ROLE_NEEDED : Reason.OPERATE_ROLE_NEEDED;
+    }
+}

@@ -1,0 +1,81 @@
+package io.balsa.internal.request;
+
+import io.balsa.api.Identity;
+import io.balsa.codec.EntryType;
+import io.balsa.core.Raft;
+import io.balsa.internal.statemachine.Callers;
+import io.balsa.internal.statemachine.Service;
+import org.agrona.collections.Object2IntHashMap;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's side of {@link Callers} (Rule 42). An identity is written to the log once in a term, and entries then name it by an id in
+ * their header. A leader relies only on its own definitions, so it need not have applied the log before it appends. Loop thread.
+ */
+final class CallerIds {
+    private static final int NONE = 0;
+
+    private final LoopContext context;
+    private final Raft raft;
+    private final Service service;
+    private final MemberVersions versions;
+    /** Null until this node defines a caller. */
+    private @Nullable Object2IntHashMap<Identity> ids;
+
+    private long term;
+
+    CallerIds(LoopContext context, Service service, MemberVersions versions) {
+        this.context = context;
+        this.raft = context.raft();
+        this.service = service;
+        this.versions = versions;
+    }
+
+    /**
+     * The id of a caller. Appends its definition first if this term has none.
+     *
+     * @return 0 while the log takes no callers; {@link Raft#BUSY} or {@link Raft#NOT_LEADER} if the definition was not appended
+     */
+    long idOf(Identity caller) {
+        Object2IntHashMap<Identity> defined = term == raft.term() ? ids : null;
+        int known = defined == null ? NONE : defined.getValue(caller);
+        if (known != NONE || (defined == null && !mayBegin())) {
+            return known;
+        }
+        if (defined == null || defined.size() == Callers.MAX_ID) {
+            defined = new Object2IntHashMap<>(NONE);
+        }
+        int id = defined.size() + 1;
+        UnsafeBuffer payload = new UnsafeBuffer(Callers.encode(caller));
+        raft.origin(0, 0, context.clock().nowMs());
+        raft.caller(id);
+        long index = raft.append(EntryType.CALLER, payload, 0, payload.capacity());
+        if (index < 0) {
+            return index;
+        }
+        raft.members().requireVersion(Callers.KNOWN_FROM);
+        defined.put(caller, id);
+        ids = defined;
+        term = raft.term();
+        return id;
+    }
+
+    /**
+     * A member of an earlier release stops at the first definition. It has no TLS either, so it cannot be a member where that is required. The
+     * configuration has to be committed, or a truncation could bring back a member that was not heard.
+     */
+    private boolean mayBegin() {
+        return service.hasCallers()
+                || context.transport().requiresTls()
+                || (raft.members().configurationIndex() <= raft.commitIndex()
+                        && versions.areAllFrom(Callers.KNOWN_FROM, raft));
+    }
+
+    /** Once a turn. */
+    void poll() {
+        if (service.hasCallers()) {
+            raft.members().requireVersion(Callers.KNOWN_FROM);
+        }
+    }
+}
