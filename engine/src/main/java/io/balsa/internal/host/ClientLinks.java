@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** A client's links, one for each host that it talks to, shared by all groups. Loop thread, except {@link #wake}. */
 final class ClientLinks implements Arrivals {
     private static final int FRAMES_PER_POLL = 256;
+    /** Each attempt to connect gets twice the time of the one before, up to so many timeouts, because a busy host needs long for each. */
+    private static final int MAX_BACKOFF = 8;
 
     private final List<Link> links = new ArrayList<>();
     private final Supplier<? extends ClientTransport> opener;
@@ -39,6 +41,7 @@ final class ClientLinks implements Arrivals {
 
         private boolean wasConnected;
         private long connectAtNs;
+        private int backoff = 1;
 
         private Link(String address, ClientTransport transport, long nowNs) {
             this.address = address;
@@ -57,15 +60,17 @@ final class ClientLinks implements Arrivals {
                 generation++;
             }
             wasConnected = isConnected;
+            backoff = isConnected ? 1 : backoff;
             if (!isConnected && users > 0 && nowNs - connectAtNs >= 0) {
-                connectAtNs = nowNs + connectNs;
+                connectAtNs = nowNs + backoff * connectNs;
+                backoff = Math.min(2 * backoff, MAX_BACKOFF);
                 transport.connect(address);
             }
             return transport.poll(this, FRAMES_PER_POLL);
         }
     }
 
-    /** @param connectNs after which a link that is not up is begun anew */
+    /** @param connectNs after which a link that is not up is first begun anew */
     ClientLinks(Supplier<? extends ClientTransport> opener, long connectNs, Receiver receiver) {
         this.opener = opener;
         this.connectNs = connectNs;
