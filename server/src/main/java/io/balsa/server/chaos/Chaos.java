@@ -1,7 +1,6 @@
 package io.balsa.server.chaos;
 
 import io.balsa.server.cluster.LocalCluster;
-import io.balsa.server.cluster.NodeInfo;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.console.ProgressBar;
 import io.balsa.server.console.StillBusy;
@@ -16,7 +15,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
 /**
  * Rounds of faults under load, then the reckoning. The seed fixes which faults come in which order and how long they last;
@@ -31,7 +30,14 @@ public final class Chaos {
         balsa.server.max-value-length = 32KiB
         """;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
+    /** What hosts get besides, so that each group does the same, and the shared journal is compacted all the time. */
+    public static final String HOST_SETTINGS = """
+        balsa.snapshots.min-log-bytes = 32KiB
+        balsa.host { retained-bytes = 1MiB, snapshot-bytes = 8KiB, read-bytes = 64KiB }
+        balsa.raft.priority-transfer-delay = 2s
+        """;
+
+    static final Duration PATIENCE = Duration.ofSeconds(180);
     private static final int WORKERS = 12;
     private static final int LONGEST_FAULT_MS = 1500;
     private static final int LONGEST_CALM_MS = 400;
@@ -41,16 +47,28 @@ public final class Chaos {
     private final PrintStream out;
     private final LocalCluster cluster;
     private final SplittableRandom random;
-    private final Findings findings = new Findings();
+    private final Findings findings;
+    private final Target target;
     private final EnumSet<Fault> deposed = EnumSet.noneOf(Fault.class);
     private final Workload workload;
 
     /** @param connector how the workers reach a node; {@link PlainKeyClient#connect} */
     public Chaos(PrintStream out, LocalCluster cluster, KeyClient.Connector connector, long seed) {
+        this(out, cluster, seed, findings -> new NodeTarget(cluster, connector, findings));
+    }
+
+    /** For a cluster {@linkplain LocalCluster#ofHosts of hosts}, in which it creates so many groups. */
+    public static Chaos ofHosts(PrintStream out, LocalCluster cluster, int groups, long seed) {
+        return new Chaos(out, cluster, seed, findings -> new HostTarget(cluster, groups, findings));
+    }
+
+    private Chaos(PrintStream out, LocalCluster cluster, long seed, Function<Findings, Target> targets) {
         this.out = out;
         this.cluster = cluster;
         this.random = new SplittableRandom(seed);
-        this.workload = new Workload(cluster.nodes(), connector, findings);
+        this.findings = new Findings();
+        this.target = targets.apply(findings);
+        this.workload = new Workload(cluster.nodes(), target, findings);
     }
 
     /**
@@ -60,17 +78,19 @@ public final class Chaos {
      * @throws IOException when the cluster does not recover from a fault in time, or a node ends by itself
      */
     public boolean run(int rounds) throws IOException, InterruptedException {
-        try (StillBusy busy = busy("starting " + cluster.nodes().size() + " nodes")) {
-            cluster.startAll();
-            cluster.awaitLeader(PATIENCE);
-        }
-        workload.start(WORKERS, random.split());
-        ProgressBar bar = new ProgressBar(out, "chaos", rounds);
-        try (Counting counting = new Counting(cluster, findings)) {
-            counting.start();
+        Counting counting = new Counting(findings);
+        try (target) {
+            try (StillBusy busy = busy("starting " + cluster.nodes().size() + " " + target.kind() + "s")) {
+                cluster.startAll();
+                target.start();
+            }
+            workload.start(WORKERS, random.split());
+            ProgressBar bar = new ProgressBar(out, "chaos", rounds);
+            counting.start(target.counters());
             rounds(rounds, bar);
             try (StillBusy busy = busy("waiting for the outcome of every increment")) {
                 counting.stop();
+                target.stop();
             }
             out.printf(
                     Locale.ROOT,
@@ -78,8 +98,10 @@ public final class Chaos {
                             + " asked for later%n",
                     counting.counted(),
                     counting.settled());
+            return reckon();
+        } finally {
+            counting.requestStop();
         }
-        return reckon();
     }
 
     /** Says at once what comes, and again and again when it takes long. */
@@ -98,7 +120,10 @@ public final class Chaos {
             bar.end();
             if (findings.violations().isEmpty()) {
                 // While the load runs: a few rounds may not write enough for a snapshot.
-                cluster.await("snapshots of all nodes", PATIENCE, this::hasSnapshots);
+                cluster.await(
+                        "snapshots of all " + target.kind() + "s",
+                        PATIENCE,
+                        () -> cluster.nodes().stream().allMatch(target::hasSnapshots));
             }
         } finally {
             workload.stop();
@@ -115,12 +140,14 @@ public final class Chaos {
     }
 
     private void round(int round) throws IOException, InterruptedException {
-        Fault[] faults = Fault.values();
+        List<Fault> faults = target.faults();
         // Chance may spare the leader, so the first rounds do not leave it to chance.
-        if (round < faults.length && cluster.nodes().size() > 2) {
-            depose(faults[round]);
+        if (round >= faults.size() || cluster.nodes().size() <= 2) {
+            strike(faults.get(random.nextInt(faults.size())));
+        } else if (faults.get(round).sparesOthers()) {
+            depose(faults.get(round));
         } else {
-            strike(faults[random.nextInt(faults.length)]);
+            strike(faults.get(round));
         }
         awaitProgress();
         pause(random.nextInt(LONGEST_CALM_MS));
@@ -128,9 +155,9 @@ public final class Chaos {
 
     /** Keeps the leader out until another leads and has acknowledged what the old one cannot know. */
     private void depose(Fault fault) throws IOException, InterruptedException {
-        NodeProcess leader = cluster.awaitLeader(PATIENCE);
-        fault.inject(leader);
-        cluster.await("another leader", PATIENCE, () -> cluster.leader() != null);
+        NodeProcess leader = target.awaitLeader();
+        fault.inject(cluster, leader);
+        cluster.await("another leader", PATIENCE, () -> target.isReplaced(leader));
         awaitProgress();
         deposed.add(fault);
         heal(fault, leader);
@@ -139,14 +166,14 @@ public final class Chaos {
 
     private void strike(Fault fault) throws IOException, InterruptedException {
         NodeProcess victim = victim();
-        fault.inject(victim);
+        fault.inject(cluster, victim);
         pause(1 + random.nextInt(LONGEST_FAULT_MS));
         heal(fault, victim);
         // Every third node that comes back is left behind for the next fault.
         if (random.nextInt(3) > 0) {
             awaitAnswers(victim);
         } else {
-            cluster.await("node " + victim.id() + " to run", PATIENCE, () -> victim.info() != null);
+            cluster.await(target.kind() + " " + victim.id() + " to run", PATIENCE, () -> target.answers(victim));
         }
     }
 
@@ -156,11 +183,11 @@ public final class Chaos {
             workload.readFrom(victim);
             pause(AT_THE_DOOR_MS);
         }
-        fault.heal(victim);
+        fault.heal(cluster, victim);
     }
 
     private void awaitAnswers(NodeProcess node) throws IOException {
-        cluster.await("node " + node.id() + " to answer again", PATIENCE, () -> follows(node.info()));
+        cluster.await(target.kind() + " " + node.id() + " to answer again", PATIENCE, () -> target.follows(node));
     }
 
     /** The leader half of the time: its loss is what hurts. */
@@ -168,12 +195,8 @@ public final class Chaos {
         List<NodeProcess> nodes = cluster.nodes();
         boolean wantLeader = random.nextBoolean();
         NodeProcess any = nodes.get(random.nextInt(nodes.size()));
-        NodeProcess leader = wantLeader ? cluster.leader() : null;
+        NodeProcess leader = wantLeader ? target.leader() : null;
         return leader != null ? leader : any;
-    }
-
-    private static boolean follows(@Nullable NodeInfo info) {
-        return info != null && info.leaderId() > 0 && info.appliedIndex() == info.commitIndex();
     }
 
     private void awaitProgress() throws IOException {
@@ -182,37 +205,22 @@ public final class Chaos {
     }
 
     private boolean reckon() throws IOException {
-        String hash;
-        long keys = 0;
-        try (StillBusy busy = busy("comparing the nodes, and reading every key back from each")) {
-            hash = cluster.awaitEqualState(PATIENCE);
-            for (NodeProcess node : cluster.nodes()) {
-                keys = workload.check(node);
-            }
+        String replicas;
+        try (StillBusy busy = busy("comparing the " + target.kind() + "s, and reading every key back from each")) {
+            replicas = target.checkReplicas(workload);
         }
         out.printf(
                 Locale.ROOT,
-                "%,d acknowledged writes and %,d reads checked as they came, %,d of them of a"
-                        + " node that had stood still, %,d keys read back from every node;"
-                        + " %,d writes in doubt, %,d refused; state hash %s on all nodes%n",
+                "%,d acknowledged writes and %,d reads checked as they came; %,d writes in doubt, %,d refused; %s%n",
                 findings.acknowledged.sum(),
                 findings.reads.sum(),
-                findings.awakenedReads.sum(),
-                keys,
                 findings.doubts.sum(),
                 findings.refusals.sum(),
-                hash);
+                replicas);
         List<String> violations = findings.violations();
         violations.stream().limit(SHOWN_VIOLATIONS).forEach(violation -> out.println("VIOLATION " + violation));
         out.println(violations.size() + " violations");
         return violations.isEmpty();
-    }
-
-    private boolean hasSnapshots() {
-        return cluster.nodes().stream().allMatch(node -> {
-            NodeInfo info = node.info();
-            return info != null && info.snapshotIndex() > 0;
-        });
     }
 
     private String progress() {
@@ -224,7 +232,7 @@ public final class Chaos {
                 findings.violations().size());
     }
 
-    private static void pause(long ms) {
+    static void pause(long ms) {
         long untilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms);
         long leftNs;
         while ((leftNs = untilNs - System.nanoTime()) > 0) {

@@ -3,14 +3,6 @@ package io.balsa.server.chaos;
 import io.balsa.RaftClient;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
-import io.balsa.redis.store.Operation;
-import io.balsa.redis.store.RequestEncoder;
-import io.balsa.redis.store.Result;
-import io.balsa.server.cluster.LocalCluster;
-import io.balsa.transport.aeron.AeronClientTransport;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,45 +12,43 @@ import java.util.concurrent.atomic.LongAdder;
  * Increments through the engine's own client, which a store applies as often as it is given them. Each must count once, whatever happens to the
  * leader on the way, and of each it must be found out whether it did.
  */
-final class Counting implements AutoCloseable {
-    private static final int COUNTERS = 4;
+final class Counting {
+    static final int COUNTERS = 4;
     private static final Duration PATIENCE = Duration.ofMillis(500);
     private static final Duration LONG_PATIENCE = Duration.ofSeconds(180);
 
-    private final RaftClient client;
     private final Findings findings;
     private final List<Thread> threads = new ArrayList<>();
     private final LongAdder counted = new LongAdder();
     private final LongAdder settled = new LongAdder();
     private volatile boolean isStopped;
 
-    Counting(LocalCluster cluster, Findings findings) {
-        this.findings = findings;
-        this.client = RaftClient.builder(cluster.peerAddresses())
-                .cluster(cluster.name())
-                .transport(AeronClientTransport::open)
-                .start();
+    /** A number with one writer. */
+    interface Counter {
+        RaftClient client();
+
+        /** The command that adds one to that sum. */
+        byte[] increment(long sum);
+
+        /** The sum that an increment made; -1 if it is not known to be the expected one. */
+        long sumIn(Outcome.Applied applied, long expected);
     }
 
-    void start() {
-        for (int i = 0; i < COUNTERS; i++) {
-            byte[] increment = increment("count:" + i);
-            threads.add(Thread.ofVirtual().name("counter-" + i).start(() -> count(increment)));
+    Counting(Findings findings) {
+        this.findings = findings;
+    }
+
+    void start(List<Counter> counters) {
+        for (Counter counter : counters) {
+            threads.add(Thread.ofVirtual().name("counter-" + threads.size()).start(() -> count(counter)));
         }
     }
 
-    private static byte[] increment(String key) {
-        return new RequestEncoder()
-                .begin(Operation.ADD)
-                .putLong(1)
-                .putBlob(key.getBytes(StandardCharsets.US_ASCII))
-                .toByteArray();
-    }
-
-    private void count(byte[] increment) {
+    private void count(Counter counter) {
+        RaftClient client = counter.client();
         long sum = 0;
         while (!isStopped) {
-            Outcome outcome = client.submitAndWait(increment, PATIENCE);
+            Outcome outcome = client.submitAndWait(counter.increment(sum), PATIENCE);
             while (outcome instanceof Outcome.Unknown unknown) {
                 outcome = client.whatBecameOf(unknown, LONG_PATIENCE).join();
                 if (outcome.equals(new Outcome.Unknown(Reason.FORGOTTEN)) || outcome == unknown) {
@@ -70,21 +60,22 @@ final class Counting implements AutoCloseable {
             if (outcome instanceof Outcome.Applied applied) {
                 sum++;
                 counted.increment();
-                if (integer(applied.result()) != sum) {
-                    findings.violation("increment " + sum + " made " + integer(applied.result()));
+                long made = counter.sumIn(applied, sum);
+                if (made != sum) {
+                    findings.violation("increment " + sum + " made " + made);
                     return;
                 }
             }
         }
     }
 
-    private static long integer(byte[] answer) {
-        ByteBuffer bytes = ByteBuffer.wrap(answer).order(ByteOrder.LITTLE_ENDIAN);
-        return bytes.get() == Result.INTEGER ? bytes.getLong() : -1;
+    /** Ends each after its present increment. */
+    void requestStop() {
+        isStopped = true;
     }
 
     void stop() throws InterruptedException {
-        isStopped = true;
+        requestStop();
         for (Thread thread : threads) {
             thread.join();
         }
@@ -98,10 +89,5 @@ final class Counting implements AutoCloseable {
     /** Of how many it had to be found out later whether they did. */
     long settled() {
         return settled.sum();
-    }
-
-    @Override
-    public void close() {
-        client.close();
     }
 }

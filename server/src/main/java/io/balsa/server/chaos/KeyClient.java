@@ -12,6 +12,11 @@ public interface KeyClient extends AutoCloseable {
     @FunctionalInterface
     interface Connector {
         KeyClient connect(InetSocketAddress address) throws NotApplied;
+
+        /** After so many a worker goes on to a new key. */
+        default int writesPerKey() {
+            return 300;
+        }
     }
 
     void set(String key, long value) throws NotApplied, OutcomeUnknown;

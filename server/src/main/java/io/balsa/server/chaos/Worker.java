@@ -16,12 +16,13 @@ import java.util.concurrent.locks.LockSupport;
  * its histories may be read once it has ended.
  */
 final class Worker {
-    private static final int WRITES_PER_KEY = 300;
+
     private static final int NONE = -1;
     private static final long ELSEWHERE_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final int number;
     private final int nodes;
+    private final int writesPerKey;
     private final Link writes;
     private final Link reads;
     private final Findings findings;
@@ -34,6 +35,7 @@ final class Worker {
     Worker(int number, List<InetSocketAddress> nodes, KeyClient.Connector connector, Findings findings, long seed) {
         this.number = number;
         this.nodes = nodes.size();
+        this.writesPerKey = connector.writesPerKey();
         this.findings = findings;
         this.random = new SplittableRandom(seed);
         this.writes = new Link(nodes, connector, number % nodes.size());
@@ -91,7 +93,7 @@ final class Worker {
         } else {
             write();
         }
-        if (current.acknowledged() >= WRITES_PER_KEY) {
+        if (current.acknowledged() >= writesPerKey) {
             current = nextKey();
             reads.moveTo(otherNode());
         }

@@ -21,6 +21,8 @@ import picocli.CommandLine.Option;
                     + " (SIGSTOP) while workers write, read and check every answer. The nodes take snapshots and purge"
                     + " their logs all the time.",
             "Beside them the engine's client increments numbers: each increment must count once.",
+            "With --groups the processes are hosts. They are also restarted, killed all at once, and cut off in one or"
+                    + " both directions, while some groups sleep and others are created and deleted.",
             "Ends with 0 if no acknowledged write was lost and no value was wrong."
         },
         mixinStandardHelpOptions = true)
@@ -41,8 +43,11 @@ final class ChaosCommand implements Callable<Integer> {
             names = "--nodes",
             defaultValue = "3",
             paramLabel = "N",
-            description = "Nodes, 1 to " + MOST_NODES + " (default: ${DEFAULT-VALUE}).")
+            description = "Nodes or hosts, 1 to " + MOST_NODES + " (default: ${DEFAULT-VALUE}).")
     private int nodes;
+
+    @Option(names = "--groups", paramLabel = "N", description = "Runs hosts with so many groups, in place of nodes.")
+    private @Nullable Integer groups;
 
     @Option(names = "--seed", paramLabel = "N", description = "Repeats the faults of another run (default: random).")
     private @Nullable Long seed;
@@ -59,11 +64,20 @@ final class ChaosCommand implements Callable<Integer> {
         Given.requirePositive("--rounds", rounds);
         Given.requireWithin("--nodes", nodes, 1, MOST_NODES);
         String settings = Given.durability(durability) + "\n" + Chaos.SETTINGS;
+        Integer groupCount = groups;
+        if (groupCount != null) {
+            Given.requirePositive("--groups", groupCount);
+        }
         PrintStream out = System.out;
         long chosen = seed == null ? ThreadLocalRandom.current().nextLong(1_000_000) : seed;
-        out.println("chaos, " + rounds + " rounds on " + nodes + " nodes, seed " + chosen);
-        try (LocalCluster cluster = LocalCluster.create("balsa-chaos", nodes, settings, NODE_FLAGS)) {
-            Chaos chaos = new Chaos(out, cluster, PlainKeyClient::connect, chosen);
+        out.println("chaos, " + rounds + " rounds on " + nodes
+                + (groupCount == null ? " nodes" : " hosts with " + groupCount + " groups") + ", seed " + chosen);
+        try (LocalCluster cluster = groupCount == null
+                ? LocalCluster.create("balsa-chaos", nodes, settings, NODE_FLAGS)
+                : LocalCluster.ofHosts("balsa-chaos", nodes, settings + Chaos.HOST_SETTINGS, NODE_FLAGS)) {
+            Chaos chaos = groupCount == null
+                    ? new Chaos(out, cluster, PlainKeyClient::connect, chosen)
+                    : Chaos.ofHosts(out, cluster, groupCount, chosen);
             boolean held = keepUnlessHeld(out, cluster, () -> chaos.run(rounds));
             out.println(held ? "everything held" : "FAILED; repeat with --seed " + chosen);
             return held ? ExitCode.OK : ExitCode.SOFTWARE;
@@ -85,8 +99,8 @@ final class ChaosCommand implements Callable<Integer> {
             return held;
         } finally {
             if (!held && cluster.keepFolder()) {
-                out.println("what the nodes wrote stays in " + cluster.folder() + "; to watch what happened: "
-                        + cluster.watch());
+                out.println("what the nodes wrote stays in " + cluster.folder()
+                        + (cluster.isOfHosts() ? "" : "; to watch what happened: " + cluster.watch()));
             }
         }
     }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -35,10 +36,21 @@ public final class LocalCluster implements AutoCloseable {
     private volatile boolean keepsFolder;
     private boolean closed;
 
-    /** What all nodes have in common. @param members with whom the cluster starts, in HOCON */
-    private record Common(String name, List<Integer> peerPorts, String settings, List<String> flags) {
-        String members() {
-            return LocalCluster.members(peerPorts);
+    /** What all nodes have in common. @param relays between hosts; null for nodes */
+    private record Common(
+            String name,
+            List<Integer> peerPorts,
+            String settings,
+            List<String> flags,
+            @Nullable Relays relays) {
+        /** With whom the cluster starts, in HOCON, for the file of one node. */
+        String members(int self) {
+            StringBuilder members = new StringBuilder();
+            for (int member = 1; member <= peerPorts.size(); member++) {
+                int port = relays == null || member == self ? peerPorts.get(member - 1) : relays.port(self, member);
+                members.append("    { id = %d, address = \"127.0.0.1:%d\" }%n".formatted(member, port));
+            }
+            return members.toString();
         }
     }
 
@@ -57,16 +69,27 @@ public final class LocalCluster implements AutoCloseable {
      * @param flags    for every node's java
      */
     public static LocalCluster create(String name, int size, String settings, List<String> flags) throws IOException {
+        return create(new Common(name, FreePorts.udp(size), settings, flags, null));
+    }
+
+    /** The same for processes of {@code balsa host}, which reach each other through {@link #relays}. */
+    public static LocalCluster ofHosts(String name, int size, String settings, List<String> flags) throws IOException {
+        List<Integer> peerPorts = FreePorts.udp(size);
+        return create(new Common(name, peerPorts, settings, flags, new Relays(peerPorts)));
+    }
+
+    private static LocalCluster create(Common common) throws IOException {
+        String name = common.name();
+        int size = common.peerPorts().size();
         Path folder = Files.createTempDirectory(name + "-");
         boolean shared = Files.isWritable(SHARED_MEMORY)
                 && SHARED_MEMORY.toFile().getUsableSpace() >= size * DRIVER_BYTES_AT_MOST;
         Path driverFolder = shared ? Files.createTempDirectory(SHARED_MEMORY, name + "-") : folder.resolve("driver");
-        List<Integer> peerPorts = FreePorts.udp(size);
-        Common common = new Common(name, peerPorts, settings, flags);
+
         LocalCluster cluster = new LocalCluster(folder, driverFolder, common);
         Runtime.getRuntime().addShutdownHook(cluster.cleanUp);
         for (int redisPort : FreePorts.tcp(size)) {
-            cluster.add(redisPort, "", flags);
+            cluster.add(redisPort, "", common.flags());
         }
         return cluster;
     }
@@ -88,7 +111,8 @@ public final class LocalCluster implements AutoCloseable {
         adminPorts.add(FreePorts.tcp(1).getFirst());
         Path file = folder.resolve("node" + id + ".conf");
         Files.writeString(file, file(id, redisPort) + own + common.settings() + "\n");
-        List<String> command = JavaCommand.of(MAIN, flags, List.of("node", "--config", file.toString()));
+        List<String> command =
+                JavaCommand.of(MAIN, flags, List.of(isOfHosts() ? "host" : "node", "--config", file.toString()));
         nodes.add(new NodeProcess(id, redisPort, command, folder.resolve("node" + id + ".log")));
     }
 
@@ -112,9 +136,26 @@ public final class LocalCluster implements AutoCloseable {
     /** The command that shows what happened, once the nodes have ended and unless the folder was deleted. */
     public String watch() {
         return "./balsa visualize "
-                + nodes.stream()
-                        .map(node -> folder.resolve("node" + node.id()).toString())
-                        .collect(Collectors.joining(" "));
+                + nodes.stream().map(node -> directory(node).toString()).collect(Collectors.joining(" "));
+    }
+
+    public boolean isOfHosts() {
+        return common.relays() != null;
+    }
+
+    /** Of a cluster of hosts. */
+    public Relays relays() {
+        return Objects.requireNonNull(common.relays());
+    }
+
+    /** What a host says of itself; null when it does not answer. */
+    public @Nullable HostInfo hostInfo(NodeProcess host) {
+        return host.isRunning() ? HostInfo.ask(metrics(host.id())) : null;
+    }
+
+    /** The data directory of a node. */
+    public Path directory(NodeProcess node) {
+        return folder.resolve("node" + node.id());
     }
 
     public List<NodeProcess> nodes() {
@@ -217,12 +258,9 @@ public final class LocalCluster implements AutoCloseable {
     private String describe() {
         StringBuilder text = new StringBuilder();
         for (NodeProcess node : nodes) {
-            NodeInfo info = node.info();
+            Object info = isOfHosts() ? hostInfo(node) : node.info();
             text.append("\nnode ").append(node.id()).append(": ");
-            text.append(
-                            info == null
-                                    ? "does not answer (it stands still, or its JVM is still starting)"
-                                    : info.fields())
+            text.append(info == null ? "does not answer (it stands still, or its JVM is still starting)" : info)
                     .append('\n');
             text.append(node.logTail());
         }
@@ -260,6 +298,9 @@ public final class LocalCluster implements AutoCloseable {
                 Thread.currentThread().interrupt();
             }
         }
+        if (isOfHosts()) {
+            relays().close();
+        }
         return delete(driverFolder) & (keepsFolder || delete(folder));
     }
 
@@ -278,15 +319,6 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    private static String members(List<Integer> peerPorts) {
-        StringBuilder members = new StringBuilder();
-        for (int member = 1; member <= peerPorts.size(); member++) {
-            members.append(
-                    "    { id = %d, address = \"127.0.0.1:%d\" }%n".formatted(member, peerPorts.get(member - 1)));
-        }
-        return members.toString();
-    }
-
     private String file(int id, int redisPort) {
         return """
             balsa.cluster {
@@ -301,7 +333,7 @@ public final class LocalCluster implements AutoCloseable {
             balsa.admin.port = %d
             """.formatted(
                         common.name(),
-                        common.members(),
+                        common.members(id),
                         id,
                         folder.resolve("node" + id),
                         driverFolder.resolve("node" + id),

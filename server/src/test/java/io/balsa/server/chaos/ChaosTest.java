@@ -34,8 +34,24 @@ class ChaosTest {
                     .as("no part of it is silent")
                     .startsWith("starting 3 nodes\n")
                     .contains("\ncomparing the nodes, ");
-            assertThat(chaos.deposed()).containsOnly(Fault.values());
+            assertThat(chaos.deposed()).containsOnly(Fault.KILL, Fault.STOP);
             assertThat(chaos.findings().awakenedReads.sum()).isPositive();
+        }
+    }
+
+    /** The first round cuts a host off, and the second kills one. */
+    @Test
+    void everyGroupOfAHostSurvivesToo() throws Exception {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
+        try (LocalCluster cluster =
+                LocalCluster.ofHosts("balsa-chaos-test", 3, Chaos.SETTINGS + Chaos.HOST_SETTINGS, FLAGS)) {
+            Chaos chaos = Chaos.ofHosts(out, cluster, 12, 42);
+            boolean held = chaos.run(2 * EFFORT);
+            assertThat(held).as(bytes.toString(StandardCharsets.UTF_8)).isTrue();
+            assertThat(bytes.toString(StandardCharsets.UTF_8))
+                    .contains("all 15 groups have a leader", "4 groups were left idle");
+            assertThat(chaos.deposed()).contains(Fault.ISOLATE, Fault.KILL);
         }
     }
 
