@@ -32,7 +32,15 @@ public enum Reason {
     /** The request needs a certificate with the role {@code operate}. */
     OPERATE_ROLE_NEEDED(13),
     /** The client presented the certificate of a member that was removed. Use a client's certificate, or that of a current member. */
-    REMOVED_MEMBER(14);
+    REMOVED_MEMBER(14),
+    /** The client could not connect: its certificate or the node's has expired, or is not valid yet. The client's log says which. */
+    CERTIFICATE_EXPIRED(15),
+    /** The client could not connect: one end does not trust the authority of the other's certificate. The client's log says which. */
+    UNKNOWN_AUTHORITY(16),
+    /** The client could not connect: a certificate names another cluster or nobody, or the node's is not that of a member. */
+    WRONG_ID(17),
+    /** The client could not connect: {@code balsa.security.mode} is {@code require} at one end and {@code off} at the other. */
+    PLAIN_TEXT_REFUSED(18);
 
     private static final Reason[] BY_CODE = new Reason[values().length + 1];
 

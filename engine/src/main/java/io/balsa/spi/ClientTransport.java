@@ -1,6 +1,8 @@
 package io.balsa.spi;
 
+import io.balsa.api.Reason;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The client's side of a {@link Transport}: one link to one node at a time. The client's event loop calls all methods except {@link #wake},
@@ -12,6 +14,16 @@ public interface ClientTransport extends Arrivals, AutoCloseable {
 
     /** Whether the link is up, so that frames may pass both ways. */
     boolean isConnected();
+
+    /** Whether the node has answered, and TLS is being set up. The client then waits longer for the link. */
+    default boolean isHandshaking() {
+        return false;
+    }
+
+    /** Why TLS last kept a link from coming up, until one is up; otherwise null. Calls that expire meanwhile get this reason. */
+    default @Nullable Reason refusal() {
+        return null;
+    }
 
     /**
      * Delivers received frames.

@@ -1,5 +1,6 @@
 package io.balsa.internal.client;
 
+import io.balsa.api.Reason;
 import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.internal.eventloop.Loop;
 import io.balsa.internal.wire.Envelope;
@@ -104,6 +105,10 @@ public final class ClientLoop implements Loop {
             work += sender.sendTo(sink, search.nodeId(), epoch, nowNs);
         }
         work += transport.flush();
+        Reason refusal = connection.isAtLeader() ? null : transport.refusal();
+        if (refusal != null) {
+            pendingCalls.withoutLeader(refusal);
+        }
         work += pendingCalls.sweep(nowNs, connection.isAtLeader());
         pendingCalls.flush(nowNs);
         return work;

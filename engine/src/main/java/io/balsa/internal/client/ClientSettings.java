@@ -77,6 +77,9 @@ public record ClientSettings(
          */
         public static final Times DEFAULT = new Times(500 * MS, 100 * MS, 0);
 
+        /** A link with TLS takes this many times the round trips of one in plain text, and may take as much longer to come up. */
+        public static final int HANDSHAKE_FACTOR = 4;
+
         /** @throws IllegalArgumentException when one is not positive, or no answer could come in time */
         public Times {
             if (connectNs <= 0 || keepAliveNs <= 0 || answerNs != 0 && answerNs <= keepAliveNs) {

@@ -262,7 +262,8 @@ final class NodeConnection implements Sender.Listener {
             sinceNs = nowNs;
             return sayHello(nowNs);
         }
-        return nowNs - sinceNs >= times.connectNs() ? lose(nowNs) : 0;
+        long timeoutNs = times.connectNs() * (transport.isHandshaking() ? ClientSettings.Times.HANDSHAKE_FACTOR : 1);
+        return nowNs - sinceNs >= timeoutNs ? lose(nowNs) : 0;
     }
 
     private int greeting(long nowNs) {

@@ -1,5 +1,6 @@
 package io.balsa.internal.host;
 
+import io.balsa.api.Reason;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.ClientHandle;
 import io.balsa.internal.client.ClientLoop;
@@ -152,6 +153,16 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
             }
             generation = generation < 0 ? link.generation : generation;
             return generation == link.generation;
+        }
+
+        @Override
+        public boolean isHandshaking() {
+            return link != null && link.transport.isHandshaking();
+        }
+
+        @Override
+        public @Nullable Reason refusal() {
+            return link == null ? null : link.transport.refusal();
         }
 
         @Override

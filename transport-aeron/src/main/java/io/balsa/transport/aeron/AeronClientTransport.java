@@ -2,7 +2,9 @@ package io.balsa.transport.aeron;
 
 import io.aeron.Image;
 import io.aeron.Subscription;
+import io.balsa.api.Reason;
 import io.balsa.internal.security.Credentials;
+import io.balsa.internal.security.TlsFailures.Failure;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.TransportException;
 import java.net.InetSocketAddress;
@@ -40,6 +42,7 @@ public final class AeronClientTransport implements ClientTransport {
     private @Nullable InetSocketAddress node;
     private final Runnable maintenance = this::maintain;
     private @Nullable FrameHandler handler;
+    private @Nullable Reason refusal;
     private boolean listening;
     private boolean publishing;
     private boolean wasConnected;
@@ -118,6 +121,16 @@ public final class AeronClientTransport implements ClientTransport {
     }
 
     @Override
+    public boolean isHandshaking() {
+        return (uplink.isHandshaking() || uplink.hasSession()) && !isConnected();
+    }
+
+    @Override
+    public @Nullable Reason refusal() {
+        return refusal;
+    }
+
+    @Override
     public int poll(FrameHandler to, int limit) {
         if (closed) {
             return 0;
@@ -147,6 +160,22 @@ public final class AeronClientTransport implements ClientTransport {
             begin(to);
         }
         proceed(to, nowNs);
+        Failure failure = uplink.takeFailure();
+        if (isConnected()) {
+            refusal = null;
+        } else if (failure != null) {
+            refusal = reasonOf(failure);
+        }
+    }
+
+    private static @Nullable Reason reasonOf(Failure failure) {
+        return switch (failure.cause()) {
+            case EXPIRED -> Reason.CERTIFICATE_EXPIRED;
+            case UNKNOWN_AUTHORITY, NO_CERTIFICATE -> Reason.UNKNOWN_AUTHORITY;
+            case WRONG_ID -> Reason.WRONG_ID;
+            case PLAIN_TEXT_REFUSED -> Reason.PLAIN_TEXT_REFUSED;
+            case OTHER -> null;
+        };
     }
 
     /** @return false if the stream with the node's session has ended */

@@ -121,6 +121,10 @@ final class Uplink {
         return dial != null && dial.wasConnected();
     }
 
+    boolean hasSession() {
+        return session != null;
+    }
+
     /** Whether frames have been allowed in plain text since the link was opened. */
     boolean hasSentPlainText() {
         return hasSentPlainText;

@@ -9,6 +9,7 @@ import io.balsa.api.Identity;
 import io.balsa.api.Membership;
 import io.balsa.api.NodeStatus;
 import io.balsa.api.Outcome;
+import io.balsa.api.Reason;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
@@ -25,6 +26,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -46,6 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real nodes and clients over UDP, with their logs in memory. */
@@ -59,7 +62,7 @@ class TlsClusterTest {
     @TempDir
     Path directory;
 
-    private final Membership real = new AeronFixture(Configs.fast()).membership();
+    private Membership real = new AeronFixture(Configs.fast()).membership();
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private TestCertificates authority;
     private Membership announced = real;
@@ -126,6 +129,33 @@ class TlsClusterTest {
             until(() -> process.view().authorities().size() == 1);
             load.awaitProgress();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "require, CERTIFICATE_EXPIRED",
+        "require, UNKNOWN_AUTHORITY",
+        "require, WRONG_ID",
+        "off, PLAIN_TEXT_REFUSED"
+    })
+    void aCallerLearnsWhyItsClientIsRefused(String mode, Reason reason) {
+        announced = real = Membership.of(real.voters().subList(0, 1));
+        Node node = new Node(1, "require");
+        Issued keys = switch (reason) {
+            case CERTIFICATE_EXPIRED -> authority.expiredClient("alice", Identity.Role.WRITE);
+            case WRONG_ID ->
+                authority.issue(
+                        "balsa://other/client/alice/write", Instant.now().plusSeconds(3600));
+            default ->
+                new TestCertificates(directory, "test")
+                        .client("alice", Identity.Role.WRITE)
+                        .trust(authority);
+        };
+        Client client = new Client(mode, keys);
+        until(() -> client.client
+                .submitAndWait(bytes(COMMAND), Duration.ofMillis(50))
+                .equals(new Outcome.NotAppended(reason)));
+        assertThat(node.machine.applied).hasValue(0);
     }
 
     /** Each counts at both of its ends. */
