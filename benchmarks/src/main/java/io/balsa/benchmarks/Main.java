@@ -6,6 +6,7 @@ import io.balsa.benchmarks.command.MeasureCommand;
 import io.balsa.benchmarks.compare.CompareCommand;
 import io.balsa.benchmarks.failover.FailoverCommand;
 import io.balsa.benchmarks.floor.FloorCommand;
+import io.balsa.benchmarks.groups.HostMain;
 import io.balsa.benchmarks.load.LoadCommand;
 import io.balsa.benchmarks.process.NodeMain;
 import io.balsa.benchmarks.rows.RowsCommand;
@@ -33,6 +34,7 @@ public final class Main {
             case "failover" -> System.exit(commandLine(new FailoverCommand()).execute(rest));
             case "rows" -> System.exit(commandLine(new RowsCommand()).execute(rest));
             case "node" -> NodeMain.run(Path.of(rest[0])); // who starts it is another process of the benchmarks
+            case "host" -> HostMain.run(Path.of(rest[0]));
             case "floor" -> System.exit(commandLine(new FloorCommand()).execute(rest));
             case "compare" -> System.exit(commandLine(new CompareCommand()).execute(rest));
             default -> {

@@ -20,7 +20,7 @@ public final class BenchNode extends ChildProcess {
     private final int node;
     private BlockingQueue<String> answers = new LinkedBlockingQueue<>();
 
-    BenchNode(int node, List<String> command, Path log) {
+    public BenchNode(int node, List<String> command, Path log) {
         super("node " + node, command, log);
         this.node = node;
     }
@@ -68,7 +68,8 @@ public final class BenchNode extends ChildProcess {
         return !isRunning() ? running().info().totalCpuDuration().orElseThrow().toNanos() : facts().cpuNs();
     }
 
-    private String ask(String question) throws IOException, InterruptedException {
+    /** Sends a line to its process, and returns the line that answers it. */
+    public String ask(String question) throws IOException, InterruptedException {
         tell(question);
         for (int waited = 0; waited < PATIENCE_S; waited++) {
             String answer = answers.poll(1, TimeUnit.SECONDS);

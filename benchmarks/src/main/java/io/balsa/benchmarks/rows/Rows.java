@@ -15,7 +15,8 @@ enum Rows {
     SNAPSHOT(new WritingSnapshots()),
     JOIN(new Joining()),
     JOIN_KILLED(new JoiningKilled()),
-    SOAK(new Soak());
+    SOAK(new Soak()),
+    GROUPS(new Groups());
 
     private final Row row;
 

@@ -14,8 +14,9 @@ import picocli.CommandLine.Mixin;
 /** {@code ./balsa bench rows}. */
 @Command(
         name = "rows",
-        description = "What is measured beside latency and throughput, with a process for each node: start to first"
-                + " answer, replay, a follower that catches up or stands still, memory, idle nodes, a soak.")
+        description =
+                "What is measured beside latency and throughput, with a process for each node: start to first answer,"
+                    + " replay, a follower that catches up or stands still, memory, idle nodes, a soak, many groups.")
 public final class RowsCommand extends MeasureCommand {
     @Mixin
     private RowsOptions options = new RowsOptions();

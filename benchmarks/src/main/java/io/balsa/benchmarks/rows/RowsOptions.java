@@ -1,7 +1,13 @@
 package io.balsa.benchmarks.rows;
 
+import io.balsa.benchmarks.groups.GroupsRun;
+import io.balsa.benchmarks.peer.Choice;
+import io.balsa.benchmarks.peer.Spec;
 import io.balsa.benchmarks.process.ProcessOptions;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -10,7 +16,8 @@ final class RowsOptions extends ProcessOptions {
     @Parameters(
             arity = "1..*",
             paramLabel = "ROW",
-            description = "start, replay, catch-up, slow-follower, memory, idle, snapshot, join, join-killed or soak.")
+            description = "start, replay, catch-up, slow-follower, memory, idle, snapshot, join, join-killed, soak or"
+                    + " groups.")
     private List<String> rows = List.of();
 
     @Option(
@@ -29,13 +36,43 @@ final class RowsOptions extends ProcessOptions {
             description = "Its seconds, for tests (default: 60).")
     private int minuteS;
 
+    @Option(names = "--groups", defaultValue = "10000", description = "Groups of the row groups (default: 10000).")
+    private int groups;
+
+    @Option(names = "--active", defaultValue = "1000", description = "Most of them that get commands (default: 1000).")
+    private int active;
+
+    @Option(
+            names = "--parts",
+            split = ",",
+            defaultValue = "idle,block,kill,throughput,page-cache",
+            paramLabel = "PART",
+            description = "Of the row groups: idle, block, kill, throughput, or page-cache, which is throughput"
+                + " without syncs (default: all). That row alone defaults to fsync, a rate of 1000, 2 s of warm-up and"
+                + " 5 s for each measurement.")
+    private List<String> parts = List.of();
+
     @Override
     public void check() {
         super.check();
         rows.forEach(Rows::of);
+        groupsPlan();
         if (minutes < 1 || minuteS < 1 || mebibytes < 1) {
             throw new IllegalArgumentException("--mb and --minutes are 1 or more");
         }
+        if (groups < Spec.NODES || active < 1) {
+            throw new IllegalArgumentException("--groups is " + Spec.NODES + " or more, --active 1 or more");
+        }
+        if (rows.contains(Rows.GROUPS.word()) && !peer().name().equals("balsa")) {
+            throw new IllegalArgumentException("the row groups measures only --peer balsa");
+        }
+    }
+
+    GroupsRun.Plan groupsPlan() {
+        Set<GroupsRun.Part> chosen = parts.stream()
+                .map(word -> Choice.of("part", word, List.of(GroupsRun.Part.values()), GroupsRun.Part::word))
+                .collect(Collectors.toSet());
+        return new GroupsRun.Plan(chosen, groups, Math.min(active, groups), ratePerSec(), warmupS(), seconds());
     }
 
     List<String> rows() {
@@ -61,14 +98,39 @@ final class RowsOptions extends ProcessOptions {
         return minuteS;
     }
 
+    /** That row is about hosts with the default configuration. */
+    private boolean isOnlyGroups() {
+        return rows.equals(List.of(Rows.GROUPS.word()));
+    }
+
+    @Override
+    protected String untoldDurability() {
+        return isOnlyGroups() ? FSYNC : super.untoldDurability();
+    }
+
+    @Override
+    protected int untoldWarmupS() {
+        return isOnlyGroups() ? 2 : super.untoldWarmupS();
+    }
+
+    @Override
+    protected int untoldSeconds() {
+        return isOnlyGroups() ? 5 : super.untoldSeconds();
+    }
+
+    @Override
+    protected String settings() {
+        return isOnlyGroups() ? ("the defaults " + spec(Path.of("")).settings()).strip() : super.settings();
+    }
+
     @Override
     protected String scene() {
-        return "remote client, a process for each node";
+        return isOnlyGroups() ? "local callers, a process for each host" : "remote client, a process for each node";
     }
 
     @Override
     protected long untoldRatePerSec() {
-        return 5000;
+        return isOnlyGroups() ? 1000 : 5000;
     }
 
     @Override

@@ -52,6 +52,23 @@ class RowsRunTest {
         requireFinding(row, finding);
     }
 
+    @Tag("thorough")
+    @Test
+    void everyPartOfTheRowOfGroupsFindsSomething() {
+        int exit = rows("groups --groups 30 --active 10 --warmup 1 --seconds 1 --rate 300"
+                + " --set balsa.raft.priority-transfer-delay=1s");
+        assertThat(err.toString()).isEmpty();
+        assertThat(exit).isZero();
+        assertThat(out.toString())
+                .contains(
+                        "idle, heap KiB/replica",
+                        "block, elections",
+                        "kill, all groups have leaders",
+                        "fsync, acknowledged and none lost",
+                        "page-cache, 10 x window 1, commands/s");
+        assertThat(ProcessHandle.current().descendants()).isEmpty();
+    }
+
     private void requireFinding(String row, String finding) throws Exception {
         Path report = directory.resolve("rows.json");
         int exit = rows(
@@ -65,7 +82,14 @@ class RowsRunTest {
 
     @Test
     void whatMakesNoSenseIsSaid() {
-        for (String wrong : new String[] {"nap", "idle --peer jraft", "idle --mode fast", "soak --minutes 0"}) {
+        for (String wrong : new String[] {
+            "nap",
+            "idle --peer jraft",
+            "idle --mode fast",
+            "soak --minutes 0",
+            "groups --parts nap",
+            "groups --groups 2"
+        }) {
             assertThat(rows(wrong)).as(wrong).isEqualTo(2);
         }
         assertThat(err.toString()).contains("slow-follower", "jraft runs all its nodes in one process");
