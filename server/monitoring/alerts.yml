@@ -98,3 +98,19 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has nearly as many files and sockets open as it may"
           action: "Raise ulimit -n (LimitNOFILE of systemd)."
+
+      # 14 days. For certificates that live less than eight weeks, lower this to a quarter of their lifetime.
+      - alert: BalsaCertificateExpires
+        expr: balsa_certificate_expiry_timestamp_seconds - time() < 1209600
+        labels: { severity: warning }
+        annotations:
+          summary: "the certificate of {{ $labels.instance }}, or its authority, expires in {{ $value | humanizeDuration }}"
+          action: "Renew it; the node reloads the files. balsa doctor says which of the two it is."
+
+      - alert: BalsaCertificateNotReloaded
+        expr: balsa_certificate_reload_failed > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its changed security settings, and may not start again"
+          action: "balsa status and its log say why. Correct the files."

@@ -102,3 +102,16 @@ tests:
         exp_alerts: [ { exp_labels: { job: balsa, instance: a, severity: critical }, exp_annotations: {
           summary: "a has 1.5GiB left on the disk of its log, and ends when that is full",
           action: "Make room there, or put balsa.journal.directory on a larger disk." } } ]
+
+  - name: one certificate expires in ten days, one in a hundred, and one node has none
+    interval: 5s
+    input_series:
+      - { series: 'balsa_certificate_expiry_timestamp_seconds{job="balsa", instance="a"}', values: "864060x30" }
+      - { series: 'balsa_certificate_expiry_timestamp_seconds{job="balsa", instance="b"}', values: "8640000x30" }
+      - { series: 'balsa_certificate_expiry_timestamp_seconds{job="balsa", instance="c"}', values: "+Inf +Inf +Inf" }
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: BalsaCertificateExpires
+        exp_alerts: [ { exp_labels: { job: balsa, instance: a, severity: warning }, exp_annotations: {
+          summary: "the certificate of a, or its authority, expires in 10d 0h 0m 0s",
+          action: "Renew it; the node reloads the files. balsa doctor says which of the two it is." } } ]

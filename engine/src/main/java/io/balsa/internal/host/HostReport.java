@@ -2,6 +2,7 @@ package io.balsa.internal.host;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import io.balsa.api.NodeStatus;
 import io.balsa.core.Raft;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -26,7 +27,8 @@ public record HostReport(
         Groups blocked,
         Groups stopped,
         List<Integer> hostsDown,
-        long commands) {
+        long commands,
+        Tls tls) {
     /** Names in one {@link Groups}. */
     static final int NAMES = 20;
 
@@ -55,6 +57,23 @@ public record HostReport(
                 names.add(in.readUTF());
             }
             return new Groups(count, List.copyOf(names));
+        }
+    }
+
+    /** The security mode, and who uses plain text in spite of it: all such hosts, and the addresses of a few clients. */
+    public record Tls(String mode, List<Integer> plainTextHosts, Groups plainTextClients) {
+        private static Tls of(NodeStatus.Security links) {
+            return new Tls(links.mode(), links.plainTextMembers(), Groups.of(links.plainTextClients()));
+        }
+
+        private void writeTo(DataOutput out) throws IOException {
+            out.writeUTF(mode);
+            GroupSpec.writeIds(plainTextHosts, out);
+            plainTextClients.writeTo(out);
+        }
+
+        private static Tls readFrom(DataInput in) throws IOException {
+            return new Tls(in.readUTF(), GroupSpec.readIds(in), Groups.readFrom(in));
         }
     }
 
@@ -129,7 +148,8 @@ public record HostReport(
                 Groups.of(now.blocked()),
                 Groups.of(now.stopped()),
                 now.hostsDown(),
-                now.totals().commands());
+                now.totals().commands(),
+                Tls.of(shard.setup.transport().security()));
     }
 
     void writeTo(DataOutput out) throws IOException {
@@ -142,6 +162,7 @@ public record HostReport(
         }
         GroupSpec.writeIds(hostsDown, out);
         out.writeLong(commands);
+        tls.writeTo(out);
     }
 
     static HostReport readFrom(DataInput in) throws IOException {
@@ -156,6 +177,7 @@ public record HostReport(
                 Groups.readFrom(in),
                 Groups.readFrom(in),
                 GroupSpec.readIds(in),
-                in.readLong());
+                in.readLong(),
+                Tls.readFrom(in));
     }
 }

@@ -4,6 +4,9 @@ import static io.balsa.server.admin.HttpPort.TEXT;
 
 import io.balsa.RaftHost;
 import io.balsa.RaftNode;
+import io.balsa.api.Identity;
+import io.balsa.config.BalsaConfig;
+import io.balsa.internal.security.Credentials;
 import io.balsa.micrometer.BalsaMetrics;
 import io.balsa.server.admin.HttpPort.Answer;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -13,7 +16,7 @@ import java.net.ServerSocket;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Answers {@code /metrics}, {@code /livez} and {@code /readyz}. Any thread. */
+/** Answers {@code /metrics}, {@code /livez} and {@code /readyz}. Health checks are open to everyone, because probes have no certificate. Any thread. */
 public final class AdminServer implements AutoCloseable {
     private static final int BACKLOG = 128;
     private static final Set<String> METHODS = Set.of("GET", "HEAD");
@@ -21,11 +24,14 @@ public final class AdminServer implements AutoCloseable {
 
     private final HttpPort port;
     private final PageGuard guard;
+    private final AdminAccess access;
     private final MetricsPage metrics;
     private final Health health;
 
-    private AdminServer(ServerSocket listener, AdminConfig config, MetricsPage metrics, Health health) {
-        this.port = new HttpPort(listener, config, this::answer);
+    private AdminServer(
+            ServerSocket listener, AdminConfig config, AdminAccess access, MetricsPage metrics, Health health) {
+        this.port = new HttpPort(listener, config, access, this::answer);
+        this.access = access;
         this.guard = new PageGuard(config.names());
         this.metrics = metrics;
         this.health = health;
@@ -38,21 +44,35 @@ public final class AdminServer implements AutoCloseable {
      * @param others what the process measures besides
      * @throws IOException when the address or port cannot be had; the message says what to do
      */
-    public static AdminServer open(AdminConfig config, RaftNode node, NodeNews news, MeterBinder others)
+    public static AdminServer open(BalsaConfig config, RaftNode node, NodeNews news, MeterBinder others)
             throws IOException {
-        return open(config, new MetricsPage(new BalsaMetrics(node), others), new NodeHealth(node, news));
+        return open(config, news, new BalsaMetrics(node), others, new NodeHealth(node, news));
     }
 
     /** The same for a host. The events are those of its catalogue. */
-    public static AdminServer open(AdminConfig config, RaftHost host, NodeNews news, MeterBinder others)
+    public static AdminServer open(BalsaConfig config, RaftHost host, NodeNews news, MeterBinder others)
             throws IOException {
-        return open(config, new MetricsPage(new BalsaMetrics(host), others), new HostHealth(host, news));
+        return open(config, news, new BalsaMetrics(host), others, new HostHealth(host, news));
     }
 
-    private static AdminServer open(AdminConfig config, MetricsPage metrics, Health health) throws IOException {
-        AdminServer opened = new AdminServer(listen(config), config, metrics, health);
-        opened.port.start();
-        return opened;
+    private static AdminServer open(
+            BalsaConfig config, NodeNews news, BalsaMetrics engine, MeterBinder others, Health health)
+            throws IOException {
+        AdminConfig own = config.section(AdminConfig.class);
+        AdminAccess access = new AdminAccess(Credentials.open(config), news::isMember);
+        try {
+            ServerSocket listener = listen(own);
+            MetricsPage metrics = new MetricsPage(engine, registry -> {
+                others.bindTo(registry);
+                access.bindTo(registry);
+            });
+            AdminServer opened = new AdminServer(listener, own, access, metrics, health);
+            opened.port.start();
+            return opened;
+        } catch (IOException | RuntimeException e) {
+            access.close();
+            throw e;
+        }
     }
 
     private static ServerSocket listen(AdminConfig config) throws IOException {
@@ -80,6 +100,12 @@ public final class AdminServer implements AutoCloseable {
         return port.address();
     }
 
+    /** Where the metrics are, in the present security mode. */
+    public String metricsUrl() {
+        return access.scheme() + "://" + address().getHostString() + ":"
+                + address().getPort() + "/metrics";
+    }
+
     private Answer answer(HttpPort.Request request) {
         String objection = guard.objection(request.headers());
         if (objection != null) {
@@ -89,11 +115,18 @@ public final class AdminServer implements AutoCloseable {
             return new Answer(405, TEXT, "this port is only read\n");
         }
         return switch (request.path()) {
-            case "/metrics" -> new Answer(200, PROMETHEUS, metrics.text());
+            case "/metrics" -> metricsFor(request.caller());
             case "/livez" -> ofHealth(health.whyDead());
             case "/readyz" -> ofHealth(health.whyNotReady());
             default -> new Answer(404, TEXT, "there are /metrics, /livez and /readyz\n");
         };
+    }
+
+    private Answer metricsFor(AdminAccess.Caller caller) {
+        String objection = access.objection(caller, Identity.Role.READ);
+        return objection == null
+                ? new Answer(200, PROMETHEUS, metrics.text())
+                : new Answer(403, TEXT, objection + "\n");
     }
 
     private static Answer ofHealth(@Nullable String trouble) {
@@ -105,5 +138,6 @@ public final class AdminServer implements AutoCloseable {
     public void close() {
         port.close();
         metrics.close();
+        access.close();
     }
 }

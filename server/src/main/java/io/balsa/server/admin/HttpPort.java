@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.Headers;
+import io.balsa.server.admin.AdminAccess.Caller;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,10 +20,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers one HTTP/1.1 request without a body on each connection. At its limit of connections it closes the oldest idle one for the new one, so
+ * Answers one HTTP/1.1 request without a body on each connection, in plain text or over TLS.
+ * At its limit of connections it closes the oldest idle one for the new one, so
  * that idle clients cannot make a liveness probe fail. The JDK's server closes the new one, in silence, and has no hook to change that; the
  * classes of a larger one would slow a node's start. Any thread.
  */
@@ -30,12 +34,16 @@ final class HttpPort implements AutoCloseable {
     static final String TEXT = "text/plain; charset=utf-8";
 
     private static final System.Logger LOG = System.getLogger("io.balsa.server");
+    /** The first byte of a TLS handshake. No HTTP request starts with it. */
+    private static final int TLS_HANDSHAKE = 0x16;
+
     private static final int LONGEST_HEAD = 380 * 1024;
     private static final long ACCEPT_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final ServerSocket listener;
     private final AdminConfig config;
+    private final AdminAccess access;
     private final Function<Request, Answer> handler;
     private final Thread acceptor = Thread.ofVirtual().name("admin-accept").unstarted(this::accept);
     /** Oldest first. Guarded by this. */
@@ -44,7 +52,7 @@ final class HttpPort implements AutoCloseable {
     private long warnedAtNs = System.nanoTime() - WARNING_INTERVAL_NS;
 
     /** @param path decoded, without the query */
-    record Request(String method, String path, Headers headers) {}
+    record Request(String method, String path, Headers headers, Caller caller) {}
 
     record Answer(int status, String type, String body) {}
 
@@ -59,7 +67,8 @@ final class HttpPort implements AutoCloseable {
     }
 
     /** @param listener is bound; this closes it */
-    HttpPort(ServerSocket listener, AdminConfig config, Function<Request, Answer> handler) {
+    HttpPort(ServerSocket listener, AdminConfig config, AdminAccess access, Function<Request, Answer> handler) {
+        this.access = access;
         this.listener = listener;
         this.config = config;
         this.handler = handler;
@@ -124,12 +133,17 @@ final class HttpPort implements AutoCloseable {
         Socket socket = connection.socket;
         try (socket) {
             InputStream in = new BufferedInputStream(new Timed(socket, config.requestTimeoutNs()));
-            Request request = read(in);
-            connection.isBusy = true;
-            Answer answer = answer(request);
-            connection.isBusy = false;
-            write(answer, request != null && request.method().equals("HEAD"), socket.getOutputStream());
-            socket.shutdownOutput();
+            in.mark(1);
+            boolean isTls = in.read() == TLS_HANDSHAKE;
+            in.reset();
+            if (isTls) {
+                exchangeOverTls(connection, in);
+            } else {
+                exchange(connection, socket, in);
+            }
+            if (!socket.isOutputShutdown()) {
+                socket.shutdownOutput();
+            }
             // Closing with unread bytes resets the connection, and the client may lose the answer.
             new Timed(socket, config.requestTimeoutNs()).transferTo(OutputStream.nullOutputStream());
         } catch (IOException e) {
@@ -137,6 +151,33 @@ final class HttpPort implements AutoCloseable {
         } finally {
             remove(connection);
         }
+    }
+
+    /** @param in enforces the request's deadline, also during the handshake */
+    private void exchangeOverTls(Connection connection, InputStream in) throws IOException {
+        try {
+            SSLSocket tls = access.startTls(connection.socket, in);
+            if (tls == null) {
+                write(
+                        new Answer(400, TEXT, "TLS is off on this node; use http://\n"),
+                        false,
+                        connection.socket.getOutputStream());
+            } else {
+                exchange(connection, tls, new BufferedInputStream(tls.getInputStream()));
+                tls.shutdownOutput();
+            }
+        } catch (SSLException e) {
+            // The caller keeps the connection open until the client has read the alert.
+            LOG.log(System.Logger.Level.DEBUG, "TLS failed on the admin port", e);
+        }
+    }
+
+    private void exchange(Connection connection, Socket socket, InputStream in) throws IOException {
+        Request request = read(in, Caller.of(socket));
+        connection.isBusy = true;
+        Answer answer = answer(request);
+        connection.isBusy = false;
+        write(answer, request != null && request.method().equals("HEAD"), socket.getOutputStream());
     }
 
     private Answer answer(@Nullable Request request) {
@@ -152,7 +193,7 @@ final class HttpPort implements AutoCloseable {
     }
 
     /** @return null for what is no request */
-    private static @Nullable Request read(InputStream in) throws IOException {
+    private static @Nullable Request read(InputStream in, Caller caller) throws IOException {
         List<String> lines = new ArrayList<>();
         StringBuilder line = new StringBuilder();
         for (int length = 0; length < LONGEST_HEAD; length++) {
@@ -166,7 +207,7 @@ final class HttpPort implements AutoCloseable {
                 lines.add(line.toString().strip());
                 line.setLength(0);
             } else if (!lines.isEmpty()) {
-                return parse(lines);
+                return parse(lines, caller);
             } else {
                 // An empty line before the request counts for nothing (RFC 9112, 2.2).
                 line.setLength(0);
@@ -175,7 +216,7 @@ final class HttpPort implements AutoCloseable {
         return null;
     }
 
-    private static @Nullable Request parse(List<String> lines) {
+    private static @Nullable Request parse(List<String> lines, Caller caller) {
         String[] words = lines.getFirst().split(" ", -1);
         if (words.length != 3 || !words[2].startsWith("HTTP/1.")) {
             return null;
@@ -192,7 +233,7 @@ final class HttpPort implements AutoCloseable {
                         header.substring(colon + 1).strip());
             }
             String path = URI.create(words[1]).getPath();
-            return path == null ? null : new Request(words[0], path, headers);
+            return path == null ? null : new Request(words[0], path, headers, caller);
         } catch (IllegalArgumentException malformed) {
             return null;
         }

@@ -15,6 +15,7 @@ public final class NodeNews implements RaftListener {
     private volatile boolean isCatchingUp;
     private volatile boolean hasLeader;
     private final int nodeId;
+    private volatile @Nullable Membership members;
     private boolean wasMember;
     private volatile boolean isLeaving;
 
@@ -43,6 +44,12 @@ public final class NodeNews implements RaftListener {
         return hasLeader;
     }
 
+    /** Whether a voter or learner has this id. */
+    boolean isMember(int id) {
+        Membership known = members;
+        return known == null ? id == nodeId : known.find(id) != null;
+    }
+
     /** Whether the node was removed from its cluster, or is about to be. */
     public boolean isLeaving() {
         return isLeaving;
@@ -51,6 +58,7 @@ public final class NodeNews implements RaftListener {
     /** A node that joins is no member yet, and does not leave. */
     @Override
     public void onMembership(Membership membership) {
+        members = membership;
         boolean isMember = membership.voters().stream().map(Member::id).anyMatch(id -> id == nodeId);
         isLeaving = wasMember && !isMember;
         wasMember |= isMember;

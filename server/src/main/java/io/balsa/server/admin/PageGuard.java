@@ -39,8 +39,9 @@ final class PageGuard {
         }
         String origin = request.getFirst("Origin");
         String site = request.getFirst("Sec-Fetch-Site");
-        boolean isOfPage = origin != null && !lower(origin).equals("http://" + host)
-                || site != null && !OWN_SITES.contains(lower(site));
+        boolean isOfPage =
+                origin != null && !lower(origin).replaceFirst("^https?://", "").equals(host)
+                        || site != null && !OWN_SITES.contains(lower(site));
         return isOfPage ? "requests of other sites' pages are not answered" : null;
     }
 

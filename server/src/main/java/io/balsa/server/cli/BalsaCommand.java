@@ -38,6 +38,7 @@ import picocli.CommandLine.IVersionProvider;
             TopCommand.class,
             DoctorCommand.class,
             ConfigCommand.class,
+            CertCommand.class,
             CompletionCommand.class,
             TrainCommand.class
         },

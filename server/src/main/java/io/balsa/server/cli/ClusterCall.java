@@ -8,7 +8,6 @@ import io.balsa.api.MembershipChange;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
 import io.balsa.server.console.StillBusy;
-import io.balsa.transport.aeron.AeronClientTransport;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -51,6 +51,9 @@ final class ClusterCall {
             defaultValue = "60",
             description = "How long to wait for the outcome (default: ${DEFAULT-VALUE}).")
     private int timeoutSeconds = 60;
+
+    @Mixin
+    private TlsOptions tls = new TlsOptions();
 
     /** The calls that the commands use, without futures. */
     record Caller(RaftClient client) {
@@ -92,6 +95,7 @@ final class ClusterCall {
             throw new UserError(
                     file + " is the file of a host, not of a node; use balsa host, balsa group and balsa status");
         }
+
         ClusterConfig cluster = config.cluster();
         List<String> addresses =
                 cluster.initialMembers().all().stream().map(Member::address).toList();
@@ -99,7 +103,7 @@ final class ClusterCall {
                 RaftClient client = RaftClient.builder(addresses)
                         .cluster(cluster.name())
                         .group(cluster.groupId())
-                        .transport(AeronClientTransport::open)
+                        .transport(tls.transport(config))
                         .start()) {
             return print(call.apply(new Caller(client)), whenUnknown);
         }

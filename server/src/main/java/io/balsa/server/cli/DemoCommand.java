@@ -31,6 +31,9 @@ final class DemoCommand implements Callable<Integer> {
     @Option(names = "--keep", description = "Leave the journals, and say how to watch what happened in them.")
     private boolean keep;
 
+    @Option(names = "--secure", description = "Require TLS on every port, with new certificates.")
+    private boolean secure;
+
     @Option(
             names = "--commands",
             defaultValue = "300000",
@@ -50,7 +53,7 @@ final class DemoCommand implements Callable<Integer> {
         Given.requirePositive("--commands", commands);
         String settings = Given.durability(durability);
         PrintStream out = System.out;
-        try (LocalCluster cluster = LocalCluster.create("balsa-demo", NODES, settings, NODE_FLAGS)) {
+        try (LocalCluster cluster = LocalCluster.create("balsa-demo", NODES, settings, NODE_FLAGS, secure)) {
             if (keep) {
                 // Before the run: the journals matter most when it breaks off.
                 cluster.keepFolder();
@@ -71,12 +74,17 @@ final class DemoCommand implements Callable<Integer> {
     private void invite(PrintStream out, LocalCluster cluster) {
         out.println();
         out.println("The cluster stays up. Talk to any of its nodes:");
+        String tls = secure ? " --tls " + cluster.certificateOptions() : "";
         for (NodeProcess node : cluster.nodes()) {
-            out.println("  redis-cli -p " + node.address().getPort() + "        # node " + node.id());
+            out.println("  redis-cli -p " + node.address().getPort() + tls + "        # node " + node.id());
         }
         int port = cluster.node(1).address().getPort();
-        out.println("  redis-cli -p " + port + " info raft");
-        out.println("  redis-benchmark -p " + port + " -t set,get,incr -P 16 -n 200000");
+        out.println("  redis-cli -p " + port + tls + " info raft");
+        out.println("  redis-benchmark -p " + port + tls + " -t set,get,incr -P 16 -n 200000");
+        if (secure) {
+            out.println("  curl " + cluster.certificateOptions() + " " + cluster.metrics(1));
+            out.println("  ./balsa status --config " + cluster.folder().resolve("node1.conf"));
+        }
         out.println(keep ? "Ctrl-C ends it." : "Ctrl-C ends it and deletes everything.");
     }
 }

@@ -1,5 +1,7 @@
 package io.balsa.server.cli;
 
+import io.balsa.config.BalsaConfig;
+import io.balsa.server.client.ClientTls;
 import io.balsa.server.console.StillBusy;
 import io.balsa.server.doctor.Doctor;
 import io.balsa.server.doctor.Finding;
@@ -10,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -37,9 +40,13 @@ final class DoctorCommand implements Callable<Integer> {
             description = "table or json (default: ${DEFAULT-VALUE}).")
     private ClusterCall.Output output = ClusterCall.Output.TABLE;
 
+    @Mixin
+    private TlsOptions tls = new TlsOptions();
+
     @Override
     public Integer call() {
-        Doctor doctor = new Doctor(NodeFile.load(file));
+        BalsaConfig config = NodeFile.load(file);
+        Doctor doctor = new Doctor(config, connection(config));
         PrintWriter out = spec.commandLine().getOut();
         List<Finding> findings = new ArrayList<>();
         try (StillBusy busy = new StillBusy(spec.commandLine().getErr(), "looking at this machine")) {
@@ -57,6 +64,18 @@ final class DoctorCommand implements Callable<Integer> {
         }
         boolean isWell = findings.stream().noneMatch(finding -> finding.grade() == Finding.Grade.FAIL);
         return isWell ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
+
+    /** If the node's own files are unusable, that is a finding and no reason to stop. */
+    private ClientTls connection(BalsaConfig config) {
+        try {
+            return tls.forSockets(config);
+        } catch (UserError e) {
+            if (tls.isGiven()) {
+                throw e;
+            }
+            return ClientTls.OFF;
+        }
     }
 
     private static String line(Finding finding) {

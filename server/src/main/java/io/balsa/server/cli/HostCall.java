@@ -4,6 +4,7 @@ import io.balsa.config.BalsaConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -27,9 +28,12 @@ final class HostCall {
             description = "How long to wait for an answer, or for progress (default: ${DEFAULT-VALUE}).")
     private int timeoutSeconds = 60;
 
+    @Mixin
+    private TlsOptions tls = new TlsOptions();
+
     HostConnection connect() {
         Given.requirePositive("--timeout", timeoutSeconds);
         BalsaConfig config = NodeFile.load(file);
-        return new HostConnection(List.of(config), Duration.ofSeconds(timeoutSeconds), spec.commandLine());
+        return new HostConnection(List.of(config), Duration.ofSeconds(timeoutSeconds), spec.commandLine(), tls);
     }
 }

@@ -12,13 +12,14 @@ import io.balsa.internal.host.HostReport;
 import io.balsa.server.console.StillBusy;
 import io.balsa.server.host.HostSurvey;
 import io.balsa.server.host.HostsStatus;
-import io.balsa.transport.aeron.AeronClientTransport;
+import io.balsa.spi.ClientTransport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -37,6 +38,7 @@ final class HostConnection implements AutoCloseable {
     private final List<String> addresses;
     private final HostSurvey survey;
     private final CommandLine command;
+    private final Supplier<ClientTransport> transport;
 
     /** The hosts did not do what was asked. Ends the process with exit code 1, without a stack trace. */
     static final class Failure extends Exception {
@@ -48,7 +50,8 @@ final class HostConnection implements AutoCloseable {
     }
 
     /** @param hosts configurations of one cluster */
-    HostConnection(List<BalsaConfig> hosts, Duration timeout, CommandLine command) {
+    HostConnection(List<BalsaConfig> hosts, Duration timeout, CommandLine command, TlsOptions tls) {
+        this.transport = tls.transport(hosts.getFirst());
         this.cluster = hosts.getFirst().cluster();
         this.addresses = hosts.stream()
                 .flatMap(host -> host.cluster().initialMembers().all().stream())
@@ -66,7 +69,7 @@ final class HostConnection implements AutoCloseable {
                 .cluster(cluster.name())
                 .submitTimeout(timeout)
                 .closeTimeout(Duration.ofSeconds(1))
-                .transport(AeronClientTransport::open);
+                .transport(transport);
     }
 
     /** The hosts, from the leader of the catalogue. Commands call this first, because it explains why nobody answers. */

@@ -5,8 +5,10 @@ import io.balsa.server.host.HostsStatus;
 import io.balsa.server.survey.ClusterReport;
 import io.balsa.server.survey.MemberReport;
 import io.balsa.server.survey.Survey;
+import io.balsa.server.survey.TlsReport;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -42,7 +44,7 @@ final class StatusCommand implements Callable<Integer> {
         hosts.print(
                 options.isJson()
                         ? new JsonMapper().writeValueAsString(status)
-                        : HostTables.status(status).stripTrailing());
+                        : (HostTables.status(status) + tls(status.tls())).stripTrailing());
         return status.isWell() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
@@ -72,7 +74,29 @@ final class StatusCommand implements Callable<Integer> {
                     member.id() == report.leader() ? "-" : heard(member.silentMs()),
                     member.isWell() ? "ok" : member.note());
         }
-        return report.summary() + "\n\n" + table;
+        return report.summary() + "\n\n" + table + tls(report.tls());
+    }
+
+    /** Empty if no member uses TLS. */
+    private static String tls(List<TlsReport> members) {
+        if (members.stream().noneMatch(TlsReport::usesTls)) {
+            return "";
+        }
+        Table table = new Table("id", "tls", "certificate expires", "authorities", "plain text");
+        StringBuilder failures = new StringBuilder();
+        for (TlsReport member : members) {
+            table.row(
+                    member.id(),
+                    member.mode(),
+                    member.certificateExpiry().isEmpty() ? "-" : member.certificateExpiry(),
+                    member.authorities() == 0 ? "-" : member.authorities(),
+                    member.plainText());
+            if (!member.reloadFailure().isEmpty()) {
+                failures.append("node %d keeps its previous security settings: %s\n"
+                        .formatted(member.id(), member.reloadFailure()));
+            }
+        }
+        return "\n" + table + failures;
     }
 
     private static String known(long number) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -46,6 +47,9 @@ final class SurveyOptions {
             description = "The members are hosts of many groups. Not needed on the machine of a host.")
     private boolean areHosts;
 
+    @Mixin
+    private TlsOptions tls = new TlsOptions();
+
     private List<BalsaConfig> nodes = List.of();
 
     /** Reads the files. @return a connection if they are those of hosts; null for nodes, which {@link #survey} asks */
@@ -54,7 +58,7 @@ final class SurveyOptions {
         nodes = files.stream().map(NodeFile::load).toList();
         requireOneCluster();
         return areHosts || nodes.stream().anyMatch(NodeFile::isOfHost)
-                ? new HostConnection(nodes, HOST_PATIENCE, spec.commandLine())
+                ? new HostConnection(nodes, HOST_PATIENCE, spec.commandLine(), tls)
                 : null;
     }
 
@@ -89,9 +93,10 @@ final class SurveyOptions {
         Map<Integer, Doctor> doctors = new HashMap<>();
         nodes.forEach(config -> doctors.put(config.cluster().nodeId(), new Doctor(config)));
         return Survey.of(nodes, id -> {
-            Doctor doctor = doctors.get(id);
-            return doctor == null ? "" : doctor.shortageOfDisk();
-        });
+                    Doctor doctor = doctors.get(id);
+                    return doctor == null ? "" : doctor.shortageOfDisk();
+                })
+                .over(tls.forSockets(nodes.getFirst()));
     }
 
     private void requireOneCluster() {

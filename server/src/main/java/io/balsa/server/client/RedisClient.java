@@ -37,12 +37,18 @@ public final class RedisClient implements AutoCloseable {
      * @param patience for the connection and for each answer
      */
     public RedisClient(InetSocketAddress address, Duration patience) throws IOException {
+        this(address, patience, ClientTls.OFF);
+    }
+
+    /** Connects, with TLS unless its mode is off. */
+    public RedisClient(InetSocketAddress address, Duration patience, ClientTls tls) throws IOException {
         try {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout((int) patience.toMillis());
             socket.connect(address, (int) patience.toMillis());
-            in = socket.getInputStream();
-            out = new BufferedOutputStream(socket.getOutputStream(), BUFFER_LENGTH);
+            Socket secured = tls.start(socket);
+            in = secured.getInputStream();
+            out = new BufferedOutputStream(secured.getOutputStream(), BUFFER_LENGTH);
         } catch (IOException e) {
             socket.close();
             throw e;

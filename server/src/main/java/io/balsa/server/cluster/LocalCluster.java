@@ -1,5 +1,6 @@
 package io.balsa.server.cluster;
 
+import io.balsa.server.client.ClientTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -35,6 +36,8 @@ public final class LocalCluster implements AutoCloseable {
     private final Thread cleanUp = new Thread(this::endEarly, "local-cluster-clean-up");
     private volatile boolean keepsFolder;
     private boolean closed;
+    /** Null for plain text. */
+    private @Nullable LocalCertificates certificates;
 
     /** What all nodes have in common. @param relays between hosts; null for nodes */
     private record Common(
@@ -69,16 +72,22 @@ public final class LocalCluster implements AutoCloseable {
      * @param flags    for every node's java
      */
     public static LocalCluster create(String name, int size, String settings, List<String> flags) throws IOException {
-        return create(new Common(name, FreePorts.udp(size), settings, flags, null));
+        return create(name, size, settings, flags, false);
+    }
+
+    /** The same. A secure cluster requires TLS, with a new authority in its folder. */
+    public static LocalCluster create(String name, int size, String settings, List<String> flags, boolean isSecure)
+            throws IOException {
+        return create(new Common(name, FreePorts.udp(size), settings, flags, null), isSecure);
     }
 
     /** The same for processes of {@code balsa host}, which reach each other through {@link #relays}. */
     public static LocalCluster ofHosts(String name, int size, String settings, List<String> flags) throws IOException {
         List<Integer> peerPorts = FreePorts.udp(size);
-        return create(new Common(name, peerPorts, settings, flags, new Relays(peerPorts)));
+        return create(new Common(name, peerPorts, settings, flags, new Relays(peerPorts)), false);
     }
 
-    private static LocalCluster create(Common common) throws IOException {
+    private static LocalCluster create(Common common, boolean isSecure) throws IOException {
         String name = common.name();
         int size = common.peerPorts().size();
         Path folder = Files.createTempDirectory(name + "-");
@@ -88,6 +97,9 @@ public final class LocalCluster implements AutoCloseable {
 
         LocalCluster cluster = new LocalCluster(folder, driverFolder, common);
         Runtime.getRuntime().addShutdownHook(cluster.cleanUp);
+        if (isSecure) {
+            cluster.certificates = new LocalCertificates(folder.resolve("certs"), name);
+        }
         for (int redisPort : FreePorts.tcp(size)) {
             cluster.add(redisPort, "", common.flags());
         }
@@ -110,10 +122,17 @@ public final class LocalCluster implements AutoCloseable {
         int id = nodes.size() + 1;
         adminPorts.add(FreePorts.tcp(1).getFirst());
         Path file = folder.resolve("node" + id + ".conf");
-        Files.writeString(file, file(id, redisPort) + own + common.settings() + "\n");
+        String security = certificates == null ? "" : certificates.addMember(id);
+        Files.writeString(file, file(id, redisPort) + own + security + common.settings() + "\n");
         List<String> command =
                 JavaCommand.of(MAIN, flags, List.of(isOfHosts() ? "host" : "node", "--config", file.toString()));
-        nodes.add(new NodeProcess(id, redisPort, command, folder.resolve("node" + id + ".log")));
+        ClientTls tls = certificates == null ? ClientTls.OFF : certificates.tls();
+        nodes.add(new NodeProcess(id, redisPort, command, folder.resolve("node" + id + ".log"), tls));
+    }
+
+    /** The options with which redis-cli and curl present an operator's certificate; empty unless the cluster is secure. */
+    public String certificateOptions() {
+        return certificates == null ? "" : certificates.options();
     }
 
     /** Where everything but the media drivers' buffers lies. */
@@ -174,7 +193,8 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Where a node tells its numbers. */
     public URI metrics(int id) {
-        return URI.create("http://127.0.0.1:" + adminPorts.get(id - 1) + "/metrics");
+        return URI.create(
+                (certificates == null ? "http" : "https") + "://127.0.0.1:" + adminPorts.get(id - 1) + "/metrics");
     }
 
     public NodeProcess node(int id) {

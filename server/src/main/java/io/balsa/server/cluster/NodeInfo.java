@@ -1,19 +1,11 @@
 package io.balsa.server.cluster;
 
-import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** What a node's INFO says of itself. @param fields by name */
 public record NodeInfo(Map<String, String> fields) {
     private static final String CLOCK_AHEAD = "clock_ahead_ms";
-
-    /** Asks a node. @return null when no node answers in time */
-    public static @Nullable NodeInfo ask(InetSocketAddress address, Duration patience) {
-        return Inquiry.at(address, patience).info();
-    }
 
     static NodeInfo parse(String info) {
         Map<String, String> fields = new HashMap<>();

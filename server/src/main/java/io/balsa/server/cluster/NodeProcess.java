@@ -1,5 +1,6 @@
 package io.balsa.server.cluster;
 
+import io.balsa.server.client.ClientTls;
 import io.balsa.server.client.RedisClient;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,11 +16,17 @@ public final class NodeProcess extends ChildProcess {
 
     private final int id;
     private final int port;
+    private final ClientTls tls;
 
     NodeProcess(int id, int port, List<String> command, Path log) {
+        this(id, port, command, log, ClientTls.OFF);
+    }
+
+    NodeProcess(int id, int port, List<String> command, Path log, ClientTls tls) {
         super("node " + id, command, log);
         this.id = id;
         this.port = port;
+        this.tls = tls;
     }
 
     public int id() {
@@ -38,11 +45,11 @@ public final class NodeProcess extends ChildProcess {
     }
 
     public RedisClient connect(Duration patience) throws IOException {
-        return new RedisClient(address(), patience);
+        return new RedisClient(address(), patience, tls);
     }
 
     /** What the node says of itself; null when it does not answer. */
     public @Nullable NodeInfo info() {
-        return isRunning() ? NodeInfo.ask(address(), INFO_TIMEOUT) : null;
+        return isRunning() ? Inquiry.at(address(), INFO_TIMEOUT, tls).info() : null;
     }
 }

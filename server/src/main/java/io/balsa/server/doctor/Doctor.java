@@ -2,6 +2,7 @@ package io.balsa.server.doctor;
 
 import io.balsa.api.Member;
 import io.balsa.config.BalsaConfig;
+import io.balsa.server.client.ClientTls;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -13,13 +14,22 @@ import java.util.function.Supplier;
 public final class Doctor {
     private final BalsaConfig config;
 
+    private final ClientTls tls;
+
     public Doctor(BalsaConfig config) {
+        this(config, ClientTls.OFF);
+    }
+
+    /** @param tls how to connect to the running nodes */
+    public Doctor(BalsaConfig config, ClientTls tls) {
         this.config = config;
+        this.tls = tls;
     }
 
     /** @param findings hears each as soon as it is known */
     public void look(Consumer<Finding> findings) {
-        OwnNode node = OwnNode.of(config);
+        OwnNode node = OwnNode.of(config, tls);
+        Security security = new Security(config);
         Disk disk = new Disk(config);
         Sockets sockets = new Sockets(config, node.hasProcess());
         List<Supplier<Finding>> checks = List.of(
@@ -31,6 +41,8 @@ public final class Doctor {
                 sockets::peerPort,
                 sockets::clientPort,
                 sockets::adminPort,
+                security::exposure,
+                security::certificate,
                 () -> Descriptors.look(config),
                 () -> Processors.ofThisMachine().look(),
                 () -> Clock.look(node.clocks(), node.clusterTimeAheadMs()));

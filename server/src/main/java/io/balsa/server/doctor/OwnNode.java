@@ -2,6 +2,7 @@ package io.balsa.server.doctor;
 
 import io.balsa.config.BalsaConfig;
 import io.balsa.redis.ServerConfig;
+import io.balsa.server.client.ClientTls;
 import io.balsa.server.cluster.Inquiry;
 import io.balsa.server.cluster.NodeInfo;
 import io.balsa.server.survey.ClusterReport;
@@ -19,8 +20,14 @@ import org.jspecify.annotations.Nullable;
  * @param report how it stands in its cluster; null when it does not answer, or is no member
  * @param clocks by how many milliseconds those of the members that answer are ahead of this machine's, by id
  * @param clusterTimeAheadMs by how much the cluster time is ahead of the members' clocks; 0 for not
+ * @param refusal why TLS or authentication with it failed; empty if not
  */
-record OwnNode(State state, @Nullable MemberReport report, Map<Integer, Long> clocks, long clusterTimeAheadMs) {
+record OwnNode(
+        State state,
+        @Nullable MemberReport report,
+        Map<Integer, Long> clocks,
+        long clusterTimeAheadMs,
+        String refusal) {
     private static final String WHAT = "node";
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
@@ -32,13 +39,17 @@ record OwnNode(State state, @Nullable MemberReport report, Map<Integer, Long> cl
         RUNS,
         /** It has all the clients that it takes, so nobody else can ask it. */
         FULL,
+        /** TLS or authentication with it fails. */
+        REFUSED,
         /** A process takes connections where the node should, and answers none. */
         STANDS_STILL
     }
 
-    static OwnNode of(BalsaConfig config) {
-        State asked = ask(config);
-        Survey survey = Survey.of(List.of(config), id -> "");
+    static OwnNode of(BalsaConfig config, ClientTls tls) {
+        ServerConfig server = config.section(ServerConfig.class);
+        Inquiry inquiry = server.port() == 0 ? null : Inquiry.at(Survey.clientsOf(server), PATIENCE, tls);
+        State asked = inquiry == null ? State.UNKNOWN : stateOf(config, inquiry);
+        Survey survey = Survey.of(List.of(config), id -> "").over(tls);
         ClusterReport cluster = survey.take();
         int id = config.cluster().nodeId();
         MemberReport report = cluster == null
@@ -47,19 +58,20 @@ record OwnNode(State state, @Nullable MemberReport report, Map<Integer, Long> cl
                         .filter(member -> member.id() == id && member.term() >= 0)
                         .findFirst()
                         .orElse(null);
-        return new OwnNode(report != null ? State.RUNS : asked, report, survey.clocks(), survey.clusterTimeAheadMs());
+        return new OwnNode(
+                report != null ? State.RUNS : asked,
+                report,
+                survey.clocks(),
+                survey.clusterTimeAheadMs(),
+                inquiry == null ? "" : inquiry.refusal());
     }
 
     /** Of a node that is no member yet the others know nothing. */
-    private static State ask(BalsaConfig config) {
-        ServerConfig server = config.section(ServerConfig.class);
-        if (server.port() == 0) {
-            return State.UNKNOWN;
-        }
-        Inquiry inquiry = Inquiry.at(Survey.clientsOf(server), PATIENCE);
+    private static State stateOf(BalsaConfig config, Inquiry inquiry) {
         return switch (inquiry.outcome()) {
             case ANSWERED -> isOwn(config, inquiry.info()) ? State.RUNS : State.ENDED;
             case FULL -> State.FULL;
+            case REFUSED -> State.REFUSED;
             case STANDS_STILL -> State.STANDS_STILL;
             case NOBODY, FOREIGN -> State.ENDED;
             case UNREACHABLE -> State.UNKNOWN;
@@ -82,6 +94,11 @@ record OwnNode(State state, @Nullable MemberReport report, Map<Integer, Long> cl
                 case ENDED -> Finding.ok(WHAT, "does not run, unless it is embedded in another program");
                 case UNKNOWN ->
                     Finding.ok(WHAT, "cannot be asked at a Redis port; the lines below assume that it does not run");
+                case REFUSED ->
+                    Finding.warn(
+                            WHAT,
+                            "runs, but cannot be asked: " + refusal,
+                            "see its log, and the line on the certificate");
                 case RUNS -> Finding.ok(WHAT, "runs, and is no member yet");
                 case FULL ->
                     Finding.warn(

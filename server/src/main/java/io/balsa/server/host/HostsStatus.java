@@ -4,6 +4,7 @@ import io.balsa.api.Member;
 import io.balsa.internal.host.HostReport;
 import io.balsa.internal.host.HostReport.CatalogueView;
 import io.balsa.internal.host.HostReport.Groups;
+import io.balsa.server.survey.TlsReport;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,8 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param isWell whether the catalogue has a leader, and every host is well
  * @param leader the host that leads the catalogue; 0 for none
  * @param hosts by id
+ * @param tls of the hosts that answer, by id
  */
-public record HostsStatus(boolean isWell, int leader, int groups, String summary, List<Host> hosts) {
+public record HostsStatus(
+        boolean isWell, int leader, int groups, String summary, List<Host> hosts, List<TlsReport> tls) {
     private static final Groups NONE = new Groups(0, List.of());
 
     /**
@@ -51,12 +54,17 @@ public record HostsStatus(boolean isWell, int leader, int groups, String summary
                 .sorted(Comparator.comparingInt(Member::id))
                 .map(member -> host(member, catalogue, answers))
                 .toList();
+        List<TlsReport> tls = answers.values().stream()
+                .map(TlsReport::of)
+                .distinct()
+                .sorted(Comparator.comparingInt(TlsReport::id))
+                .toList();
         long unwell = hosts.stream().filter(host -> !host.isWell()).count();
         String summary = count(catalogue.groups(), "group") + " on " + count(hosts.size(), "host") + ": "
                 + (unwell == 0 ? "all are healthy" : count(unwell, "host") + " with problems")
                 + (catalogue.leader() == 0 ? "; the catalogue has no leader" : "");
         return new HostsStatus(
-                unwell == 0 && catalogue.leader() != 0, catalogue.leader(), catalogue.groups(), summary, hosts);
+                unwell == 0 && catalogue.leader() != 0, catalogue.leader(), catalogue.groups(), summary, hosts, tls);
     }
 
     private static Host host(Member member, CatalogueView catalogue, Map<String, HostReport> answers) {

@@ -69,12 +69,8 @@ public final class RunningHost implements AutoCloseable {
         if (!adminConfig.enabled()) {
             return null;
         }
-        AdminServer admin = AdminServer.open(adminConfig, host, news, new Home(config));
-        LOG.log(
-                System.Logger.Level.INFO,
-                "metrics on http://{0}:{1}/metrics",
-                admin.address().getHostString(),
-                Integer.toString(admin.address().getPort()));
+        AdminServer admin = AdminServer.open(config, host, news, new Home(config));
+        LOG.log(System.Logger.Level.INFO, "metrics on {0}", admin.metricsUrl());
         return admin;
     }
 

@@ -107,16 +107,11 @@ public final class RunningNode implements AutoCloseable {
             return null;
         }
         try {
-            AdminServer admin = AdminServer.open(adminConfig, node, news, registry -> {
+            AdminServer admin = AdminServer.open(config, node, news, registry -> {
                 server.meters().bindTo(registry);
                 home.bindTo(registry);
             });
-            InetSocketAddress address = admin.address();
-            LOG.log(
-                    System.Logger.Level.INFO,
-                    "metrics on http://{0}:{1}/metrics",
-                    address.getHostString(),
-                    Integer.toString(address.getPort()));
+            LOG.log(System.Logger.Level.INFO, "metrics on {0}", admin.metricsUrl());
             return admin;
         } catch (IOException e) {
             server.close();
@@ -146,6 +141,7 @@ public final class RunningNode implements AutoCloseable {
     public static void check(BalsaConfig config) {
         requireAnswersForValues(config.section(ServerConfig.class), config.limits());
         ChronicleJournal.check(config);
+        Credentials.load(config);
         FrameFit.check(config.section(AeronConfig.class).links().maxFrameLength(), config.limits());
     }
 

@@ -11,10 +11,18 @@ import java.util.List;
  * @param commitIndex last index known to be committed
  * @param summary     one sentence
  * @param members     by id
+ * @param tls         of the members that answer, by id
  */
 public record ClusterReport(
-        boolean isWell, int leader, long term, long commitIndex, String summary, List<MemberReport> members) {
+        boolean isWell,
+        int leader,
+        long term,
+        long commitIndex,
+        String summary,
+        List<MemberReport> members,
+        List<TlsReport> tls) {
     public ClusterReport {
         members = List.copyOf(members);
+        tls = List.copyOf(tls);
     }
 }

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,9 @@ final class Diagnosis {
     static final long PAUSE_MS = 500;
     /** Of a member that works. */
     static final String TAKES_NO_MORE = "it has as many clients as balsa.server.max-connections allows";
+
+    /** Of a member that works, followed by the cause. */
+    static final String REFUSED = "cannot be asked: ";
 
     private static final String LOST_DATA = ": see \"Lost data\" in docs/recovery.md";
 
@@ -101,14 +105,16 @@ final class Diagnosis {
             String summary = followed == 0
                     ? withoutLeader()
                     : "node " + followed + " leads in term " + term + ", as the others say, and "
-                            + (takesNoMore(followed) ? "takes no more clients; " : "does not answer clients; ")
+                            + (turnsAway(followed, TAKES_NO_MORE::equals)
+                                    ? "takes no more clients; "
+                                    : "does not answer clients; ")
                             + unwell + " of " + members.size() + " members need help";
-            return new ClusterReport(false, followed, term, commit, summary, reports);
+            return new ClusterReport(false, followed, term, commit, summary, reports, tls());
         }
         int id = (int) leader.number("node_id");
         String others = unwell == 0 ? "all members are well" : unwell + " of " + members.size() + " members need help";
         String summary = "node " + id + " leads in term " + leader.term() + ", " + others;
-        return new ClusterReport(unwell == 0, id, leader.term(), commit, summary, reports);
+        return new ClusterReport(unwell == 0, id, leader.term(), commit, summary, reports, tls());
     }
 
     /** Id of a leader that works and does not answer this question; 0 for none. A majority has to name it, itself included. */
@@ -116,15 +122,26 @@ final class Diagnosis {
         return members.stream()
                 .filter(member -> !answers.containsKey(member.id()))
                 .filter(member -> followers(member.id()) >= voters().size() / 2)
-                .filter(member -> takesNoMore(member.id()) || isHeardByFollower(member.id()))
+                .filter(member -> turnsAway(member.id(), Diagnosis::isRunning) || isHeardByFollower(member.id()))
                 .mapToInt(Place::id)
                 .findFirst()
                 .orElse(0);
     }
 
-    private boolean takesNoMore(int id) {
-        return members.stream()
-                .anyMatch(member -> member.id() == id && ends.apply(member).equals(TAKES_NO_MORE));
+    /** Whether this reason for a missing answer shows that the member runs. */
+    static boolean isRunning(String end) {
+        return end.equals(TAKES_NO_MORE) || end.startsWith(REFUSED);
+    }
+
+    private boolean turnsAway(int id, Predicate<String> reason) {
+        return members.stream().anyMatch(member -> member.id() == id && reason.test(ends.apply(member)));
+    }
+
+    private List<TlsReport> tls() {
+        return answers.values().stream()
+                .map(TlsReport::of)
+                .sorted(Comparator.comparingInt(TlsReport::id))
+                .toList();
     }
 
     private boolean isHeardByFollower(int id) {
@@ -242,7 +259,7 @@ final class Diagnosis {
     }
 
     private static String whyNotClients(Place member, String end) {
-        if (end.equals(TAKES_NO_MORE)) {
+        if (isRunning(end)) {
             return end;
         }
         return member.clients() == null

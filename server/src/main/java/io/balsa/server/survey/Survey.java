@@ -3,6 +3,7 @@ package io.balsa.server.survey;
 import io.balsa.api.Member;
 import io.balsa.config.BalsaConfig;
 import io.balsa.redis.ServerConfig;
+import io.balsa.server.client.ClientTls;
 import io.balsa.server.cluster.Inquiry;
 import io.balsa.server.cluster.NodeInfo;
 import java.net.InetAddress;
@@ -33,6 +34,7 @@ public final class Survey {
     /** Between two looks. A member lags if it lacks what was committed before, and is alive if it was heard since. */
     private final long pauseMs;
 
+    private ClientTls tls = ClientTls.OFF;
     private final Map<Integer, NodeInfo> lastWords = new HashMap<>();
     /** What came of the last question to each. */
     private final Map<InetSocketAddress, Inquiry> inquiries = new ConcurrentHashMap<>();
@@ -98,6 +100,12 @@ public final class Survey {
         BalsaConfig first = nodes.getFirst();
         long heartbeatMs = TimeUnit.NANOSECONDS.toMillis(first.raft().heartbeatIntervalNs());
         return new Survey(first.cluster().name(), own, others, disks, heartbeatMs);
+    }
+
+    /** Connects this way from now on, instead of in plain text. */
+    public Survey over(ClientTls wanted) {
+        tls = wanted;
+        return this;
     }
 
     /** Where a node is reached from its own machine. */
@@ -214,7 +222,7 @@ public final class Survey {
     /** Why a member may have ended; empty when nobody knows. */
     private String endOf(Place member, Map<Integer, NodeInfo> answers) {
         String found = foundAt(member);
-        if (found.equals(Diagnosis.TAKES_NO_MORE)) {
+        if (Diagnosis.isRunning(found)) {
             return found;
         }
         if (found.isEmpty() && member.clients() != null) {
@@ -241,8 +249,12 @@ public final class Survey {
             case STANDS_STILL ->
                 "its process takes connections at " + at
                         + " and stands still: see that nobody stopped it, and what its log says last";
+            case REFUSED -> Diagnosis.REFUSED + inquiry.refusal();
             case FULL -> Diagnosis.TAKES_NO_MORE;
-            case FOREIGN -> "a program that is not a Balsa node answers at " + at;
+            case FOREIGN ->
+                inquiry.refusal().isEmpty()
+                        ? "a program that is not a Balsa node answers at " + at
+                        : "a program answers at " + at + ", but " + inquiry.refusal();
             case UNREACHABLE -> at + " cannot be reached from here: check the host name, the machine and the network";
             case NOBODY, ANSWERED -> "";
         };
@@ -259,7 +271,7 @@ public final class Survey {
     }
 
     private @Nullable NodeInfo ask(InetSocketAddress address) {
-        Inquiry inquiry = Inquiry.at(address, PATIENCE);
+        Inquiry inquiry = Inquiry.at(address, PATIENCE, tls);
         inquiries.put(address, inquiry);
         NodeInfo info = inquiry.info();
         return info != null && info.isOf(cluster) ? info : null;

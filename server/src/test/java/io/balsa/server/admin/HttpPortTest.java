@@ -3,6 +3,8 @@ package io.balsa.server.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.config.SecurityConfig;
+import io.balsa.internal.security.Credentials;
 import io.balsa.redis.LoggedLines;
 import io.balsa.server.admin.HttpPort.Answer;
 import java.io.IOException;
@@ -34,7 +36,11 @@ class HttpPortTest {
 
     private HttpPort open(Duration timeout) throws IOException {
         AdminConfig config = new AdminConfig(true, "127.0.0.1", 0, List.of(), MOST, timeout.toNanos());
-        HttpPort port = new HttpPort(new ServerSocket(0, 100, InetAddress.getLoopbackAddress()), config, this::answer);
+        HttpPort port = new HttpPort(
+                new ServerSocket(0, 100, InetAddress.getLoopbackAddress()),
+                config,
+                new AdminAccess(Credentials.open(SecurityConfig.OFF), id -> false),
+                this::answer);
         port.start();
         opened.add(port);
         return port;

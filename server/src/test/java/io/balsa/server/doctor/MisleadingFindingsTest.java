@@ -3,6 +3,7 @@ package io.balsa.server.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.BalsaConfig;
+import io.balsa.server.client.ClientTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,6 +58,6 @@ class MisleadingFindingsTest {
 
     @Test
     void aNodeWithoutAKnownPortIsNotSaidToBeDown() {
-        assertThat(OwnNode.of(config()).look().found()).startsWith("cannot be asked");
+        assertThat(OwnNode.of(config(), ClientTls.OFF).look().found()).startsWith("cannot be asked");
     }
 }
