@@ -102,6 +102,15 @@ public final class RaftHostClient implements AutoCloseable {
         return shard.report(address).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
+    /**
+     * Has every host do {@link RaftHost#takeSnapshots}. The result is the index that a host's {@link #report} names once it has finished.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public CompletableFuture<Long> requestSnapshots(Duration timeout) {
+        return catalogue.requestSnapshots(TimeUnit.NANOSECONDS.convert(timeout));
+    }
+
     /** Closes the clients of all groups, as {@link RaftClient#close} does, and the links. Idempotent. */
     @Override
     public void close() {

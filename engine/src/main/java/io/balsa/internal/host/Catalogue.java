@@ -43,6 +43,8 @@ public final class Catalogue implements StateMachine {
     static final byte LIST = 6;
     /** Only a query, because hosts may answer it differently. */
     static final byte DEFAULTS = 7;
+    /** Only a command. It changes nothing, but each host that applies it takes snapshots. */
+    static final byte SNAPSHOT = 8;
     /** First byte of a result. What follows is that of the command. */
     static final byte DONE = 0;
     /** First byte of a result. The reason follows. */
@@ -56,6 +58,9 @@ public final class Catalogue implements StateMachine {
 
     private State state = new State();
     private Listener listener = new Listener() {};
+    /** Of the last command. */
+    private long index;
+
     private @Nullable Supplier<Defaults> defaults;
 
     /** @param hosts where the replicas belong by now: the founders, or the hosts that replaced them */
@@ -73,6 +78,9 @@ public final class Catalogue implements StateMachine {
 
         /** A host was drained, returned to service or replaced. */
         default void onHostChanged(int host) {}
+
+        /** @param index of the command */
+        default void onSnapshotsRequested(long index, long timeoutNs) {}
 
         /** The whole state was replaced by a snapshot. */
         default void onRestored() {}
@@ -224,6 +232,7 @@ public final class Catalogue implements StateMachine {
         if (state.origin == 0) {
             state.origin = command.clusterTimeMs();
         }
+        index = command.index();
         answer(command.buffer(), command.offset(), command.length(), result, true);
     }
 
@@ -264,6 +273,7 @@ public final class Catalogue implements StateMachine {
             case FIND -> write(existing(in.readUTF()), out);
             case LIST -> list(in.readInt(), out);
             case DEFAULTS -> writeDefaults(out, mayChange);
+            case SNAPSHOT -> requestSnapshots(in.readLong(), out, mayChange);
             default -> throw new Refused("the catalogue has no command " + code);
         }
     }
@@ -350,6 +360,12 @@ public final class Catalogue implements StateMachine {
             listener.onPlaced(state.add(entry.spec()));
         }
         listener.onHostChanged(host);
+    }
+
+    private void requestSnapshots(long timeoutNs, DataOutput out, boolean isCommand) throws IOException, Refused {
+        require(isCommand, "a query cannot request snapshots");
+        listener.onSnapshotsRequested(index, timeoutNs);
+        out.writeLong(index);
     }
 
     private Entry existing(String name) throws Refused {

@@ -114,6 +114,11 @@ public final class CatalogueCalls {
         }));
     }
 
+    /** Has every host take snapshots. The result is the index of the request, which a {@link HostReport} names once that is done. */
+    public CompletableFuture<Long> requestSnapshots(long timeoutNs) {
+        return result(submit.apply(encode(Catalogue.SNAPSHOT, out -> out.writeLong(timeoutNs))), DataInput::readLong);
+    }
+
     private CompletableFuture<Void> change(byte[] command) {
         return result(submit.apply(command), in -> true).thenAccept(done -> {});
     }

@@ -28,7 +28,8 @@ public record HostReport(
         Groups stopped,
         List<Integer> hostsDown,
         long commands,
-        Tls tls) {
+        Tls tls,
+        Snapshots snapshots) {
     /** Names in one {@link Groups}. */
     static final int NAMES = 20;
 
@@ -38,7 +39,7 @@ public record HostReport(
             return new Groups(count, names.stream().limit(NAMES).sorted().toList());
         }
 
-        private static Groups of(List<String> all) {
+        static Groups of(List<String> all) {
             return of(all.size(), all);
         }
 
@@ -126,6 +127,16 @@ public record HostReport(
         }
     }
 
+    /**
+     * The last request for snapshots that this process has finished.
+     *
+     * @param requestIndex in the catalogue's log; 0 for none
+     * @param failed the groups that got no snapshot
+     */
+    public record Snapshots(long requestIndex, Groups failed) {
+        static final Snapshots NONE = new Snapshots(0, Groups.of(List.of()));
+    }
+
     /** @param raft of the catalogue's replica */
     static HostReport of(Shard shard, Raft raft) {
         HostSummary now = shard.summarize();
@@ -149,7 +160,8 @@ public record HostReport(
                 Groups.of(now.stopped()),
                 now.hostsDown(),
                 now.totals().commands(),
-                Tls.of(shard.setup.transport().security()));
+                Tls.of(shard.setup.transport().security()),
+                shard.snapshots);
     }
 
     void writeTo(DataOutput out) throws IOException {
@@ -163,6 +175,8 @@ public record HostReport(
         GroupSpec.writeIds(hostsDown, out);
         out.writeLong(commands);
         tls.writeTo(out);
+        out.writeLong(snapshots.requestIndex());
+        snapshots.failed().writeTo(out);
     }
 
     static HostReport readFrom(DataInput in) throws IOException {
@@ -178,6 +192,7 @@ public record HostReport(
                 Groups.readFrom(in),
                 GroupSpec.readIds(in),
                 in.readLong(),
-                Tls.readFrom(in));
+                Tls.readFrom(in),
+                new Snapshots(in.readLong(), Groups.readFrom(in)));
     }
 }

@@ -58,6 +58,8 @@ public final class Shard implements Loop {
     final Placement placement;
     final Catalogue catalogue = new Catalogue();
     final HostSecurity security = new HostSecurity(this);
+    /** Set by {@link SnapshotRound}. */
+    HostReport.Snapshots snapshots = HostReport.Snapshots.NONE;
 
     private final Int2ObjectHashMap<Replica> replicas = new Int2ObjectHashMap<>();
     private final Map<String, Integer> idsByName = new HashMap<>();
@@ -535,6 +537,11 @@ public final class Shard implements Loop {
                 idsByName.remove(replica.spec.name(), groupId);
                 replica.abort();
             }
+        }
+
+        @Override
+        public void onSnapshotsRequested(long index, long timeoutNs) {
+            SnapshotRound.runForClient(Shard.this, index, timeoutNs);
         }
 
         @Override

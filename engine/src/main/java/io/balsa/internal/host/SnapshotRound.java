@@ -47,6 +47,16 @@ final class SnapshotRound {
         return result;
     }
 
+    /** For a request in the catalogue's log. The host's report has the result. */
+    static void runForClient(Shard shard, long requestIndex, long timeoutNs) {
+        var unused = run(shard, timeoutNs)
+                .thenAccept(failed -> shard.post(() -> {
+                    if (requestIndex > shard.snapshots.requestIndex()) {
+                        shard.snapshots = new HostReport.Snapshots(requestIndex, HostReport.Groups.of(failed));
+                    }
+                }));
+    }
+
     private void poll(CompletableFuture<List<String>> result) {
         shard.post(() -> {
             if (step()) {

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
             "Copies the newest snapshot of a node into a file. The node may run.",
             "BGSAVE has the node take a new one first.",
             "Of a host it copies the newest snapshot of each group, and of the catalogue.",
-            "RaftHost.takeSnapshots has the host take new ones first."
+            "balsa group snapshot has the host take new ones first."
         },
         mixinStandardHelpOptions = true)
 final class BackupCommand implements Callable<Integer> {

@@ -4,16 +4,20 @@ import io.balsa.RaftClient;
 import io.balsa.RaftHost;
 import io.balsa.RaftHostClient;
 import io.balsa.api.ClusterOutcome;
+import io.balsa.api.Member;
 import io.balsa.internal.host.CatalogueCalls;
 import io.balsa.internal.host.HostReport;
 import io.balsa.server.cli.HostConnection.Failure;
+import io.balsa.server.console.StillBusy;
 import io.balsa.server.console.Table;
+import io.balsa.server.host.HostsStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -26,7 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** {@code balsa group}: the groups of a cluster of hosts. */
 @Command(
         name = "group",
-        description = "Lists, creates or deletes the groups of running hosts, also of embedded ones.",
+        description = "Lists, creates, deletes or snapshots the groups of running hosts, also of embedded ones.",
         mixinStandardHelpOptions = true,
         subcommands = CommandLine.HelpCommand.class)
 final class GroupCommand {
@@ -34,6 +38,7 @@ final class GroupCommand {
     private static final int AT_ONCE = 256;
 
     private static final Duration LOOK = Duration.ofMillis(500);
+    private static final Duration LAST_REPORT = Duration.ofSeconds(2);
 
     @Command(
             description = "Lists the groups. The first host of each is its preferred leader.",
@@ -148,6 +153,60 @@ final class GroupCommand {
                 hosts.print(existed ? "deleted group " + name : "there is no group " + name);
             }
         }
+    }
+
+    @Command(
+            description = "Has every host take a snapshot of each of its groups, for balsa backup, and waits for that.",
+            mixinStandardHelpOptions = true)
+    void snapshot(@Mixin HostCall call) throws Failure {
+        try (HostConnection hosts = call.connect()) {
+            List<Member> all = hosts.hosts().membership().all();
+            long index = hosts.await(hosts.client.requestSnapshots(hosts.timeout));
+            // The hosts give up after the timeout, and then say which groups are left.
+            long deadlineNs =
+                    System.nanoTime() + hosts.timeout.plus(LAST_REPORT).toNanos();
+            List<String> problems = new ArrayList<>();
+            for (Member host : all) {
+                HostReport report = awaitSnapshots(hosts, host, all, index, deadlineNs);
+                if (report == null) {
+                    problems.add("host " + host.id() + " has not reported its snapshots; see that it runs");
+                } else if (report.snapshots().failed().count() > 0) {
+                    problems.add("host " + host.id() + " has no new snapshot of "
+                            + HostsStatus.names(report.snapshots().failed())
+                            + "; each needs a leader and a state machine that takes snapshots, or a longer --timeout");
+                } else {
+                    hosts.print("host " + host.id() + " has snapshots of "
+                            + HostsStatus.count(report.replicas(), "group") + " and of the catalogue");
+                }
+            }
+            if (!problems.isEmpty()) {
+                throw new Failure(String.join("\n", problems));
+            }
+        }
+    }
+
+    /** Null if the host is down, or has not finished in time. */
+    private static @Nullable HostReport awaitSnapshots(
+            HostConnection hosts, Member host, List<Member> all, long index, long deadlineNs) {
+        try (StillBusy busy = hosts.busy("waiting for the snapshots of host " + host.id())) {
+            while (true) {
+                HostReport report = hosts.reportOf(host);
+                if (report != null && report.snapshots().requestIndex() >= index) {
+                    return report;
+                }
+                if (System.nanoTime() - deadlineNs >= 0 || (report == null && isDown(hosts, host, all))) {
+                    return null;
+                }
+                LockSupport.parkNanos(LOOK.toNanos() / 10);
+            }
+        }
+    }
+
+    private static boolean isDown(HostConnection hosts, Member host, List<Member> all) {
+        return all.stream().filter(other -> other.id() != host.id()).anyMatch(other -> {
+            HostReport report = hosts.reportOf(other);
+            return report != null && report.hostsDown().contains(host.id());
+        });
     }
 
     private static void requireAll(List<String> names, List<RaftHost.Group> groups) {

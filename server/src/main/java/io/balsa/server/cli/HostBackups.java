@@ -23,7 +23,7 @@ import org.agrona.concurrent.SystemEpochClock;
 
 /** What {@code balsa backup} and {@code balsa restore} do for a host. */
 final class HostBackups {
-    private static final String TAKE_SNAPSHOTS = "call RaftHost.takeSnapshots";
+    private static final String TAKE_SNAPSHOTS = "run balsa group snapshot";
 
     private static final int SHOWN_GROUPS = 10;
 

@@ -162,6 +162,10 @@ final class HostConnection implements AutoCloseable {
         };
     }
 
+    StillBusy busy(String what) {
+        return new StillBusy(command.getErr(), what);
+    }
+
     void print(String line) {
         command.getOut().println(line);
         command.getOut().flush();

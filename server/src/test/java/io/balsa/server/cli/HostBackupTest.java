@@ -119,9 +119,13 @@ class HostBackupTest {
             try {
                 await(() -> AT_THE_END.size() == NAMES.size());
                 BEFORE_BACKUP.putAll(AT_THE_END);
+                assertThat(Operator.run(
+                                "group",
+                                "snapshot",
+                                "--config",
+                                config(old, 4, 1).toString()))
+                        .contains("host 1 has snapshots of 3 groups", "host 4 has snapshots of 3 groups");
                 for (int id = 1; id <= 4; id++) {
-                    host(id).groups().join();
-                    assertThat(host(id).takeSnapshots(PATIENCE).join()).isEmpty();
                     REPORTS.add(Operator.run("backup", data(old, id).toString(), backup(id)));
                 }
             } finally {
@@ -152,7 +156,7 @@ class HostBackupTest {
 
     @Test
     void aBackupSaysWhichGroupsItLacks() {
-        assertThat(withoutSnapshots).contains("has no intact snapshot of the catalogue", "takeSnapshots");
+        assertThat(withoutSnapshots).contains("has no intact snapshot of the catalogue", "balsa group snapshot");
         assertThat(Path.of(backup(0))).doesNotExist();
         assertThat(REPORTS.get(0))
                 .contains("has the catalogue and 3 of its 4 groups", "g1, on the hosts [2, 3, 4]")
@@ -228,6 +232,8 @@ class HostBackupTest {
                 .containsExactly("g1[1]", "g3[1]", "g4[1]");
         assertThat(node(1, "g1").query(ADD).join().asLong()).isPositive();
 
+        node(1, "g3").close();
+        assertThat(host(1).takeSnapshots(PATIENCE).join()).containsExactly("g3");
         String later = folder.resolve("later").toString();
         assertThat(Operator.run("backup", data(folder, 1).toString(), later)).contains("3 of its 3 groups");
         assertThat(restore(2, 2, later, backup(1))).contains("are backups of different clusters");
