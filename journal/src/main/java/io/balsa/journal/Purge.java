@@ -1,5 +1,6 @@
 package io.balsa.journal;
 
+import io.balsa.internal.platform.CarrierSafeLogger;
 import io.balsa.journal.errors.FileErrors;
 import java.io.IOException;
 import java.util.Arrays;
@@ -11,7 +12,7 @@ import java.util.stream.LongStream;
  * read waits, with those behind it; what could not be deleted goes first the next time. Loop thread; the deleting itself runs elsewhere.
  */
 final class Purge {
-    private static final System.Logger LOG = System.getLogger(Purge.class.getName());
+    private static final System.Logger LOG = new CarrierSafeLogger(Purge.class.getName());
 
     private final RecordStore store;
     private final JournalThreads threads;

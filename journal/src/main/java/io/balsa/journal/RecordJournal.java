@@ -1,5 +1,6 @@
 package io.balsa.journal;
 
+import io.balsa.internal.platform.CarrierSafeLogger;
 import io.balsa.codec.EntriesRecordEncoder;
 import io.balsa.codec.PurgeRecordEncoder;
 import io.balsa.codec.RecordType;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal, not part of the API.
  */
 public final class RecordJournal implements Journal {
-    private static final System.Logger LOG = System.getLogger(RecordJournal.class.getName());
+    private static final System.Logger LOG = new CarrierSafeLogger(RecordJournal.class.getName());
 
     /** The kernel may drop pages of a failed sync while recovery reads them. Recovery then starts over, and reads what is on the disk. */
     private static final int MAX_RECOVERY_ATTEMPTS = 8;

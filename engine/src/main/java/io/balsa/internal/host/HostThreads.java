@@ -1,5 +1,6 @@
 package io.balsa.internal.host;
 
+import io.balsa.internal.platform.CarrierSafeLogger;
 import io.balsa.api.RaftListener;
 import io.balsa.api.StateMachine;
 import io.balsa.config.BalsaConfig;
@@ -59,6 +60,7 @@ public final class HostThreads {
                 true));
         threads = new ShardThreads(LOG, name, config, shard, journal, listener);
         shard.onWork(threads.runner()::wake);
+shard.post(CarrierSafeLogger::markCarrier);
     }
 
     /** Opens journal and transport, and returns once the catalogue's replica runs. */

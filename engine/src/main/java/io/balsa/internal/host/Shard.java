@@ -1,5 +1,6 @@
 package io.balsa.internal.host;
 
+import io.balsa.internal.platform.CarrierSafeLogger;
 import io.balsa.api.Member;
 import io.balsa.api.RemovedException;
 import io.balsa.config.BalsaConfig;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Shard implements Loop {
     private static final String LOGGER = "io.balsa.host";
+private static final System.Logger LOG = new CarrierSafeLogger(LOGGER);
 
     /** After so long a round ends although groups are ready, so that what they sent leaves and heartbeats are heard. */
     private static final long ROUND_NS = 1_000_000;
@@ -85,7 +87,7 @@ public final class Shard implements Loop {
     private HostSummary.Totals erased = HostSummary.Totals.NONE;
     private long turns;
     private long failures;
-    private long longBlocks;
+    
 
     public Shard(HostSetup setup) {
         this.setup = setup;
@@ -276,7 +278,7 @@ public final class Shard implements Loop {
                         "group " + replica.spec.name()
                                 + " is blocked, and sends no heartbeats or replies meanwhile. Move blocking work out"
                                 + " of its state machine and outcome handlers",
-                        ++longBlocks,
+                        ++replica.longBlocks,
                         where);
             }
         }
@@ -295,11 +297,7 @@ public final class Shard implements Loop {
                 erase(replica);
             }
         } else if (hosts.giveUp(groupId) && failure != null) {
-            log.failed(
-                    "the replica of group " + replica.spec.name()
-                            + " has stopped, and stays so until this host restarts",
-                    ++failures,
-                    failure);
+            LOG.log(System.Logger.Level.WARNING, "the replica of group " + replica.spec.name() + " has stopped, and stays so until this host restarts: " + failure, failure);
         }
     }
 

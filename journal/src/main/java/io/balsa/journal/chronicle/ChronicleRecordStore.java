@@ -1,5 +1,6 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.internal.platform.CarrierSafeLogger;
 import io.balsa.journal.Durability;
 import io.balsa.journal.Joining;
 import io.balsa.journal.JournalConfig;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Records in Chronicle Queue cycle files, in a directory that this store has locked. */
 public final class ChronicleRecordStore implements RecordStore {
-    private static final System.Logger LOG = System.getLogger(ChronicleRecordStore.class.getName());
+    private static final System.Logger LOG = new CarrierSafeLogger(ChronicleRecordStore.class.getName());
 
     /** Chronicle writes its end mark after the last record. */
     private static final int END_SLACK = 64;

@@ -1,5 +1,6 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.internal.platform.CarrierSafeLogger;
 import java.io.File;
 import java.lang.reflect.Field;
 import java.util.HashMap;
@@ -12,7 +13,7 @@ import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
  * Chronicle Queue has no public way to do this. With a version that lacks the fields, the appender maps each file again: slower, and as correct.
  */
 final class MappingCache {
-    private static final System.Logger LOG = System.getLogger(MappingCache.class.getName());
+    private static final System.Logger LOG = new CarrierSafeLogger(MappingCache.class.getName());
 
     private final Map<File, MappedFile> files;
 

@@ -1,5 +1,6 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.internal.platform.CarrierSafeLogger;
 import io.balsa.journal.errors.FileErrors;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class MarkFile implements AutoCloseable {
     static final String NAME = "mark";
 
-    private static final System.Logger LOG = System.getLogger(MarkFile.class.getName());
+    private static final System.Logger LOG = new CarrierSafeLogger(MarkFile.class.getName());
     private static final int LENGTH = 4096;
     private static final int LOW_BITS = 48;
     private static final long LOW_MASK = (1L << LOW_BITS) - 1;

@@ -1,5 +1,6 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.internal.platform.CarrierSafeLogger;
 import io.balsa.journal.Durability;
 import io.balsa.journal.Joining;
 import io.balsa.journal.JournalConfig;
@@ -170,7 +171,7 @@ final class SpaceAhead {
         try {
             prepare();
         } catch (RuntimeException | Error failure) {
-            System.getLogger(SpaceAhead.class.getName())
+            new CarrierSafeLogger(SpaceAhead.class.getName())
                     .log(
                             System.Logger.Level.ERROR,
                             "no more space is allocated for the journal; the node will stop",

@@ -1,5 +1,6 @@
 package io.balsa.journal.errors;
 
+import io.balsa.internal.platform.CarrierSafeLogger;
 import java.util.concurrent.TimeUnit;
 
 /** A warning about an operation that is retried many times a second. It is logged at once, and then at most once a minute. Any thread but the loop. */
@@ -12,7 +13,7 @@ public final class RepeatedWarning {
 
     /** @param text what failed and what follows from it; the cause is appended */
     public RepeatedWarning(Class<?> source, String text) {
-        this.log = System.getLogger(source.getName());
+        this.log = new CarrierSafeLogger(source.getName());
         this.text = text;
     }
 

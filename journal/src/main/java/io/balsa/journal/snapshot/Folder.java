@@ -1,5 +1,6 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.internal.platform.CarrierSafeLogger;
 import io.balsa.journal.errors.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The folder of the snapshots: which files it has, and how their names become durable. Any thread. */
 final class Folder {
-    private static final System.Logger LOG = System.getLogger(Folder.class.getName());
+    private static final System.Logger LOG = new CarrierSafeLogger(Folder.class.getName());
 
     private final Path path;
     private final FileOperations disk;

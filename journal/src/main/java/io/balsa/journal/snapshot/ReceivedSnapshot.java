@@ -1,5 +1,6 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.internal.platform.CarrierSafeLogger;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
@@ -46,7 +47,7 @@ final class ReceivedSnapshot implements SnapshotStore.Receiving {
             return blocks.offset();
         } catch (IOException endOfWhatIsWhole) {
             if (!(endOfWhatIsWhole instanceof DamagedSnapshot)) {
-                System.getLogger(ReceivedSnapshot.class.getName())
+                new CarrierSafeLogger(ReceivedSnapshot.class.getName())
                         .log(
                                 System.Logger.Level.WARNING,
                                 "{0}. The rest is received again",

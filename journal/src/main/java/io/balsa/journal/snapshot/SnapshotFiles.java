@@ -1,5 +1,6 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.internal.platform.CarrierSafeLogger;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.SnapshotHead;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The snapshots of a node, in the folder {@code snapshots} of its data directory. {@link SnapshotFormat} describes the files. */
 public final class SnapshotFiles implements SnapshotStore {
-    private static final System.Logger LOG = System.getLogger(SnapshotFiles.class.getName());
+    private static final System.Logger LOG = new CarrierSafeLogger(SnapshotFiles.class.getName());
     static final String FOLDER = "snapshots";
 
     private final Folder folder;

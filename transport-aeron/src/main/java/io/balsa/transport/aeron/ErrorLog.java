@@ -1,5 +1,6 @@
 package io.balsa.transport.aeron;
 
+import io.balsa.internal.platform.CarrierSafeLogger;
 import io.aeron.exceptions.AeronEvent;
 import io.aeron.exceptions.AeronException;
 import java.lang.System.Logger;
@@ -23,7 +24,7 @@ final class ErrorLog implements ErrorHandler {
     /** Most lines that wait, and that are remembered as written. */
     static final int CAPACITY = 16;
 
-    private static final Logger LOGGER = System.getLogger("io.balsa.transport.aeron");
+    private static final Logger LOGGER = new CarrierSafeLogger("io.balsa.transport.aeron");
 
     private final String who;
     private final NanoClock clock;
