@@ -1,5 +1,10 @@
 package io.balsa.redis;
 
+import java.security.cert.X509Certificate;
+import java.util.Comparator;
+import java.util.stream.Stream;
+import java.time.Instant;
+import java.util.List;
 import io.balsa.internal.security.CertificateName;
 import io.balsa.internal.security.Credentials;
 import io.balsa.internal.security.TlsFailures;
@@ -23,6 +28,10 @@ final class ClientSocket {
 
     private final SocketChannel channel;
     private volatile @Nullable SSLSocket tls;
+    private volatile @Nullable Verified verified;
+
+    /** A client's chain, which holds until the credentials change or one of its certificates expires. */
+    private record Verified(List<Certificate> chain, long generation, Instant until) {}
 
     ClientSocket(SocketChannel channel) {
         this.channel = channel;
@@ -61,7 +70,27 @@ final class ClientSocket {
             return null;
         }
         // Also catches a resumed session whose certificate has expired since.
-        return keys.verify(chain);
+        return verify(chain, keys);
+    }
+
+    private CertificateName verify(Certificate[] chain, Credentials.View keys) throws TlsFailures.Refusal {
+        Instant now = Instant.now();
+CertificateName name = keys.verify(chain);
+        Instant until = Stream.concat(Arrays.stream(chain).map(X509Certificate.class::cast), keys.authorities().stream())
+                .map(certificate -> certificate.getNotAfter().toInstant())
+                .filter(end -> end.isAfter(now))
+                .min(Comparator.naturalOrder())
+                .orElse(now);
+        verified = new Verified(List.of(chain), keys.generation(), until);
+        return name;
+    }
+
+    /** Verifies the client's certificate again if it may have expired or lost its authority. Cheap otherwise. Any thread. */
+    void verifyAgain(Credentials.View keys) throws TlsFailures.Refusal {
+        Verified known = verified;
+        if (known != null && (known.generation != keys.generation() || !Instant.now().isBefore(known.until))) {
+            verify(known.chain.toArray(Certificate[]::new), keys);
+        }
     }
 
     /** @return the number of bytes, or -1 at the end */

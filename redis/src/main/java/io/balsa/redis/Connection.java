@@ -1,5 +1,7 @@
 package io.balsa.redis;
 
+import io.balsa.internal.security.TlsFailures;
+import io.balsa.internal.security.Credentials;
 import io.balsa.redis.resp.Arguments;
 import io.balsa.redis.resp.ProtocolException;
 import io.balsa.redis.resp.ReplyWriter;
@@ -88,11 +90,10 @@ final class Connection {
         return access.encryption() == Access.Encryption.PLAIN_TEXT;
     }
 
-    /** Applies changes of the users, the mode and the membership, even if the client sends nothing. Called now and then. */
+    /** Applies changes of the users, the credentials and the membership, even if the client sends nothing. Called now and then. */
     void enforceAccess() {
         int member = access.memberId();
-        if (member != 0 && !node.access().acceptsMember(member)
-                || subscriber.isSubscribed() && !subscriber.isAllowedBy(access.grant())) {
+        if (member != 0 && !node.access().acceptsMember(member) || !isCertificateValid() || subscriber.isSubscribed() && !subscriber.isAllowedBy(access.grant())) {
             close();
         } else if (access.isRevoked()) {
             leave();
@@ -100,6 +101,19 @@ final class Connection {
             node.access().unauthenticated().add(this);
         } else {
             node.access().unauthenticated().remove(this);
+        }
+    }
+
+    private boolean isCertificateValid() {
+        Credentials.View keys = node.access().tls();
+        try {
+            if (keys != null) {
+                socket.verifyAgain(keys);
+            }
+            return true;
+        } catch (TlsFailures.Refusal e) {
+            node.access().failures().report(AccessFailures.Kind.TLS, e.failure().cause(), session.remoteAddress, e.failure().toString());
+            return false;
         }
     }
 

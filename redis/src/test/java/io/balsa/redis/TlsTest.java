@@ -198,6 +198,28 @@ class TlsTest {
     }
 
     @Test
+    void aConnectionEndsWhenItsAuthorityIsNoLongerTrusted() throws IOException {
+        TestCertificates former = new TestCertificates(directory, "shop");
+        own.trust(authority, former);
+        Served served = serve("require");
+        Conversation old = connect(served, former.client("app", Role.OPERATE).trust(authority).context());
+        Conversation current = connect(served, Role.WRITE);
+        assertThat(old.ask("set k v")).isEqualTo("+OK");
+
+        own.trust(authority);
+        assertThat(old.receive()).isEqualTo(Conversation.CLOSED);
+        assertThat(current.ask("get k")).isEqualTo("v");
+    }
+
+    @Test
+    void aConnectionEndsWhenItsCertificateExpires() throws IOException {
+        Served served = serve("require");
+        // On a slow machine it has expired before the handshake, with the same end.
+        attempt(served, authority.issue("balsa://shop/client/app/write", Instant.now().plusSeconds(2)).context());
+        awaitLogged("expired");
+    }
+
+    @Test
     void aCertificateCanBeRequired() throws IOException {
         AccessConfig usual = Served.ACCESS;
         AccessConfig strict = new AccessConfig(
