@@ -2,6 +2,7 @@ package io.balsa.redis.store;
 
 import io.balsa.api.Command;
 import io.balsa.api.Effects;
+import io.balsa.api.Identity;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
@@ -31,6 +32,8 @@ public final class KeyValueStore implements StateMachine {
     private final UserTable users;
     private final KeyspaceCell published = new KeyspaceCell();
     private final Occupancy occupancy;
+    /** Of the command that is being applied. */
+    private boolean mayOperate = true;
 
     /**
      * An empty store.
@@ -80,6 +83,8 @@ public final class KeyValueStore implements StateMachine {
         table.changeIndex(introductions.allKnow(Operation.TYPES_VERSION) ? command.index() : 0);
         table.reach(command.clusterTimeMs());
         users.begin(command.index());
+        Identity caller = command.caller();
+        mayOperate = caller == null || caller.role().includes(Identity.Role.OPERATE);
         byte operation = request.readByte();
         if (operation == Operation.EXECUTE && introductions.allKnow(Operation.EXPIRY_VERSION)) {
             transactions.execute(result);
@@ -94,7 +99,9 @@ public final class KeyValueStore implements StateMachine {
     }
 
     private void execute(byte operation) {
-        if (operation == Operation.ROOM) {
+        if (!mayOperate && Operation.needsOperator(operation)) {
+            answer.put(Result.NOT_PERMITTED);
+        } else if (operation == Operation.ROOM) {
             room();
         } else {
             dispatcher.execute(operation);

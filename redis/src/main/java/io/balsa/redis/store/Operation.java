@@ -474,4 +474,12 @@ public final class Operation {
             default -> false;
         };
     }
+
+    /** Whether it changes users or the settings of the cluster, which a caller with only the role {@code write} must not. */
+    static boolean needsOperator(byte operation) {
+        return switch (operation) {
+            case SET_USER, DELETE_USERS, INTRODUCE, ROOM, NOTIFY -> true;
+            default -> false;
+        };
+    }
 }

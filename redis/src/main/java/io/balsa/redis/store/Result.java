@@ -69,5 +69,8 @@ public final class Result {
     /** The key has a value of another type than string, which alone can be compared; nothing was changed. */
     public static final byte NOT_COMPARABLE = 0x20;
 
+    /** The caller's certificate lacks the role {@code operate}; nothing was changed. */
+    public static final byte NOT_PERMITTED = 0x21;
+
     private Result() {}
 }

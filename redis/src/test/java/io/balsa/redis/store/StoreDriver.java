@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.balsa.api.Command;
 import io.balsa.api.Effects;
+import io.balsa.api.Identity;
 import io.balsa.api.ResultWriter;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -29,6 +30,10 @@ final class StoreDriver implements Effects {
     long timerAtMs = NEVER;
 
     int firings;
+    /** Of the next commands. */
+    @Nullable
+    Identity caller;
+
     /** Gets what would be applied; null when it is. */
     @Nullable
     List<byte[]> gathered;
@@ -94,7 +99,7 @@ final class StoreDriver implements Effects {
         Gathered gathered = new Gathered();
         index++;
         fire();
-        store.apply(new Bytes(index, nowMs(), request), gathered);
+        store.apply(new Bytes(index, nowMs(), request, caller), gathered);
         return gathered.toArray();
     }
 
@@ -266,6 +271,7 @@ final class StoreDriver implements Effects {
             case Result.ANSWER_TOO_LARGE -> "answer too large";
             case Result.OLD_TOO_LONG -> "old too long";
             case Result.MALFORMED -> "malformed";
+            case Result.NOT_PERMITTED -> "not permitted";
             case Result.NO_SUCH_KEY -> "no such key";
             case Result.WRONG_TYPE -> "wrong type";
             case Result.TOO_MANY -> "too many";
@@ -298,7 +304,11 @@ final class StoreDriver implements Effects {
         return elements;
     }
 
-    private record Bytes(long index, long clusterTimeMs, byte[] bytes) implements Command {
+    private record Bytes(
+            long index,
+            long clusterTimeMs,
+            byte[] bytes,
+            @Nullable Identity caller) implements Command {
         @Override
         public long term() {
             return 1;

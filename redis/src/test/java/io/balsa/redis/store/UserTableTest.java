@@ -3,6 +3,7 @@ package io.balsa.redis.store;
 import static io.balsa.redis.store.StoreSnapshotTest.written;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.api.Identity;
 import io.balsa.api.StateSnapshot;
 import io.balsa.redis.store.UserChange.Kind;
 import java.io.ByteArrayInputStream;
@@ -135,6 +136,26 @@ class UserTableTest {
         assertThat(names(store)).containsExactly("default");
         executeWhole(1000, requests);
         assertThat(names(store)).containsExactly("default", "u");
+    }
+
+    @Test
+    void aWriterChangesNeitherUsersNorSettingsNotEvenInATransaction() {
+        store.caller = new Identity("app", Identity.Role.WRITE);
+        assertThat(change(store, "u", Kind.ENABLE, "")).isEqualTo("not permitted");
+        for (byte operation :
+                new byte[] {Operation.DELETE_USERS, Operation.INTRODUCE, Operation.ROOM, Operation.NOTIFY}) {
+            assertThat(store.apply(operation)).isEqualTo("not permitted");
+        }
+        List<byte[]> requests = new ArrayList<>();
+        store.gathered = requests;
+        change(store, "u", Kind.ENABLE, "");
+        store.set("k", "v");
+        store.gathered = null;
+        assertThat(executeWhole(1000, requests)).isEqualTo("{not permitted, OK}");
+        assertThat(store.store.users()).isSameAs(Users.INITIAL);
+
+        store.caller = new Identity("member-2", Identity.Role.OPERATE);
+        assertThat(change(store, "u", Kind.ENABLE, "")).isEqualTo("OK");
     }
 
     private String executeWhole(int longestAnswer, List<byte[]> requests) {
