@@ -37,8 +37,6 @@ import org.jspecify.annotations.Nullable;
  * All methods are thread safe, and those that change the catalogue are idempotent. Their futures fail with an
  * {@link IllegalArgumentException} if the catalogue refuses, and with an {@link OutcomeException} if it has no leader within
  * {@code balsa.limits.submit-timeout}.
- *
- * @hidden A preview, not part of the API yet.
  */
 public final class RaftHost implements AutoCloseable {
     private final HostThreads threads;
@@ -53,7 +51,6 @@ public final class RaftHost implements AutoCloseable {
      * @param id counts from 1, and is never used again
      * @param type chosen at its creation, to select the state machine
      * @param hosts the ids of the hosts that its replicas belong on; the first is the preferred leader
-     * @hidden A preview, not part of the API yet.
      */
     public record Group(int id, String name, String type, List<Integer> hosts) {
         public Group {
@@ -76,7 +73,6 @@ public final class RaftHost implements AutoCloseable {
      * @param turns of all groups' event loops since the start
      * @param framesDropped frames that were damaged, for a group without a replica here, or beyond {@code balsa.host.max-inbox-bytes}
      * @param security which links are not protected by TLS, and what was refused
-     * @hidden A preview, not part of the API yet.
      */
     public record Status(
             int replicas,
@@ -117,9 +113,7 @@ public final class RaftHost implements AutoCloseable {
      * @param name 1 to 255 letters, digits and any of {@code . _ : / -}; so is the type
      */
     public CompletableFuture<Group> createGroup(String name, String type) {
-        return catalogue
-                .create(name, type, config.maxGroups(), config.replicas(), threads.hostIds())
-                .thenApply(RaftHost::groupOf);
+        return catalogue.createWithDefaults(name, type, null).thenApply(RaftHost::groupOf);
     }
 
     /** As {@link #createGroup(String, String)}, on these hosts. The first is the preferred leader. */
@@ -172,8 +166,10 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * Moves every replica of a host, dead or alive, to a successor that was {@linkplain #changeHosts added}. This cannot be undone. The future
-     * completes when the catalogue has it. Once {@link Status#moving} is 0 on the successor, remove the old host.
+     * Moves every replica of a host, dead or alive, to a successor that was {@linkplain #changeHosts added}. This cannot be undone.
+     * {@linkplain #drain Drain} the old host before adding the successor, so that no new group is placed on both. The future completes when the
+     * catalogue has the change. The successor knows of it once a later {@link #groups} has completed there. Only after that does a
+     * {@link Status#moving} of 0 on the successor mean that the old host can be removed.
      */
     public CompletableFuture<Void> replaceHost(int host, int successor) {
         requireHost(successor);
@@ -260,8 +256,6 @@ public final class RaftHost implements AutoCloseable {
 
     /**
      * Collects the parts of a host and starts it. Not thread safe.
-     *
-     * @hidden A preview, not part of the API yet.
      */
     public static final class Builder {
         private final BalsaConfig config;

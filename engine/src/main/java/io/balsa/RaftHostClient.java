@@ -15,8 +15,6 @@ import java.util.concurrent.TimeUnit;
 /**
  * Reaches all groups of a cluster of {@link RaftHost}s from another process, over one link for each host and on one thread. It remembers the
  * leader of each group, and a group without calls costs no traffic. Thread safe. Futures fail as those of {@link RaftHost} do.
- *
- * @hidden A preview, not part of the API yet.
  */
 public final class RaftHostClient implements AutoCloseable {
     private final ClientShard shard;

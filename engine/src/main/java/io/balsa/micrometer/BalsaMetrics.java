@@ -60,8 +60,6 @@ public final class BalsaMetrics implements MeterBinder, AutoCloseable {
 
     /**
      * The meters of a host, whose number does not depend on that of its groups.
-     *
-     * @hidden A preview, not part of the API yet.
      */
     public BalsaMetrics(RaftHost host) {
         this(host, Tags.empty());
@@ -69,8 +67,6 @@ public final class BalsaMetrics implements MeterBinder, AutoCloseable {
 
     /**
      * The meters of a host, each with these tags.
-     *
-     * @hidden A preview, not part of the API yet.
      */
     public BalsaMetrics(RaftHost host, Tags tags) {
         this.source = host::metrics;

@@ -1,11 +1,11 @@
 package io.balsa.journal;
 
-import io.balsa.internal.platform.CarrierSafeLogger;
 import io.balsa.codec.EntriesRecordEncoder;
 import io.balsa.codec.PurgeRecordEncoder;
 import io.balsa.codec.RecordType;
 import io.balsa.codec.TruncateRecordEncoder;
 import io.balsa.codec.VoteRecordEncoder;
+import io.balsa.internal.platform.CarrierSafeLogger;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;

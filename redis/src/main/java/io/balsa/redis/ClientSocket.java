@@ -1,10 +1,5 @@
 package io.balsa.redis;
 
-import java.security.cert.X509Certificate;
-import java.util.Comparator;
-import java.util.stream.Stream;
-import java.time.Instant;
-import java.util.List;
 import io.balsa.internal.security.CertificateName;
 import io.balsa.internal.security.Credentials;
 import io.balsa.internal.security.TlsFailures;
@@ -16,7 +11,12 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
@@ -75,8 +75,9 @@ final class ClientSocket {
 
     private CertificateName verify(Certificate[] chain, Credentials.View keys) throws TlsFailures.Refusal {
         Instant now = Instant.now();
-CertificateName name = keys.verify(chain);
-        Instant until = Stream.concat(Arrays.stream(chain).map(X509Certificate.class::cast), keys.authorities().stream())
+        CertificateName name = keys.verify(chain);
+        Instant until = Stream.concat(
+                        Arrays.stream(chain).map(X509Certificate.class::cast), keys.authorities().stream())
                 .map(certificate -> certificate.getNotAfter().toInstant())
                 .filter(end -> end.isAfter(now))
                 .min(Comparator.naturalOrder())
@@ -88,7 +89,8 @@ CertificateName name = keys.verify(chain);
     /** Verifies the client's certificate again if it may have expired or lost its authority. Cheap otherwise. Any thread. */
     void verifyAgain(Credentials.View keys) throws TlsFailures.Refusal {
         Verified known = verified;
-        if (known != null && (known.generation != keys.generation() || !Instant.now().isBefore(known.until))) {
+        if (known != null
+                && (known.generation != keys.generation() || !Instant.now().isBefore(known.until))) {
             verify(known.chain.toArray(Certificate[]::new), keys);
         }
     }

@@ -1,7 +1,7 @@
 package io.balsa.redis;
 
-import io.balsa.internal.security.TlsFailures;
 import io.balsa.internal.security.Credentials;
+import io.balsa.internal.security.TlsFailures;
 import io.balsa.redis.resp.Arguments;
 import io.balsa.redis.resp.ProtocolException;
 import io.balsa.redis.resp.ReplyWriter;
@@ -93,7 +93,9 @@ final class Connection {
     /** Applies changes of the users, the credentials and the membership, even if the client sends nothing. Called now and then. */
     void enforceAccess() {
         int member = access.memberId();
-        if (member != 0 && !node.access().acceptsMember(member) || !isCertificateValid() || subscriber.isSubscribed() && !subscriber.isAllowedBy(access.grant())) {
+        if (member != 0 && !node.access().acceptsMember(member)
+                || !isCertificateValid()
+                || subscriber.isSubscribed() && !subscriber.isAllowedBy(access.grant())) {
             close();
         } else if (access.isRevoked()) {
             leave();
@@ -112,7 +114,13 @@ final class Connection {
             }
             return true;
         } catch (TlsFailures.Refusal e) {
-            node.access().failures().report(AccessFailures.Kind.TLS, e.failure().cause(), session.remoteAddress, e.failure().toString());
+            node.access()
+                    .failures()
+                    .report(
+                            AccessFailures.Kind.TLS,
+                            e.failure().cause(),
+                            session.remoteAddress,
+                            e.failure().toString());
             return false;
         }
     }

@@ -202,7 +202,8 @@ class TlsTest {
         TestCertificates former = new TestCertificates(directory, "shop");
         own.trust(authority, former);
         Served served = serve("require");
-        Conversation old = connect(served, former.client("app", Role.OPERATE).trust(authority).context());
+        Conversation old = connect(
+                served, former.client("app", Role.OPERATE).trust(authority).context());
         Conversation current = connect(served, Role.WRITE);
         assertThat(old.ask("set k v")).isEqualTo("+OK");
 
@@ -215,7 +216,11 @@ class TlsTest {
     void aConnectionEndsWhenItsCertificateExpires() throws IOException {
         Served served = serve("require");
         // On a slow machine it has expired before the handshake, with the same end.
-        attempt(served, authority.issue("balsa://shop/client/app/write", Instant.now().plusSeconds(2)).context());
+        attempt(
+                served,
+                authority
+                        .issue("balsa://shop/client/app/write", Instant.now().plusSeconds(2))
+                        .context());
         awaitLogged("expired");
     }
 

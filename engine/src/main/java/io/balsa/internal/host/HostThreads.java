@@ -1,12 +1,12 @@
 package io.balsa.internal.host;
 
-import io.balsa.internal.platform.CarrierSafeLogger;
 import io.balsa.api.RaftListener;
 import io.balsa.api.StateMachine;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.HostConfig;
 import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.host.journal.SharedJournal;
+import io.balsa.internal.platform.CarrierSafeLogger;
 import io.balsa.internal.platform.WaitingThreads;
 import io.balsa.internal.runtime.FrameFit;
 import io.balsa.internal.runtime.ListenerThread;
@@ -60,7 +60,7 @@ public final class HostThreads {
                 true));
         threads = new ShardThreads(LOG, name, config, shard, journal, listener);
         shard.onWork(threads.runner()::wake);
-shard.post(CarrierSafeLogger::markCarrier);
+        shard.post(CarrierSafeLogger::markCarrier);
     }
 
     /** Opens journal and transport, and returns once the catalogue's replica runs. */

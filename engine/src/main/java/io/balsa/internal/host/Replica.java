@@ -71,8 +71,8 @@ public final class Replica extends RunQueue.Item {
     private int work;
     /** Set by the shard while a turn is blocked. */
     boolean isBlocked;
-/** How often the shard has found it blocked for long. */
-long longBlocks;
+    /** How often the shard has found it blocked for long. */
+    long longBlocks;
     /** Set by the router until the next turn. */
     boolean hasClientFrame;
 

@@ -1,6 +1,5 @@
 package io.balsa.internal.host;
 
-import io.balsa.internal.platform.CarrierSafeLogger;
 import io.balsa.api.Member;
 import io.balsa.api.RemovedException;
 import io.balsa.config.BalsaConfig;
@@ -11,6 +10,7 @@ import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.internal.eventloop.Loop;
 import io.balsa.internal.host.journal.SharedJournal;
 import io.balsa.internal.platform.BufferPool;
+import io.balsa.internal.platform.CarrierSafeLogger;
 import io.balsa.internal.platform.FailureLog;
 import io.balsa.internal.runtime.NodeHandle;
 import io.balsa.internal.runtime.NodeLoop;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Shard implements Loop {
     private static final String LOGGER = "io.balsa.host";
-private static final System.Logger LOG = new CarrierSafeLogger(LOGGER);
+    private static final System.Logger LOG = new CarrierSafeLogger(LOGGER);
 
     /** After so long a round ends although groups are ready, so that what they sent leaves and heartbeats are heard. */
     private static final long ROUND_NS = 1_000_000;
@@ -87,7 +87,6 @@ private static final System.Logger LOG = new CarrierSafeLogger(LOGGER);
     private HostSummary.Totals erased = HostSummary.Totals.NONE;
     private long turns;
     private long failures;
-    
 
     public Shard(HostSetup setup) {
         this.setup = setup;
@@ -297,7 +296,11 @@ private static final System.Logger LOG = new CarrierSafeLogger(LOGGER);
                 erase(replica);
             }
         } else if (hosts.giveUp(groupId) && failure != null) {
-            LOG.log(System.Logger.Level.WARNING, "the replica of group " + replica.spec.name() + " has stopped, and stays so until this host restarts: " + failure, failure);
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the replica of group " + replica.spec.name()
+                            + " has stopped, and stays so until this host restarts: " + failure,
+                    failure);
         }
     }
 

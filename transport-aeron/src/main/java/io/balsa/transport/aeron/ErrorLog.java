@@ -1,8 +1,8 @@
 package io.balsa.transport.aeron;
 
-import io.balsa.internal.platform.CarrierSafeLogger;
 import io.aeron.exceptions.AeronEvent;
 import io.aeron.exceptions.AeronException;
+import io.balsa.internal.platform.CarrierSafeLogger;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.LinkedHashMap;
