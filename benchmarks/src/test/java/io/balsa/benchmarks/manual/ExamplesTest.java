@@ -45,6 +45,7 @@ class ExamplesTest {
             BalsaConfig config;
             MeterRegistry registry;
             StateMachine stateMachine;
+            java.util.function.Function<String, StateMachine> newStateMachine;
             DirectBuffer buffer;
             byte[] command;
             OutcomeHandler handler;
