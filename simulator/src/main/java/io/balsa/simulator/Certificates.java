@@ -3,7 +3,7 @@ package io.balsa.simulator;
 import io.balsa.api.Identity;
 import io.balsa.internal.security.CertificateName;
 import io.balsa.simulator.machine.SimClientTransport;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -26,7 +26,7 @@ public final class Certificates {
 
     private static final class Holder {
         private final SimClientTransport transport;
-        private final Set<Identity> everPresented = new HashSet<>();
+        private final Set<Identity> everPresented = new LinkedHashSet<>();
         private @Nullable CertificateName certificate;
 
         Holder(SimClientTransport transport) {

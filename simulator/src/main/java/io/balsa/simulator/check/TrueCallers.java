@@ -10,7 +10,7 @@ import io.balsa.simulator.Node;
 import io.balsa.simulator.Operation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,19 +23,19 @@ import org.jspecify.annotations.Nullable;
  * Only one authenticated name uses a session or receives its messages.
  */
 final class TrueCallers extends Checker {
-    private final Map<Long, Optional<Identity>> byIndex = new HashMap<>();
-    private final Map<Long, String> owners = new HashMap<>();
+    private final Map<Long, Optional<Identity>> byIndex = new LinkedHashMap<>();
+    private final Map<Long, String> owners = new LinkedHashMap<>();
     /** By session: the caller of its first command. A session without an owner sends its messages to anybody. */
-    private final Map<Long, Optional<Identity>> firstCallers = new HashMap<>();
+    private final Map<Long, Optional<Identity>> firstCallers = new LinkedHashMap<>();
 
-    private final Map<ByteBuffer, List<Operation>> byPayload = new HashMap<>();
+    private final Map<ByteBuffer, List<Operation>> byPayload = new LinkedHashMap<>();
     /** Not in {@link #byPayload} yet, which stays empty without TLS. */
     private final List<Operation> invoked = new ArrayList<>();
     /** Checked when an operation ends: a command may be applied in the step in which its invocation is reported. */
     private final List<Applied> unchecked = new ArrayList<>();
 
     private final IntHashSet everMembers = new IntHashSet();
-    private final Map<String, Removal> removals = new HashMap<>();
+    private final Map<String, Removal> removals = new LinkedHashMap<>();
     private long configurationIndex;
 
     private record Applied(
