@@ -1,7 +1,7 @@
 package io.balsa.journal;
 
-import io.balsa.internal.platform.CarrierSafeLogger;
 import io.balsa.journal.errors.FileErrors;
+import io.balsa.spi.CarrierSafeLogger;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.function.LongConsumer;

@@ -1,6 +1,5 @@
 package io.balsa.journal.chronicle;
 
-import io.balsa.internal.platform.CarrierSafeLogger;
 import io.balsa.journal.Durability;
 import io.balsa.journal.Joining;
 import io.balsa.journal.JournalConfig;
@@ -9,6 +8,7 @@ import io.balsa.journal.SegmentBytes;
 import io.balsa.journal.WriteMode;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.snapshot.SpareRoom;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.JournalException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

@@ -1,6 +1,6 @@
 package io.balsa.journal.chronicle;
 
-import io.balsa.internal.platform.CarrierSafeLogger;
+import io.balsa.spi.CarrierSafeLogger;
 import java.io.File;
 import java.lang.reflect.Field;
 import java.util.HashMap;

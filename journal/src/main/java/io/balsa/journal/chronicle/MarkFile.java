@@ -1,7 +1,7 @@
 package io.balsa.journal.chronicle;
 
-import io.balsa.internal.platform.CarrierSafeLogger;
 import io.balsa.journal.errors.FileErrors;
+import io.balsa.spi.CarrierSafeLogger;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

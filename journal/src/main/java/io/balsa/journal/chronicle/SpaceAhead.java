@@ -1,11 +1,11 @@
 package io.balsa.journal.chronicle;
 
-import io.balsa.internal.platform.CarrierSafeLogger;
 import io.balsa.journal.Durability;
 import io.balsa.journal.Joining;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.WriteMode;
 import io.balsa.journal.errors.RepeatedWarning;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.JournalException;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;

@@ -1,6 +1,6 @@
 package io.balsa.journal.errors;
 
-import io.balsa.internal.platform.CarrierSafeLogger;
+import io.balsa.spi.CarrierSafeLogger;
 import java.util.concurrent.TimeUnit;
 
 /** A warning about an operation that is retried many times a second. It is logged at once, and then at most once a minute. Any thread but the loop. */

@@ -1,6 +1,6 @@
 package io.balsa.journal.snapshot;
 
-import io.balsa.internal.platform.CarrierSafeLogger;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;

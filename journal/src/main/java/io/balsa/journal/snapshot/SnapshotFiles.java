@@ -1,7 +1,7 @@
 package io.balsa.journal.snapshot;
 
-import io.balsa.internal.platform.CarrierSafeLogger;
 import io.balsa.journal.errors.FileErrors;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;

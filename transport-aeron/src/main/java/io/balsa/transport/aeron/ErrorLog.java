@@ -2,7 +2,7 @@ package io.balsa.transport.aeron;
 
 import io.aeron.exceptions.AeronEvent;
 import io.aeron.exceptions.AeronException;
-import io.balsa.internal.platform.CarrierSafeLogger;
+import io.balsa.spi.CarrierSafeLogger;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.LinkedHashMap;

@@ -1,4 +1,4 @@
-package io.balsa.internal.platform;
+package io.balsa.spi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.balsa.internal.platform;
+package io.balsa.spi;
 
 import java.util.ResourceBundle;
 import org.jspecify.annotations.Nullable;
@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A logger for code that a host's shard calls, such as the transport and the journal. A group that waits for the lock of a log appender can go
  * on only when its shard runs it, so a shard that queued behind it would wait forever. On a shard the line is therefore written by another thread.
+ *
+ * @hidden Internal, not part of the API.
  */
 public final class CarrierSafeLogger implements System.Logger {
     private static final ThreadLocal<Boolean> IS_CARRIER = ThreadLocal.withInitial(() -> false);
