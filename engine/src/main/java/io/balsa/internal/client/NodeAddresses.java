@@ -5,6 +5,7 @@ import io.balsa.codec.WelcomeDecoder.MemberDecoder;
 import io.balsa.config.Address;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -20,20 +21,21 @@ final class NodeAddresses {
     private final List<String> configured;
     private final Int2ObjectHashMap<String> byId = new Int2ObjectHashMap<>();
     private final UnsafeBuffer learnedFrom = new UnsafeBuffer(0, 0);
-    private List<String> addresses;
+    /** In the order in which to try them. No report changes the order of known ones, so each gets its turn. */
+    private final SequencedSet<String> addresses;
+
     private List<String> reported = List.of();
     private boolean hasFormer;
-    private int next;
 
     NodeAddresses(List<String> configured) {
         this.configured = configured;
-        this.addresses = configured;
+        this.addresses = new LinkedHashSet<>(configured);
     }
 
     /** Every known address in turn. */
     String next() {
-        String address = addresses.get(next % addresses.size());
-        next = (next + 1) % addresses.size();
+        String address = addresses.getFirst();
+        addresses.addLast(address);
         return address;
     }
 
@@ -74,9 +76,8 @@ final class NodeAddresses {
             }
         }
         reported = List.copyOf(members);
-        members.addAll(addresses);
+        addresses.addAll(members);
         hasFormer = true;
-        use(members);
     }
 
     /** The last report came from the leader: nodes that it does not name are members no more. */
@@ -84,16 +85,8 @@ final class NodeAddresses {
         if (hasFormer) {
             hasFormer = false;
             byId.values().removeIf(address -> !reported.contains(address));
-            Set<String> all = new LinkedHashSet<>(reported);
-            all.addAll(configured);
-            use(all);
+            addresses.removeIf(address -> !reported.contains(address) && !configured.contains(address));
         }
-    }
-
-    private void use(Set<String> all) {
-        String last = addresses.get((next + addresses.size() - 1) % addresses.size());
-        addresses = List.copyOf(all);
-        next = addresses.indexOf(last) + 1;
     }
 
     private boolean isLearned(DirectBuffer frame, int offset) {

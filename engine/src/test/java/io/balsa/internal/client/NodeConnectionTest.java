@@ -107,6 +107,28 @@ class NodeConnectionTest {
     }
 
     @Test
+    void removedNodesThatReportEachOtherDoNotKeepTheClientFromTheMembers() {
+        client.turn();
+        client.turn();
+        welcome(1, 0, List.of(4, 5, 3));
+        transport.reachable.addAll(List.of("n4:1", "n5:1"));
+        client.submit(1, "a", 200_000);
+        transport.connects.clear();
+        for (int i = 0; i < 1000 && !transport.connects.contains("n3:1"); i++) {
+            client.pass(100);
+            int id = List.of("n4:1", "n5:1").indexOf(transport.address) + 4;
+            if (id >= 4) {
+                // With this election timeout, the client leaves one node only after it has stopped avoiding the other.
+                long electionNs = TurnedClient.ns(3_000);
+                transport.deliver(
+                        new NodeFrames(id).welcome(client.lastNonce(), 0, 1, electionNs, List.of(id, 9 - id)));
+                client.turn();
+            }
+        }
+        assertThat(transport.connects).contains("n3:1");
+    }
+
+    @Test
     void membersThatTheLeaderNoLongerNamesAreForgotten() {
         client.turn();
         client.turn();
