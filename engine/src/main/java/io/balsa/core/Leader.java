@@ -44,6 +44,8 @@ final class Leader extends Role {
     private long journalSeenNs;
     private long journalStalledNs;
     private boolean hasGivenWay;
+    private long seenCommit;
+    private long commitStalledNs;
 
     Leader(RaftState state, Roles roles) {
         super(state, roles);
@@ -67,6 +69,7 @@ final class Leader extends Role {
         journalProgress = state.log.durablePosition();
         journalSeenNs = state.nowNs();
         journalStalledNs = 0;
+        commitStalledNs = 0;
         roles.present(RoleName.LEADER);
         return this;
     }
@@ -153,14 +156,34 @@ final class Leader extends Role {
     /** Counts the time between turns as far as it is usual: while the whole node stood still, the journal could not report. */
     private boolean isJournalStalled(long nowNs) {
         long durable = state.log.durablePosition();
+        long elapsedNs = Math.min(nowNs - journalSeenNs, state.config.heartbeatIntervalNs());
         if (durable != journalProgress || !state.log.isSyncing()) {
             journalProgress = durable;
             journalStalledNs = 0;
         } else {
-            journalStalledNs += Math.min(nowNs - journalSeenNs, state.config.heartbeatIntervalNs());
+            journalStalledNs += elapsedNs;
         }
         journalSeenNs = nowNs;
-        return journalStalledNs > state.config.journalStallNs();
+        return journalStalledNs > state.config.journalStallNs() || isReadStalled(elapsedNs);
+    }
+
+    /**
+     * Whether nothing commits while a member waits for old entries or a snapshot from this disk. No write shows that the disk hangs then,
+     * because back-pressure keeps the journal idle, or because writes end in the page cache.
+     */
+    private boolean isReadStalled(long elapsedNs) {
+        long commit = state.commitIndex();
+        if (commit != seenCommit || commit == state.log.lastIndex()) {
+            seenCommit = commit;
+            commitStalledNs = 0;
+            return false;
+        }
+        commitStalledNs += elapsedNs;
+        long longestNs = 0;
+        for (Progress peer : progress.all()) {
+            longestNs = Math.max(longestNs, peer.waitForRead(elapsedNs));
+        }
+        return Math.min(longestNs, commitStalledNs) > state.config.journalStallNs();
     }
 
     @Override

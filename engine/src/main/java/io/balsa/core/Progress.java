@@ -33,6 +33,8 @@ final class Progress {
 
     private final Window window;
     private final ColdFrames cold = new ColdFrames();
+    private boolean isReadingSnapshot;
+    private long readWaitNs;
     private final RoundTrip roundTrip = new RoundTrip();
     private PeerState state = PeerState.PROBE;
     private long matchIndex;
@@ -258,6 +260,22 @@ final class Progress {
     }
 
     /** Entries for this member that left memory: read from the journal, and not sent yet. */
+    void onColdRead() {
+        cold.onAnswered();
+        readWaitNs = 0;
+    }
+
+    void onSnapshotRead(boolean isPending) {
+        isReadingSnapshot = isPending;
+        readWaitNs = 0;
+    }
+
+    /** Adds to the time that this member has waited for one read of the leader's disk, and returns the sum; 0 without a read. */
+    long waitForRead(long elapsedNs) {
+        readWaitNs = cold.isReading() || isReadingSnapshot ? readWaitNs + elapsedNs : 0;
+        return readWaitNs;
+    }
+
     ColdFrames cold() {
         return cold;
     }

@@ -310,10 +310,18 @@ public final class Raft {
     public void onRead(long token, long firstIndex, DirectBuffer frames, int offset, int length) {
         Progress peer = roles.leader.progress().findEver((int) token);
         if (peer != null) {
-            peer.cold().onAnswered();
+            peer.onColdRead();
             if (role == roles.leader && peer == roles.leader.progress().find(peer.id)) {
                 roles.leader.onRead(peer, firstIndex, frames, offset, length);
             }
+        }
+    }
+
+    /** A read of a snapshot for that member has begun or ended. */
+    public void onSnapshotRead(int member, boolean isPending) {
+        Progress peer = roles.leader.progress().findEver(member);
+        if (peer != null) {
+            peer.onSnapshotRead(isPending);
         }
     }
 

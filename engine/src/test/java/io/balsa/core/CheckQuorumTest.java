@@ -114,6 +114,40 @@ class CheckQuorumTest {
         assertThat(node.raft.role()).isEqualTo(RoleName.LEADER);
     }
 
+    /** Rule 16: while nothing commits, the majority may be waiting for reads from a disk that has no write to stall. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void givesUpWhenNothingCommitsAndASnapshotReadHangs(boolean readsEnd) {
+        Scripted node = Scripted.of(3).leadsEstablished();
+        long committed = node.raft.commitIndex();
+        node.diskIsFast = true;
+        node.append("x");
+        node.turns(3);
+        node.raft.onSnapshotRead(2, true);
+        for (long passed = 0; passed <= STALL_MS + HEARTBEAT_MS; passed += HEARTBEAT_MS) {
+            if (readsEnd) {
+                node.raft.onSnapshotRead(2, false);
+                node.raft.onSnapshotRead(2, true);
+            }
+            node.hears(2, node.lastAppend(2).accepted(committed)).pass(HEARTBEAT_MS);
+        }
+        assertThat(node.raft.commitIndex()).isEqualTo(committed);
+        assertThat(node.raft.role()).isEqualTo(readsEnd ? RoleName.LEADER : RoleName.FOLLOWER);
+    }
+
+    /** Rule 16: a read that hangs for one member is no reason to give up while the others commit. */
+    @Test
+    void leadsOnWhileItCommitsWithoutTheMemberWhoseReadHangs() {
+        Scripted node = Scripted.of(3).leadsEstablished();
+        node.diskIsFast = true;
+        node.raft.onSnapshotRead(2, true);
+        for (long passed = 0; passed <= 2 * STALL_MS; passed += HEARTBEAT_MS) {
+            node.append("x");
+            node.turn().pass(HEARTBEAT_MS).acknowledge(3).turn();
+        }
+        assertThat(node.raft.role()).isEqualTo(RoleName.LEADER);
+    }
+
     /** Rule 16: a pause of the whole node is none of the journal's, whether its sync ended meanwhile or not. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

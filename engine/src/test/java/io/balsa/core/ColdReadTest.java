@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
+import io.balsa.api.RoleName;
 import io.balsa.codec.EntryType;
 import io.balsa.config.RaftConfig;
 import io.balsa.spi.EntryFrame;
@@ -61,6 +62,17 @@ class ColdReadTest {
         assertThat(node.lastAppend(2).entries()).hasSize(5).first().isEqualTo(Message.Entry.command(1, 1));
         node.hears(2, node.lastAppend(2).accepted());
         assertThat(node.raft.commitIndex()).isEqualTo(5);
+    }
+
+    /** Rule 16: the only member that answers waits for a read that never ends. */
+    @Test
+    void givesUpWhenNothingCommitsAndTheReadHangs() {
+        Scripted node = leader();
+        node.sync();
+        for (long passed = 0; passed <= Scripted.STALL_MS + HEARTBEAT_MS; passed += HEARTBEAT_MS) {
+            node.hears(2, node.lastAppend(2).conflict(0, 1)).pass(HEARTBEAT_MS);
+        }
+        assertThat(node.raft.role()).isEqualTo(RoleName.FOLLOWER);
     }
 
     /** A snapshot brings the member what was purged. */

@@ -54,7 +54,13 @@ final class NodeSnapshots implements SnapshotFetch.Target {
         UsableSnapshots usable = new UsableSnapshots(store, tasks);
         taker = new SnapshotTaker(store, service, tasks, setup.config(), usable);
         source = new SnapshotSource(
-                store, tasks, context.links(), usable, setup.config().transferRate(), taker::want);
+                store,
+                tasks,
+                context.links(),
+                usable,
+                setup.config().transferRate(),
+                taker::want,
+                (member, isPending) -> context.raft().onSnapshotRead(member, isPending));
         offers = new SnapshotOffers(store, tasks, context.links(), source, usable, heartbeatNs, setup.config());
         fetch = new SnapshotFetch(
                 store,

@@ -78,7 +78,7 @@ public final class SnapshotOffers {
             int member = members.get(i).id();
             if (raft.needsSnapshot(member)) {
                 SnapshotHead begun = source.fetchedBy(member);
-                offer(begun == null ? newest : begun, links.to(member), raft.term());
+                offer(raft, member, begun == null ? newest : begun);
             } else {
                 offerIfShorter(raft, member, newest);
             }
@@ -92,21 +92,22 @@ public final class SnapshotOffers {
         }
         long length = lengths.get(newest.id());
         if (length == UNKNOWN) {
-            measure(newest, true);
+            measure(raft, member, newest, true);
         } else if (length <= sparedBytes / SHORTER_BY) {
-            offer(newest, links.to(member), raft.term());
+            offer(raft, member, newest);
         }
     }
 
-    private void offer(SnapshotHead head, Link link, long term) {
+    private void offer(Raft raft, int member, SnapshotHead head) {
         long length = lengths.get(head.id());
         if (length == UNKNOWN) {
-            measure(head, false);
+            measure(raft, member, head, false);
             return;
         }
+        Link link = links.to(member);
         link.envelope(frame, SnapshotOfferEncoder.TEMPLATE_ID, SnapshotOfferEncoder.BLOCK_LENGTH);
         offer.wrap(frame, Envelope.LENGTH)
-                .term(term)
+                .term(raft.term())
                 .index(head.index())
                 .indexTerm(head.term())
                 .snapshotId(head.id())
@@ -118,20 +119,23 @@ public final class SnapshotOffers {
     }
 
     /** @param isRacingLog whether the offer should follow in the next turn, and not after the interval */
-    private void measure(SnapshotHead head, boolean isRacingLog) {
+    private void measure(Raft raft, int member, SnapshotHead head, boolean isRacingLog) {
         if (isMeasuring) {
             return;
         }
         isMeasuring = true;
+        raft.onSnapshotRead(member, true);
         tasks.submit(
                 () -> lengthOf(head),
                 length -> {
                     isMeasuring = false;
+                    raft.onSnapshotRead(member, false);
                     lengths.put(head.id(), (long) length);
                     nextAtNs -= isRacingLog ? intervalNs : 0;
                 },
                 e -> {
                     isMeasuring = false;
+                    raft.onSnapshotRead(member, false);
                     if (!(e instanceof IOException)) {
                         Warnings.warn(LOG, "the snapshot at index " + head.index() + " cannot be offered: " + e, e);
                     }

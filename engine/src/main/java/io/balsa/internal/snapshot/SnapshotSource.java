@@ -36,8 +36,14 @@ public final class SnapshotSource {
     private final UsableSnapshots usable;
     private final long bytesPerSecond;
     private final Runnable onDamaged;
+    private final ReadObserver observer;
     private long allowance;
     private long allowedAtNs;
+
+    /** Hears when a read for a member begins and ends, so that a leader notices a disk that hangs. */
+    public interface ReadObserver {
+        void onRead(int member, boolean isPending);
+    }
 
     /** For one piece on its way. */
     private static final class Buffers {
@@ -98,13 +104,15 @@ public final class SnapshotSource {
             Links links,
             UsableSnapshots usable,
             long bytesPerSecond,
-            Runnable onDamaged) {
+            Runnable onDamaged,
+            ReadObserver observer) {
         this.store = store;
         this.tasks = tasks;
         this.links = links;
         this.usable = usable;
         this.bytesPerSecond = bytesPerSecond;
         this.onDamaged = onDamaged;
+        this.observer = observer;
     }
 
     /** The lowest index that a snapshot under way reflects: the log behind it is needed when it has arrived. */
@@ -137,7 +145,7 @@ public final class SnapshotSource {
         piece.asked(request, nowNs);
         if (!piece.isReading) {
             checkIfRefused(piece, request);
-            read(piece, request.snapshotId(), request.position(), Math.min(request.count(), PIECE_BYTES));
+            read(member, piece, request.snapshotId(), request.position(), Math.min(request.count(), PIECE_BYTES));
         }
     }
 
@@ -179,7 +187,7 @@ public final class SnapshotSource {
         return piece.isLast && piece.sent == piece.length;
     }
 
-    private void read(Piece piece, long id, long position, int count) {
+    private void read(int member, Piece piece, long id, long position, int count) {
         SnapshotHead begun = piece.head;
         SnapshotHead head = begun != null && begun.id() == id ? begun : find(id);
         piece.head = head;
@@ -189,10 +197,18 @@ public final class SnapshotSource {
         }
         piece.buffers();
         piece.isReading = true;
-        tasks.submit(() -> readHere(piece, head, position, count), length -> answer(piece, id, position, length), e -> {
-            failed(piece, head, e);
-            answer(piece, id, position, 0);
-        });
+        observer.onRead(member, true);
+        tasks.submit(
+                () -> readHere(piece, head, position, count),
+                length -> {
+                    observer.onRead(member, false);
+                    answer(piece, id, position, length);
+                },
+                e -> {
+                    observer.onRead(member, false);
+                    failed(piece, head, e);
+                    answer(piece, id, position, 0);
+                });
     }
 
     private int readHere(Piece piece, SnapshotHead head, long position, int count) throws IOException {

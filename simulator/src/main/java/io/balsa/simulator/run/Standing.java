@@ -142,6 +142,11 @@ final class Standing {
         long endNs = simulation.nowNs() + STANDS_FOR * electionNs;
         while (simulation.nowNs() < endNs && simulation.step()) {
             if (stage.leading() != leader || leader.term() != term) {
+                if (leader.storage().isStalled() && leader.commitIndex() < leader.lastIndex()) {
+                    // With page-cache a stalled disk takes writes, but members may have been waiting for its reads
+                    // (Rule 16).
+                    return;
+                }
                 throw new LivenessException(
                         Demand.A_LEADER_STAYS,
                         leader + " led in term " + term + ", and a majority saw it, but it was deposed; " + describe());
