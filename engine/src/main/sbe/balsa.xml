@@ -13,7 +13,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.balsa.codec"
                    id="8112"
-                   version="7"
+                   version="8"
                    semanticVersion="1.0"
                    description="Balsa Raft protocol"
                    byteOrder="littleEndian">
@@ -321,6 +321,17 @@
 
     <sbe:message name="HostReport" id="41" sinceVersion="6">
         <data name="report" id="1" type="varDataEncoding" description="A version byte, and io.balsa.internal.host.HostReport"/>
+    </sbe:message>
+
+    <!-- Between an operator's tool and a node or host -->
+
+    <sbe:message name="StatusRequest" id="70" sinceVersion="8" description="Answered by StatusReply, without a hello or a leader, whichever cluster and group the header names; repeated until then">
+        <field name="nonce" id="1" type="int64" sinceVersion="8" description="Echoed"/>
+    </sbe:message>
+
+    <sbe:message name="StatusReply" id="71" sinceVersion="8">
+        <field name="nonce" id="1" type="int64" sinceVersion="8"/>
+        <data name="values" id="2" type="varDataEncoding" sinceVersion="8" description="UTF-8 lines name:value, each ended by CR LF; a reader skips the names that it does not know"/>
     </sbe:message>
 
     <!-- Payloads of requests and replies of kind CLUSTER: no messageHeader -->

@@ -3,6 +3,7 @@ package io.balsa.spi;
 import io.balsa.api.Identity;
 import io.balsa.api.Membership;
 import io.balsa.api.NodeStatus;
+import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +89,15 @@ public interface Transport extends Arrivals, AutoCloseable {
      */
     default NodeStatus.Security security() {
         return NodeStatus.Security.OFF;
+    }
+
+    /**
+     * Named values for {@code balsa status}. Must not block.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default Map<String, Object> statusValues() {
+        return Map.of();
     }
 
     /** Flushes the frames sent in this turn. Called once, at the end of every turn. */

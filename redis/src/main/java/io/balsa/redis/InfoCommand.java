@@ -1,8 +1,8 @@
 package io.balsa.redis;
 
-import io.balsa.api.MemberStatus;
 import io.balsa.api.NodeStatus;
 import io.balsa.api.Refusal;
+import io.balsa.internal.runtime.StatusValues;
 import io.balsa.redis.resp.Arguments;
 import io.balsa.redis.store.Keyspace;
 import io.balsa.redis.store.Roster;
@@ -13,7 +13,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** INFO: what this node knows of itself, as {@code name:value} lines in sections. */
 final class InfoCommand {
@@ -82,42 +81,15 @@ final class InfoCommand {
     private static String raft(Node node) {
         NodeStatus status = node.replicated().status();
         Keyspace keyspace = node.keyspace().get();
-        String members = status.membership().all().stream()
-                .map(member -> member.id() + "@" + member.address())
-                .collect(Collectors.joining(","));
-        String learners = status.membership().learners().stream()
-                .map(member -> Integer.toString(member.id()))
-                .collect(Collectors.joining(","));
-        return line("node_id", status.nodeId())
-                + line("role", status.role().name().toLowerCase(Locale.ROOT))
-                + line("term", status.term())
-                + line("voted_for", status.votedFor())
-                + line("leader_id", status.leaderId())
-                + line("commit_index", status.commitIndex())
-                + line("applied_index", status.appliedIndex())
-                + line("durable_index", status.durableIndex())
-                + line("first_index", status.firstIndex())
-                + line("last_index", status.lastIndex())
-                + line("snapshot_index", node.replicated().snapshotIndex())
-                + line("durability", status.durability())
-                + line("members", members)
-                + line("learners", learners)
-                + status.members().stream().map(InfoCommand::member).collect(Collectors.joining())
+        return lines(StatusValues.of(status, node.replicated().snapshotIndex()))
                 + status.members().stream()
                         .map(member -> relation(node, member.nodeId()))
                         .collect(Collectors.joining())
-                + line("refused_by_members", word(node.replicated().refusedBy()))
+                + line("refused_by_members", StatusValues.word(node.replicated().refusedBy()))
                 + lines(node.replicated().facts())
                 + line("redis_plain_text_clients", node.clients().plainText())
                 + line("state_index", keyspace.index())
                 + line("state_hash", String.format("%016x", keyspace.stateHash()));
-    }
-
-    /** What is not known is left out. */
-    private static String member(MemberStatus member) {
-        String silent = member.silentMs() < 0 ? "" : ",silent_ms=" + member.silentMs();
-        String lag = member.lag() < 0 ? "" : ",lag=" + member.lag();
-        return line("member" + member.nodeId(), "answers=" + (member.answers() ? "yes" : "no") + silent + lag);
     }
 
     /** Where clients reach a member, and why this node does not listen to it, as far as either is known. */
@@ -127,11 +99,7 @@ final class InfoCommand {
         String clients = introduced == null
                 ? ""
                 : line("member" + member + "_clients", introduced.host() + ":" + introduced.port());
-        return clients + (refusal == null ? "" : line("member" + member + "_refused", word(refusal)));
-    }
-
-    private static String word(@Nullable Refusal refusal) {
-        return refusal == null ? "no" : refusal.name().toLowerCase(Locale.ROOT);
+        return clients + (refusal == null ? "" : line("member" + member + "_refused", StatusValues.word(refusal)));
     }
 
     private static String clients(Node node) {

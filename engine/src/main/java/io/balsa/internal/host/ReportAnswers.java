@@ -5,8 +5,10 @@ import io.balsa.codec.HostReportRequestDecoder;
 import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.ReceivedFrame;
+import io.balsa.internal.wire.StatusFrames;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportHandler;
+import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -38,6 +40,8 @@ final class ReportAnswers implements TransportHandler {
                 && header.template() == HostReportRequestDecoder.TEMPLATE_ID
                 && shard.hosts.isOfCluster(header)) {
             answer(link);
+        } else if (StatusFrames.isRequest(received, offset, receivedLength)) {
+            identify(link, StatusFrames.nonceOf(received, offset));
         } else {
             router.onClientFrame(link, received, offset, receivedLength);
         }
@@ -61,6 +65,21 @@ final class ReportAnswers implements TransportHandler {
     @Override
     public void onPeerProgress(DirectBuffer received, int offset, int receivedLength) {
         router.onPeerProgress(received, offset, receivedLength);
+    }
+
+    /** Says that this is a host, and of which cluster, so that the client can ask for its report. */
+    private void identify(long link, long nonce) {
+        Replica catalogue = shard.find(Catalogue.GROUP_ID);
+        NodeLoop loop = catalogue == null ? null : catalogue.loop();
+        if (loop == null) {
+            return;
+        }
+        Envelope envelope = loop.raft().envelope();
+        Map<String, String> values = shard.security.mayRead(link)
+                ? Map.of(StatusFrames.KIND, StatusFrames.HOST, "cluster_name", envelope.clusterName())
+                : Map.of(StatusFrames.REFUSED, "removed_member");
+        ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
+        shard.setup.transport().reply(link, reply, 0, StatusFrames.writeReply(reply, envelope, nonce, values));
     }
 
     /** Every role may ask. Sends nothing while the catalogue's replica starts, and the client asks again; nor to a removed host. */

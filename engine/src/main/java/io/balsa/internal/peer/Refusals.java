@@ -5,6 +5,8 @@ import io.balsa.api.Refusal;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** Tells once who is not listened to, and who does not listen, however many frames say so. Loop thread. */
 public final class Refusals {
@@ -18,6 +20,11 @@ public final class Refusals {
     private final RaftListener listener;
     private final FailureDetector failureDetector;
     private final Introductions introductions;
+
+    /** Why each sender was last refused, until it is heard. Made on demand, because a host has very many loops. */
+    private @Nullable Int2ObjectHashMap<Refusal> latest;
+
+    private @Nullable Refusal refusedBy;
 
     public Refusals(RaftListener listener, FailureDetector failureDetector, Introductions introductions) {
         this.listener = listener;
@@ -52,14 +59,47 @@ public final class Refusals {
 
     private boolean isNews(int sender, Refusal why) {
         int who = told.containsKey(sender) || told.size() < MOST_KNOWN ? sender : STRANGER;
+        latest = latest == null ? new Int2ObjectHashMap<>() : latest;
+        latest.put(who, why);
         return told.computeIfAbsent(who, any -> EnumSet.noneOf(Refusal.class)).add(why);
     }
 
     /** A member objects to this node. */
     public void onRefusedBy(int member, Refusal why) {
         if (toldHere.add(why)) {
+            refusedBy = why;
             listener.onRefusedBy(member, why);
         }
+    }
+
+    /** A member's cluster does not list this node. */
+    public void onNotListed(int member) {
+        refusedBy = Refusal.NO_MEMBER;
+        listener.onNotListed(member);
+    }
+
+    /** A node that knows a leader takes part. */
+    public void onLeader(int leaderId) {
+        if (leaderId != 0) {
+            refusedBy = null;
+        }
+    }
+
+    /** A frame of a member was admitted. */
+    public void onHeard(int member) {
+        if (latest != null) {
+            latest.remove(member);
+        }
+    }
+
+    /** Why the frames of a member are dropped; null if they are not, or none arrive. */
+    public @Nullable Refusal of(int member) {
+        return latest == null || failureDetector.answers(member) ? null : latest.get(member);
+    }
+
+    /** Why the members drop the frames of this node; null if they do not. */
+    public @Nullable Refusal refusedBy() {
+        return refusedBy;
     }
 
     /** A member is listened to, after a silence or in a new life: what is wrong from now on is told anew. */

@@ -113,6 +113,12 @@ public final class Authorizer {
         return refusal(client, needed);
     }
 
+    /** After {@link #authenticate}: why that client may not read the node's status; null if it may. */
+    public @Nullable Reason refusalOfStatus(long link) {
+        Principal client = principalOf(link);
+        return client == null ? null : refusal(client, Role.READ);
+    }
+
     /** Whether that client may have a session, and so receive messages. */
     boolean mayHaveSession(Principal client) {
         return refusal(client, commandRole) == null;

@@ -57,6 +57,10 @@ final class CoreEvents implements RaftObserver, Admission.Events {
         }
     }
 
+    Refusals refusals() {
+        return refusals;
+    }
+
     /** Who looks at entries before they are removed. */
     void onTruncation(LongConsumer before) {
         truncation = before;
@@ -74,6 +78,7 @@ final class CoreEvents implements RaftObserver, Admission.Events {
 
     @Override
     public void onLeader(int leaderId, long term) {
+        refusals.onLeader(leaderId);
         listener.onLeader(leaderId, term);
     }
 
@@ -134,6 +139,7 @@ final class CoreEvents implements RaftObserver, Admission.Events {
     @Override
     public void onHeard(int nodeId) {
         failureDetector.onHeard(nodeId);
+        refusals.onHeard(nodeId);
     }
 
     @Override
@@ -162,7 +168,7 @@ final class CoreEvents implements RaftObserver, Admission.Events {
 
     @Override
     public void onNotListed(int memberId) {
-        listener.onNotListed(memberId);
+        refusals.onNotListed(memberId);
     }
 
     @Override

@@ -27,6 +27,7 @@ import io.balsa.internal.request.ReadGrants;
 import io.balsa.internal.request.Requester;
 import io.balsa.internal.request.SessionMessages;
 import io.balsa.internal.wire.ReceivedFrame;
+import io.balsa.internal.wire.StatusFrames;
 import io.balsa.node.Counter;
 import io.balsa.node.DropReason;
 import io.balsa.node.LoopCounters;
@@ -61,10 +62,12 @@ final class FrameRouter implements TransportHandler {
     private final LongFrames longFrames;
     private final RemovedMembers removed;
     private final Authorizer authorizer;
+    private final StatusAnswers status;
 
     FrameRouter(
             LoopContext context,
             Admission admission,
+            StatusAnswers status,
             Proposals proposals,
             Forwards forwards,
             Queries queries,
@@ -76,6 +79,7 @@ final class FrameRouter implements TransportHandler {
             @Nullable NodeSnapshots snapshots) {
         this.raft = context.raft();
         this.admission = admission;
+        this.status = status;
         this.received = admission.admitted();
         this.counters = context.counters();
         this.proposals = proposals;
@@ -171,6 +175,10 @@ final class FrameRouter implements TransportHandler {
         counters.add(Counter.FRAMES, 1);
         if (!authorizer.authenticate(clientLink)) {
             counters.dropped(DropReason.CLIENT);
+            return;
+        }
+        if (StatusFrames.isRequest(frame, offset, length)) {
+            status.onRequest(clientLink, StatusFrames.nonceOf(frame, offset));
             return;
         }
         switch (admission.admitClient(frame, offset, length)) {

@@ -150,7 +150,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         messages = new SessionMessages(context, service, session, applier::appliedIndex);
         SnapshotSetup keeping = setup.snapshots();
         snapshots = keeping == null ? null : new NodeSnapshots(context, keeping, service, applier, names);
-        router = connect(events);
+        router = connect(events, new StatusAnswers(this, context, events.refusals(), keeping));
         statusBoard = new StatusBoard(this::status, setup.clocks().monotonic());
     }
 
@@ -186,12 +186,12 @@ public final class NodeLoop implements Loop, JournalEvents {
     }
 
     /** Leads the core's events and the received frames to their handlers. */
-    private FrameRouter connect(CoreEvents events) {
+    private FrameRouter connect(CoreEvents events, StatusAnswers status) {
         raft.limitBatches(PendingCalls.batchLimit(limits));
         events.connect(raft, admission, pending, grants);
         events.onTruncation(forwards::onTruncated);
         return new FrameRouter(
-                context, admission, proposals, forwards, queries, grants, clients, messages, pending, clocks,
+                context, admission, status, proposals, forwards, queries, grants, clients, messages, pending, clocks,
                 snapshots);
     }
 

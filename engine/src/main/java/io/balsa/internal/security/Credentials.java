@@ -17,6 +17,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -108,6 +109,22 @@ public final class Credentials implements AutoCloseable {
         return watcher.failure;
     }
 
+    /** What {@code balsa status} shows of TLS, by name. Does not block. */
+    public Map<String, Object> statusValues() {
+        View view = current();
+        Map<String, Object> values = new LinkedHashMap<>();
+        values.put("tls_mode", view.mode());
+        String failure = reloadFailure();
+        if (failure != null) {
+            values.put("tls_reload_failure", failure.replaceAll("\\p{Cc}", " "));
+        }
+        if (view.mode() != Mode.OFF) {
+            values.put("tls_certificate_expiry", String.valueOf(view.expiry()));
+            values.put("tls_authorities", view.authorities().size());
+        }
+        return values;
+    }
+
     /** Stops following the files once every user has closed. Does not block. Idempotent. */
     @Override
     public void close() {
@@ -127,12 +144,15 @@ public final class Credentials implements AutoCloseable {
         private final long generation;
         private final @Nullable KeyMaterial keys;
         private final boolean isMember;
+        private final @Nullable Instant expiry;
 
         private View(Mode mode, long generation, @Nullable KeyMaterial keys, boolean isMember) {
             this.mode = mode;
             this.generation = generation;
             this.keys = keys;
             this.isMember = isMember;
+            // Verifies signatures, which the event loop must not do when it reports the status.
+            this.expiry = keys == null ? null : keys.authorities().expiry(keys.chain());
         }
 
         private static View of(KeyFiles files, CertificateName.@Nullable Member member, long generation) {
@@ -209,7 +229,7 @@ public final class Credentials implements AutoCloseable {
 
         /** When the own certificate, one of its intermediates or its authority expires; null if the mode is off. */
         public @Nullable Instant expiry() {
-            return keys == null ? null : keys.authorities().expiry(keys.chain());
+            return expiry;
         }
 
         /** Why a peer with the same authorities would refuse the own certificate now; null if it would not, or the mode is off. */

@@ -2,6 +2,7 @@ package io.balsa.server.cli;
 
 import io.balsa.config.HomePaths;
 import io.balsa.config.Spelling;
+import io.balsa.spi.TransportException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -126,7 +127,8 @@ public final class BalsaCommand {
             }
             return CommandLine.ExitCode.USAGE;
         }
-        if (failure.getMessage() == null || failure instanceof RuntimeException) {
+        if (failure.getMessage() == null
+                || (failure instanceof RuntimeException && !(failure instanceof TransportException))) {
             failure.printStackTrace(err);
         } else if (failure instanceof FileSystemException file && file.getReason() == null) {
             // Its message is only the path.

@@ -3,17 +3,19 @@ package io.balsa.server.cli;
 import io.balsa.RaftClient;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.ClusterRefusal;
-import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
+import io.balsa.server.cluster.NodeInfo;
 import io.balsa.server.console.StillBusy;
+import io.balsa.server.survey.RaftPorts;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,6 +24,8 @@ import picocli.CommandLine.Spec;
 
 /** Asks a running cluster for something, and prints what it says. The options that all such commands share. */
 final class ClusterCall {
+    private static final String FOR_HOSTS = ", not of a node; use balsa host, balsa group and balsa status";
+
     /** How the answer is printed. */
     enum Output {
         TABLE,
@@ -31,12 +35,11 @@ final class ClusterCall {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(
-            names = "--config",
-            required = true,
-            paramLabel = "FILE",
-            description = "Configuration of any node of the cluster (HOCON).")
-    private Path file = Path.of("");
+    @Option(names = "--config", paramLabel = "FILE", description = "Configuration of any node of the cluster (HOCON).")
+    private @Nullable Path file;
+
+    @Mixin
+    private AddressOption address = new AddressOption();
 
     @Option(
             names = "--output",
@@ -90,15 +93,14 @@ final class ClusterCall {
     /** As {@link #run(Function)}, with what to do when the outcome is unknown. */
     int run(Function<Caller, ClusterOutcome> call, String whenUnknown) {
         Given.requirePositive("--timeout", timeoutSeconds);
-        BalsaConfig config = NodeFile.load(file);
-        if (NodeFile.isOfHost(config)) {
-            throw new UserError(
-                    file + " is the file of a host, not of a node; use balsa host, balsa group and balsa status");
+        BalsaConfig config;
+        try {
+            config = find();
+        } catch (HostConnection.Failure silence) {
+            return BalsaCommand.report(silence, spec.commandLine().getErr());
         }
-
         ClusterConfig cluster = config.cluster();
-        List<String> addresses =
-                cluster.initialMembers().all().stream().map(Member::address).toList();
+        List<String> addresses = AddressOption.addressesOf(List.of(config));
         try (StillBusy busy = new StillBusy(spec.commandLine().getErr(), "asking the cluster");
                 RaftClient client = RaftClient.builder(addresses)
                         .cluster(cluster.name())
@@ -106,6 +108,25 @@ final class ClusterCall {
                         .transport(tls.transport(config))
                         .start()) {
             return print(call.apply(new Caller(client)), whenUnknown);
+        }
+    }
+
+    /** The cluster of the file, or the one that answers at the addresses. */
+    private BalsaConfig find() throws HostConnection.Failure {
+        BalsaConfig config =
+                address.load(file == null ? List.of() : List.of(file)).getFirst();
+        if (file != null) {
+            if (NodeFile.isOfHost(config)) {
+                throw new UserError(file + " is the file of a host" + FOR_HOSTS);
+            }
+            return config;
+        }
+        try (RaftPorts ports = new RaftPorts(tls.transport(config), "", 0)) {
+            NodeInfo node = AddressOption.identify(ports, AddressOption.addressesOf(List.of(config)));
+            if (RaftPorts.isHost(node)) {
+                throw new UserError("this is the address of a host" + FOR_HOSTS);
+            }
+            return AddressOption.named(config, node);
         }
     }
 

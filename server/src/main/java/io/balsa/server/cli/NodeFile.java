@@ -4,6 +4,7 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.config.ConfigException;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.JournalDump;
+import io.balsa.redis.ServerConfig;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
@@ -33,6 +34,14 @@ final class NodeFile {
         } catch (ConfigException e) {
             throw new UserError(e.getMessage(), e);
         }
+    }
+
+    /** Whether the file says where its node has a Redis port. An embedder's file does not. */
+    static boolean namesRedisPort(BalsaConfig config) {
+        return config.section(ServerConfig.class).port() != 0
+                && config.settings().stream()
+                        .anyMatch(setting ->
+                                !setting.isDefault() && setting.key().matches("balsa\\.server\\.(address|port)"));
     }
 
     /** Hosts and nodes have the same keys, so only the data directory can tell; false if that is not on this machine. */

@@ -8,6 +8,7 @@ import io.balsa.server.survey.Survey;
 import io.balsa.server.survey.TlsReport;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -29,8 +30,9 @@ final class StatusCommand implements Callable<Integer> {
     private SurveyOptions options = new SurveyOptions();
 
     @Override
-    public Integer call() {
-        try (HostConnection hosts = options.connectToHosts()) {
+    public Integer call() throws HostConnection.Failure {
+        try (SurveyOptions links = options;
+                HostConnection hosts = links.connectToHosts()) {
             return hosts == null ? ofNodes() : ofHosts(hosts);
         }
     }
@@ -62,17 +64,21 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     static String table(ClusterReport report) {
-        Table table = new Table("id", "role", "address", "clients", "applied", "lag", "heard", "note");
+        boolean hasRedis =
+                report.members().stream().anyMatch(member -> !member.clients().isEmpty());
+        Table table = hasRedis
+                ? new Table("id", "role", "address", "clients", "applied", "lag", "heard", "note")
+                : new Table("id", "role", "address", "applied", "lag", "heard", "note");
         for (MemberReport member : report.members()) {
-            table.row(
-                    member.id(),
-                    member.role(),
-                    member.address(),
-                    member.clients().isEmpty() ? "-" : member.clients(),
-                    known(member.appliedIndex()),
-                    known(member.lag()),
-                    member.id() == report.leader() ? "-" : heard(member.silentMs()),
-                    member.isWell() ? "ok" : member.note());
+            List<Object> cells = new ArrayList<>(List.of(member.id(), member.role(), member.address()));
+            if (hasRedis) {
+                cells.add(member.clients().isEmpty() ? "-" : member.clients());
+            }
+            cells.add(known(member.appliedIndex()));
+            cells.add(known(member.lag()));
+            cells.add(member.id() == report.leader() ? "-" : heard(member.silentMs()));
+            cells.add(member.isWell() ? "ok" : member.note());
+            table.row(cells.toArray());
         }
         return report.summary() + "\n\n" + table + tls(report.tls());
     }

@@ -1,18 +1,19 @@
 package io.balsa.server.cli;
 
 import io.balsa.config.BalsaConfig;
+import io.balsa.server.cluster.Inquiry;
+import io.balsa.server.cluster.NodeInfo;
 import io.balsa.server.console.StillBusy;
 import io.balsa.server.doctor.Doctor;
 import io.balsa.server.host.HostsStatus;
 import io.balsa.server.survey.ClusterReport;
+import io.balsa.server.survey.RaftPorts;
 import io.balsa.server.survey.Survey;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Which cluster is looked at, and how the answer is printed. */
-final class SurveyOptions {
+final class SurveyOptions implements AutoCloseable {
     private static final Duration HOST_PATIENCE = Duration.ofSeconds(10);
 
     @Spec(Spec.Target.MIXEE)
@@ -29,11 +30,13 @@ final class SurveyOptions {
 
     @Option(
             names = "--config",
-            required = true,
             arity = "1..*",
             paramLabel = "FILE",
             description = "Configuration of a node that runs, or of several: one that answers names the others.")
     private List<Path> files = new ArrayList<>();
+
+    @Mixin
+    private AddressOption address = new AddressOption();
 
     @Option(
             names = "--output",
@@ -42,9 +45,7 @@ final class SurveyOptions {
             description = "table or json (default: ${DEFAULT-VALUE}).")
     private ClusterCall.Output output = ClusterCall.Output.TABLE;
 
-    @Option(
-            names = "--hosts",
-            description = "The members are hosts of many groups. Not needed on the machine of a host.")
+    @Option(names = "--hosts", description = "The members are hosts of many groups. Usually that is detected.")
     private boolean areHosts;
 
     @Mixin
@@ -52,14 +53,44 @@ final class SurveyOptions {
 
     private List<BalsaConfig> nodes = List.of();
 
-    /** Reads the files. @return a connection if they are those of hosts; null for nodes, which {@link #survey} asks */
+    /** Null if the nodes are asked on their Redis ports. */
+    private @Nullable RaftPorts raftPorts;
+
+    /**
+     * Reads the files.
+     *
+     * @return a connection if the members are hosts; null for nodes, which {@link #survey} asks
+     * @throws HostConnection.Failure if there are only addresses, and nobody answers there
+     */
     @Nullable
-    HostConnection connectToHosts() {
-        nodes = files.stream().map(NodeFile::load).toList();
+    HostConnection connectToHosts() throws HostConnection.Failure {
+        nodes = address.load(files);
         requireOneCluster();
-        return areHosts || nodes.stream().anyMatch(NodeFile::isOfHost)
-                ? new HostConnection(nodes, HOST_PATIENCE, spec.commandLine(), tls)
-                : null;
+        boolean isOfHosts = areHosts || (!address.isGiven() && nodes.stream().anyMatch(NodeFile::isOfHost));
+        if (files.isEmpty() || (!isOfHosts && nodes.stream().noneMatch(NodeFile::namesRedisPort))) {
+            isOfHosts |= findsHost();
+        }
+        return isOfHosts ? new HostConnection(nodes, HOST_PATIENCE, spec.commandLine(), tls) : null;
+    }
+
+    /** Connects to the Raft ports. Without a file, that also reveals the cluster's name. */
+    private boolean findsHost() throws HostConnection.Failure {
+        BalsaConfig first = nodes.getFirst();
+        String cluster = files.isEmpty() ? "" : first.cluster().name();
+        List<String> addresses = AddressOption.addressesOf(nodes);
+        RaftPorts ports =
+                new RaftPorts(tls.transport(first), cluster, first.cluster().groupId());
+        raftPorts = ports;
+        if (!files.isEmpty()) {
+            return ports.identify(addresses).stream()
+                    .map(Inquiry::info)
+                    .anyMatch(info -> info != null && info.isOf(cluster) && RaftPorts.isHost(info));
+        }
+        NodeInfo node = AddressOption.identify(ports, addresses);
+        BalsaConfig named = AddressOption.named(first, node);
+        nodes = List.of(named);
+        ports.expect(named.cluster().name(), named.cluster().groupId());
+        return RaftPorts.isHost(node);
     }
 
     /** Null when no host answers. A second look lets elections end that are under way. */
@@ -90,13 +121,19 @@ final class SurveyOptions {
 
     /** After {@link #connectToHosts}. Made once, and asked as often as you like. */
     Survey survey() {
-        Map<Integer, Doctor> doctors = new HashMap<>();
-        nodes.forEach(config -> doctors.put(config.cluster().nodeId(), new Doctor(config)));
-        return Survey.of(nodes, id -> {
-                    Doctor doctor = doctors.get(id);
-                    return doctor == null ? "" : doctor.shortageOfDisk();
-                })
-                .over(tls.forSockets(nodes.getFirst()));
+        return raftPorts == null ? overRedis() : Survey.of(nodes, this::shortageOfDisk, raftPorts);
+    }
+
+    private Survey overRedis() {
+        return Survey.of(nodes, this::shortageOfDisk).over(tls.forSockets(nodes.getFirst()));
+    }
+
+    private String shortageOfDisk(int id) {
+        return nodes.stream()
+                .filter(node -> !address.isGiven() && node.cluster().nodeId() == id)
+                .findFirst()
+                .map(node -> new Doctor(node).shortageOfDisk())
+                .orElse("");
     }
 
     private void requireOneCluster() {
@@ -114,13 +151,27 @@ final class SurveyOptions {
     @Nullable
     ClusterReport take(Survey survey) {
         try (StillBusy busy = new StillBusy(spec.commandLine().getErr(), "asking the members")) {
-            return survey.take();
+            ClusterReport report = survey.take();
+            if (raftPorts != null && (report == null || raftPorts.hasMetEarlierRelease())) {
+                // The file may be that of a server that uses the default Redis port.
+                ClusterReport overRedis = overRedis().take();
+                return overRedis == null ? report : overRedis;
+            }
+            return report;
         }
     }
 
     /** Prints what is known of the node of each file. */
     void explainSilence(Survey survey) {
         PrintWriter err = spec.commandLine().getErr();
+        if (raftPorts != null) {
+            err.println("balsa: no node of the cluster "
+                    + nodes.getFirst().cluster().name() + " reports on its Raft port");
+            survey.whyPortsAreSilent().forEach(line -> err.println("  " + line));
+            err.println(AddressOption.SILENCE_ADVICE);
+            err.flush();
+            return;
+        }
         List<Integer> ids =
                 nodes.stream().map(node -> node.cluster().nodeId()).distinct().toList();
         boolean namesAll = nodes.stream()
@@ -129,10 +180,15 @@ final class SurveyOptions {
         err.println("balsa: no node answers where its file says"
                 + (namesAll ? "" : "; name the files of others too: --config node1.conf node2.conf"));
         ids.forEach(id -> err.println("  node " + id + ": " + survey.whySilent(id)));
-        err.println(
-                "See the end of each node's log, and balsa doctor on its machine. A node that is embedded in another"
-                        + " program has no Redis port: ask it with balsa member list. For hosts of many groups, add"
-                        + " --hosts.");
+        err.println("See the end of each node's log, and balsa doctor on its machine. To ask on the Raft port instead"
+                + " of the Redis port, add --address HOST:PORT.");
         err.flush();
+    }
+
+    @Override
+    public void close() {
+        if (raftPorts != null) {
+            raftPorts.close();
+        }
     }
 }

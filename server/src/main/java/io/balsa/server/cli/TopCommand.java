@@ -50,10 +50,11 @@ final class TopCommand implements Callable<Integer> {
     private final Rates rates = new Rates();
 
     @Override
-    public Integer call() {
+    public Integer call() throws HostConnection.Failure {
         Given.requirePositive("--interval", intervalSeconds);
         Given.requireWithin("--count", count, 0, Integer.MAX_VALUE);
-        try (HostConnection hosts = options.connectToHosts()) {
+        try (SurveyOptions links = options;
+                HostConnection hosts = links.connectToHosts()) {
             if (hosts != null) {
                 return repeat(shown -> showHosts(hosts, shown == 0));
             }

@@ -212,7 +212,7 @@ final class Diagnosis {
         return new MemberReport(
                 member.id(),
                 member.address(),
-                member.shownClients(),
+                member.isRaftPort() ? "" : member.shownClients(),
                 own == null ? "unknown" : own.text("role"),
                 own == null ? -1 : own.term(),
                 own == null ? -1 : own.appliedIndex(),
@@ -261,6 +261,9 @@ final class Diagnosis {
     private static String whyNotClients(Place member, String end) {
         if (isRunning(end)) {
             return end;
+        }
+        if (member.isRaftPort()) {
+            return "see that UDP gets through to " + member.shownClients() + " and back";
         }
         return member.clients() == null
                 ? "name its file too"

@@ -12,8 +12,13 @@ import org.jspecify.annotations.Nullable;
  * @param id      of the member
  * @param address where the others reach it
  * @param clients where clients reach it; null when it never told
+ * @param isRaftPort whether {@code clients} is its Raft port, not its Redis port
  */
-record Place(int id, String address, @Nullable InetSocketAddress clients) {
+record Place(int id, String address, @Nullable InetSocketAddress clients, boolean isRaftPort) {
+    Place(int id, String address, @Nullable InetSocketAddress clients) {
+        this(id, address, clients, false);
+    }
+
     /**
      * The members as one of them knows them: {@code 1@10.0.0.1:9001,2@…}.
      *
@@ -49,6 +54,11 @@ record Place(int id, String address, @Nullable InetSocketAddress clients) {
     /** The same member, reached there if it never told where. */
     Place orAt(@Nullable InetSocketAddress asked) {
         return clients == null ? new Place(id, address, asked) : this;
+    }
+
+    /** The same member, asked on its Raft port: where it has answered, or else at its address. */
+    Place atRaftPort(@Nullable InetSocketAddress answered) {
+        return new Place(id, address, answered == null ? RaftPorts.unresolved(address) : answered, true);
     }
 
     /** Where clients reach it, as text. */

@@ -15,14 +15,18 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Asks every member of a cluster how it stands. One thread. */
+/** Asks every member of a cluster how it stands, on its Redis port or on its Raft port. One thread. */
 public final class Survey {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
     private static final int HEARTBEATS_BETWEEN_LOOKS = 3;
@@ -35,6 +39,9 @@ public final class Survey {
     private final long pauseMs;
 
     private ClientTls tls = ClientTls.OFF;
+    /** Null to ask on the Redis ports. */
+    private @Nullable RaftPorts raftPorts;
+
     private final Map<Integer, NodeInfo> lastWords = new HashMap<>();
     /** What came of the last question to each. */
     private final Map<InetSocketAddress, Inquiry> inquiries = new ConcurrentHashMap<>();
@@ -102,6 +109,23 @@ public final class Survey {
         return new Survey(first.cluster().name(), own, others, disks, heartbeatMs);
     }
 
+    /** As {@link #of}, over the Raft ports, which every node has. */
+    public static Survey of(List<BalsaConfig> nodes, IntFunction<String> disks, RaftPorts ports) {
+        Map<Integer, InetSocketAddress> members = new LinkedHashMap<>();
+        Set<InetSocketAddress> all = new LinkedHashSet<>();
+        for (BalsaConfig config : nodes) {
+            for (Member member : config.cluster().initialMembers().all()) {
+                members.put(member.id(), RaftPorts.unresolved(member.address()));
+                all.add(RaftPorts.unresolved(member.address()));
+            }
+        }
+        BalsaConfig first = nodes.getFirst();
+        long heartbeatMs = TimeUnit.NANOSECONDS.toMillis(first.raft().heartbeatIntervalNs());
+        Survey survey = new Survey(first.cluster().name(), members, all, disks, heartbeatMs);
+        survey.raftPorts = ports;
+        return survey;
+    }
+
     /** Connects this way from now on, instead of in plain text. */
     public Survey over(ClientTls wanted) {
         tls = wanted;
@@ -152,6 +176,19 @@ public final class Survey {
         return withDisk(id, found.isEmpty() ? "nothing listens at " + place.shownClients() : found);
     }
 
+    /** As {@link #whySilent(int)}, with a line for each Raft port that was asked. */
+    public List<String> whyPortsAreSilent() {
+        Map<InetSocketAddress, Integer> ids = new HashMap<>();
+        given.forEach((id, address) -> ids.put(address, id));
+        return entries.stream()
+                .map(entry -> {
+                    int id = ids.getOrDefault(entry, 0);
+                    String found = foundAt(new Place(id, "", entry));
+                    return RaftPorts.textOf(entry) + ": " + withDisk(id, found.isEmpty() ? "no answer" : found);
+                })
+                .toList();
+    }
+
     /**
      * Who is a member.
      *
@@ -164,13 +201,17 @@ public final class Survey {
         Map<Integer, InetSocketAddress> answered = new HashMap<>();
         List<Place> best = List.of();
         boolean isLed = false;
+        if (raftPorts != null) {
+            // A closed UDP port costs a whole timeout, so those must not add up.
+            inParallel(entries, entry -> Optional.ofNullable(ask(entry)));
+        }
         for (InetSocketAddress entry : entries) {
-            NodeInfo info = ask(entry);
+            NodeInfo info = raftPorts == null ? ask(entry) : answerAt(entry);
             if (info == null) {
                 continue;
             }
             answered.put((int) info.number("node_id"), entry);
-            List<Place> known = Place.of(info, entry);
+            List<Place> known = placed(Place.of(info, entry), Map.of());
             boolean knowsLeader = info.leaderId() != 0;
             // One without a leader may know nobody else: it is new, or lost its data.
             if (knowsLeader && !isLed || knowsLeader == isLed && reachable(known) > reachable(best)) {
@@ -181,7 +222,7 @@ public final class Survey {
                 break;
             }
         }
-        Map<Integer, InetSocketAddress> places = new HashMap<>(given);
+        Map<Integer, InetSocketAddress> places = new HashMap<>(raftPorts == null ? given : Map.of());
         places.putAll(answered);
         return new Found(placed(best, places), places);
     }
@@ -191,9 +232,11 @@ public final class Survey {
     }
 
     /** Members that never reached a leader told nobody where their clients are. */
-    private static List<Place> placed(List<Place> members, Map<Integer, InetSocketAddress> places) {
+    private List<Place> placed(List<Place> members, Map<Integer, InetSocketAddress> places) {
         return members.stream()
-                .map(member -> member.orAt(places.get(member.id())))
+                .map(member -> raftPorts == null
+                        ? member.orAt(places.get(member.id()))
+                        : member.atRaftPort(places.get(member.id())))
                 .toList();
     }
 
@@ -271,33 +314,41 @@ public final class Survey {
     }
 
     private @Nullable NodeInfo ask(InetSocketAddress address) {
-        Inquiry inquiry = Inquiry.at(address, PATIENCE, tls);
-        inquiries.put(address, inquiry);
-        NodeInfo info = inquiry.info();
+        inquiries.put(address, raftPorts == null ? Inquiry.at(address, PATIENCE, tls) : raftPorts.ask(address));
+        return answerAt(address);
+    }
+
+    /** The last answer there, if it came from this cluster. */
+    private @Nullable NodeInfo answerAt(InetSocketAddress address) {
+        Inquiry inquiry = inquiries.get(address);
+        NodeInfo info = inquiry == null ? null : inquiry.info();
         return info != null && info.isOf(cluster) ? info : null;
     }
 
     private Map<Integer, NodeInfo> askAll(List<Place> members) {
-        Map<Integer, NodeInfo> answers = new ConcurrentHashMap<>();
-        List<Thread> asking = members.stream()
-                .map(member -> Thread.startVirtualThread(() -> {
-                    InetSocketAddress clients = member.clients();
-                    NodeInfo answer = clients == null ? null : ask(clients);
-                    // Another node may have got the port of one that is gone.
-                    if (answer != null && answer.number("node_id") == member.id()) {
-                        answers.put(member.id(), answer);
-                    }
-                }))
-                .toList();
-        for (Thread thread : asking) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return Map.copyOf(answers);
-            }
+        List<Optional<NodeInfo>> replies = inParallel(
+                members, member -> Optional.ofNullable(member.clients()).map(this::ask));
+        Map<Integer, NodeInfo> answers = new HashMap<>();
+        for (int i = 0; i < members.size(); i++) {
+            int id = members.get(i).id();
+            // Another node may have got the port of one that is gone.
+            replies.get(i).filter(info -> info.number("node_id") == id).ifPresent(info -> answers.put(id, info));
         }
         lastWords.putAll(answers);
         return Map.copyOf(answers);
+    }
+
+    /** The results in the order of the questions. If one fails, its exception is thrown once all have ended. */
+    static <Q, A> List<A> inParallel(Collection<Q> questions, Function<Q, A> ask) {
+        List<CompletableFuture<A>> answers = questions.stream()
+                .map(question -> CompletableFuture.supplyAsync(() -> ask.apply(question), Thread::startVirtualThread))
+                .toList();
+        try {
+            CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                    .join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+        return answers.stream().map(CompletableFuture::join).toList();
     }
 }

@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -319,6 +320,12 @@ public final class AeronTransport implements Transport {
                 security.mismatchedFrames,
                 security.plainTextFrames + security.gate.plainTextRefusals(),
                 security.failedHandshakes());
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public Map<String, Object> statusValues() {
+        return security.statusValues();
     }
 
     private List<Integer> plainTextMembers() {

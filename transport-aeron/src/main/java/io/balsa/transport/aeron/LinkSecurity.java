@@ -115,6 +115,10 @@ final class LinkSecurity implements AutoCloseable {
         return view;
     }
 
+    Map<String, Object> statusValues() {
+        return credentials.statusValues();
+    }
+
     boolean isOff() {
         return mode == Mode.OFF;
     }

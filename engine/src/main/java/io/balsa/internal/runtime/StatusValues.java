@@ -1,0 +1,74 @@
+package io.balsa.internal.runtime;
+
+import io.balsa.api.Member;
+import io.balsa.api.MemberStatus;
+import io.balsa.api.NodeStatus;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's status as named values, which {@code balsa status} reads. The Raft port and the Redis server's {@code INFO raft} both use these
+ * names. There are no lambdas here, because linking one would hold up the event loop.
+ */
+public final class StatusValues {
+    private StatusValues() {}
+
+    /** A new, modifiable map. */
+    public static Map<String, Object> of(NodeStatus status, long snapshotIndex) {
+        Map<String, Object> values = new LinkedHashMap<>();
+        values.put("node_id", status.nodeId());
+        values.put("role", word(status.role()));
+        values.put("term", status.term());
+        values.put("voted_for", status.votedFor());
+        values.put("leader_id", status.leaderId());
+        values.put("commit_index", status.commitIndex());
+        values.put("applied_index", status.appliedIndex());
+        values.put("durable_index", status.durableIndex());
+        values.put("first_index", status.firstIndex());
+        values.put("last_index", status.lastIndex());
+        values.put("snapshot_index", snapshotIndex);
+        values.put("durability", status.durability());
+        values.put("members", list(status.membership().all(), true));
+        values.put("learners", list(status.membership().learners(), false));
+        for (MemberStatus member : status.members()) {
+            values.put("member" + member.nodeId(), describe(member));
+        }
+        return values;
+    }
+
+    /** Adds who speaks plain text with a node that has TLS. */
+    public static void addPlainText(Map<String, Object> values, NodeStatus.Security links) {
+        if (!links.mode().equals("off")) {
+            StringJoiner members = new StringJoiner(",");
+            for (int id : links.plainTextMembers()) {
+                members.add(Integer.toString(id));
+            }
+            values.put("plain_text_members", members.toString());
+            values.put("raft_plain_text_clients", String.join(",", links.plainTextClients()));
+        }
+    }
+
+    /** The name in lower case; {@code no} for null. */
+    public static String word(@Nullable Enum<?> constant) {
+        return constant == null ? "no" : constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static String list(List<Member> members, boolean withAddresses) {
+        StringJoiner list = new StringJoiner(",");
+        for (Member member : members) {
+            list.add(member.id() + (withAddresses ? "@" + member.address() : ""));
+        }
+        return list.toString();
+    }
+
+    /** Unknown numbers are left out. */
+    private static String describe(MemberStatus member) {
+        String silent = member.silentMs() < 0 ? "" : ",silent_ms=" + member.silentMs();
+        String lag = member.lag() < 0 ? "" : ",lag=" + member.lag();
+        return "answers=" + (member.answers() ? "yes" : "no") + silent + lag;
+    }
+}

@@ -1,0 +1,98 @@
+package io.balsa.internal.wire;
+
+import io.balsa.codec.MessageHeaderDecoder;
+import io.balsa.codec.StatusReplyDecoder;
+import io.balsa.codec.StatusReplyEncoder;
+import io.balsa.codec.StatusRequestDecoder;
+import io.balsa.codec.StatusRequestEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes and validates {@code StatusRequest} and {@code StatusReply}. A request is for whichever node is at the address, so that an operator
+ * need not know the cluster's name. A reply carries named values, so that a release can add some without a new schema version.
+ */
+public final class StatusFrames {
+    /** The first schema version in which nodes answer. */
+    public static final int SINCE_VERSION = StatusRequestDecoder.nonceSinceVersion();
+
+    public static final int REQUEST_LENGTH = Envelope.LENGTH + StatusRequestEncoder.BLOCK_LENGTH;
+
+    /** The name of the value that is {@link #NODE} or {@link #HOST}. */
+    public static final String KIND = "kind";
+
+    public static final String NODE = "node";
+    public static final String HOST = "host";
+
+    /** The name of the only value in a reply to a client that may not ask. */
+    public static final String REFUSED = "status_refused";
+
+    private StatusFrames() {}
+
+    /** Whether a client's frame is a valid request. Called for every frame, and allocates only for those of this template. */
+    public static boolean isRequest(DirectBuffer frame, int offset, int length) {
+        int templateAt = offset + MessageHeaderDecoder.templateIdEncodingOffset();
+        if (length < REQUEST_LENGTH
+                || frame.getShort(templateAt, MessageHeaderDecoder.BYTE_ORDER) != StatusRequestDecoder.TEMPLATE_ID) {
+            return false;
+        }
+        ReceivedFrame header = new ReceivedFrame();
+        return header.wrap(frame, offset, length)
+                && header.isOfSchema()
+                && header.version() >= SINCE_VERSION
+                && header.sender() == 0
+                && header.blockLength() >= StatusRequestDecoder.BLOCK_LENGTH;
+    }
+
+    /** The nonce of a frame that passed {@link #isRequest}. */
+    public static long nonceOf(DirectBuffer request, int offset) {
+        return request.getLong(
+                offset + Envelope.LENGTH + StatusRequestDecoder.nonceEncodingOffset(), StatusRequestDecoder.BYTE_ORDER);
+    }
+
+    /** Writes {@link #REQUEST_LENGTH} bytes at the beginning of the frame. */
+    public static void writeRequest(MutableDirectBuffer frame, Envelope envelope, long nonce) {
+        envelope.write(frame, 0, StatusRequestEncoder.TEMPLATE_ID, StatusRequestEncoder.BLOCK_LENGTH);
+        new StatusRequestEncoder().wrap(frame, Envelope.LENGTH).nonce(nonce);
+    }
+
+    /** @return the length of the frame */
+    public static int writeReply(MutableDirectBuffer frame, Envelope envelope, long nonce, Map<String, ?> values) {
+        StringBuilder lines = new StringBuilder();
+        for (Map.Entry<String, ?> value : values.entrySet()) {
+            String text = String.valueOf(value.getValue()).replace('\r', ' ').replace('\n', ' ');
+            lines.append(value.getKey()).append(':').append(text).append("\r\n");
+        }
+        byte[] bytes = lines.toString().getBytes(StandardCharsets.UTF_8);
+        envelope.write(frame, 0, StatusReplyEncoder.TEMPLATE_ID, StatusReplyEncoder.BLOCK_LENGTH);
+        return new StatusReplyEncoder()
+                .wrap(frame, Envelope.LENGTH)
+                .nonce(nonce)
+                .putValues(bytes, 0, bytes.length)
+                .limit();
+    }
+
+    /** The {@code name:value} lines of a reply; null if the frame is no valid reply to that request. */
+    public static @Nullable String readReply(DirectBuffer frame, int offset, int length, long nonce) {
+        ReceivedFrame header = new ReceivedFrame();
+        if (!header.wrap(frame, offset, length)
+                || !header.isOfSchema()
+                || header.template() != StatusReplyDecoder.TEMPLATE_ID
+                || header.version() < SINCE_VERSION
+                || header.blockLength() < StatusReplyDecoder.BLOCK_LENGTH) {
+            return null;
+        }
+        int room = length - Envelope.LENGTH - header.blockLength() - StatusReplyDecoder.valuesHeaderLength();
+        StatusReplyDecoder reply =
+                new StatusReplyDecoder().wrap(frame, header.bodyOffset(), header.blockLength(), header.version());
+        if (room < 0 || reply.nonce() != nonce || reply.valuesLength() < 0 || reply.valuesLength() > room) {
+            return null;
+        }
+        byte[] bytes = new byte[reply.valuesLength()];
+        reply.getValues(bytes, 0, bytes.length);
+        return new String(bytes, StandardCharsets.UTF_8);
+    }
+}

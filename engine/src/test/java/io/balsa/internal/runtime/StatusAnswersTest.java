@@ -1,0 +1,158 @@
+package io.balsa.internal.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.api.Identity;
+import io.balsa.config.SecurityConfig.Mode;
+import io.balsa.config.SnapshotConfig;
+import io.balsa.internal.runtime.TurnedCluster.Node;
+import io.balsa.internal.security.CertificateName;
+import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.StatusFrames;
+import io.balsa.node.Counter;
+import io.balsa.node.DropReason;
+import io.balsa.spi.NodeIdentity;
+import io.balsa.testing.MemoryClientTransport;
+import io.balsa.testing.MemoryNetwork;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** What a node reports on its Raft port. */
+class StatusAnswersTest {
+    private static final long NONCE = 42;
+    private static final Envelope NAMELESS = new Envelope(new NodeIdentity("", 0, 0), 0);
+
+    private TurnedCluster cluster = new TurnedCluster(3);
+
+    @Test
+    void aClientThatKnowsOnlyAnAddressLearnsTheClusterAndEveryCounter() {
+        Node leader = cluster.leader();
+        List<String> values = ask(leader, null);
+        assertThat(values)
+                .contains(
+                        "kind:node",
+                        "cluster_name:test",
+                        "node_id:" + leader.id,
+                        "role:leader",
+                        "members:1@memory:1,2@memory:2,3@memory:3",
+                        "refused_by_members:no",
+                        "leaderships:1")
+                .anyMatch(line -> line.startsWith("member" + cluster.follower().id + ":answers=yes,silent_ms="));
+        for (Counter counter : Counter.values()) {
+            assertThat(values).anyMatch(line -> line.startsWith(StatusValues.word(counter) + ":"));
+        }
+        assertThat(leader.loop.counters().get(DropReason.CLUSTER)).isZero();
+    }
+
+    @Test
+    void aNodeWithoutALeaderAnswers() {
+        cluster.network.isolate(1);
+        cluster.turns(3000);
+        assertThat(ask(Objects.requireNonNull(cluster.nodes.get(1)), null)).contains("node_id:1", "leader_id:0");
+    }
+
+    @Test
+    void freeSpaceAndLostDataAreReported() {
+        cluster.keepSnapshots(new SnapshotConfig(4096, 0, 0, 1 << 30, 1000));
+        cluster.keepNotes();
+        cluster.turns(3000);
+        Node leader = cluster.leader();
+        int lost = cluster.follower().id;
+        cluster.store(leader.id).leaveFree(999);
+        cluster.kill(cluster.follower());
+        cluster.empty(lost);
+        Node empty = cluster.start(lost);
+        cluster.turns(3000);
+
+        assertThat(ask(empty, null)).contains("refused_by_members:other_data");
+        assertThat(ask(leader, null))
+                .contains("member" + lost + "_refused:other_data", "disk_free:999", "disk_free_limit:1000");
+    }
+
+    @Test
+    void theRoleReadIsEnoughButARemovedMemberLearnsNothing() {
+        SecuredCluster secured = new SecuredCluster(Mode.REQUIRE);
+        cluster = secured.nodes;
+        Node leader = cluster.leader();
+        int removed = cluster.follower().id;
+        assertThat(secured.remove(removed).isDone()).isTrue();
+
+        assertThat(ask(leader, new CertificateName.Client("test", new Identity("reader", Identity.Role.READ))))
+                .contains("role:leader");
+        assertThat(ask(leader, new CertificateName.Member("test", removed)))
+                .containsExactly("status_refused:removed_member");
+    }
+
+    @Test
+    void aFloodGetsOneReplyInATurn() {
+        Asker asker = new Asker(cluster.leader(), null);
+        for (int i = 0; i < 10; i++) {
+            asker.send();
+        }
+        cluster.turn();
+        asker.poll();
+        assertThat(asker.replies).hasSize(1);
+    }
+
+    @Test
+    void framesThatAreCutOffOrAnswerAnotherRequestAreIgnored() {
+        ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
+        int length = StatusFrames.writeReply(frame, NAMELESS, NONCE, Map.of("why", "two\r\nlines"));
+        assertThat(StatusFrames.readReply(frame, 0, length, NONCE)).isEqualTo("why:two  lines\r\n");
+        assertThat(StatusFrames.readReply(frame, 0, length, NONCE + 1)).isNull();
+        for (int cut = 0; cut < length; cut++) {
+            assertThat(StatusFrames.readReply(new UnsafeBuffer(Arrays.copyOf(frame.byteArray(), cut)), 0, cut, NONCE))
+                    .isNull();
+        }
+        StatusFrames.writeRequest(frame, NAMELESS, NONCE);
+        assertThat(StatusFrames.isRequest(frame, 0, StatusFrames.REQUEST_LENGTH))
+                .isTrue();
+        assertThat(StatusFrames.isRequest(frame, 0, StatusFrames.REQUEST_LENGTH - 1))
+                .isFalse();
+    }
+
+    private List<String> ask(Node node, @Nullable CertificateName certificate) {
+        Asker asker = new Asker(node, certificate);
+        cluster.until("a reply", () -> {
+            asker.send();
+            asker.poll();
+            return !asker.replies.isEmpty();
+        });
+        return asker.replies.getFirst().lines().toList();
+    }
+
+    private final class Asker {
+        private final MemoryClientTransport transport = cluster.network.client();
+        private final List<String> replies = new ArrayList<>();
+
+        Asker(Node node, @Nullable CertificateName certificate) {
+            transport.present(certificate);
+            transport.connect(MemoryNetwork.address(node.id));
+            cluster.until("a link", () -> {
+                poll();
+                return transport.isConnected();
+            });
+        }
+
+        void send() {
+            UnsafeBuffer request = new UnsafeBuffer(new byte[StatusFrames.REQUEST_LENGTH]);
+            StatusFrames.writeRequest(request, NAMELESS, NONCE);
+            transport.send(request, 0, request.capacity());
+            transport.flush();
+        }
+
+        void poll() {
+            transport.poll(
+                    (frame, offset, length) ->
+                            replies.add(String.valueOf(StatusFrames.readReply(frame, offset, length, NONCE))),
+                    100);
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package io.balsa.server.cli;
+
+import com.typesafe.config.ConfigUtil;
+import io.balsa.api.Member;
+import io.balsa.config.Address;
+import io.balsa.config.BalsaConfig;
+import io.balsa.server.cluster.Inquiry;
+import io.balsa.server.cluster.NodeInfo;
+import io.balsa.server.survey.RaftPorts;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.StringJoiner;
+import picocli.CommandLine.Option;
+
+/** {@code --address}: finds a running cluster without a configuration file, or at other addresses than the file has. */
+final class AddressOption {
+    static final String SILENCE_ADVICE =
+            "See that the nodes run, and that UDP gets through in both directions without address translation.";
+
+    @Option(
+            names = "--address",
+            split = ",",
+            paramLabel = "HOST:PORT",
+            description = "The Raft port of one or more nodes, in place of --config or of the members in its file.")
+    private List<String> addresses = new ArrayList<>();
+
+    boolean isGiven() {
+        return !addresses.isEmpty();
+    }
+
+    /**
+     * The configurations in the files, with the given addresses as their members. Without files there is one, which has no real name until
+     * it has passed {@link #named}.
+     */
+    List<BalsaConfig> load(List<Path> files) {
+        if (!isGiven() && files.isEmpty()) {
+            throw new UserError("give --config FILE or --address HOST:PORT");
+        }
+        if (files.isEmpty()) {
+            return List.of(BalsaConfig.parse("balsa.cluster.name = unknown\n" + overrides(), "--address"));
+        }
+        return files.stream()
+                .map(NodeFile::load)
+                .map(config -> isGiven() ? config.with(overrides()) : config)
+                .toList();
+    }
+
+    /** The ids are made up: a client learns the real ones from the nodes. */
+    private String overrides() {
+        StringJoiner members = new StringJoiner(", ", "balsa.cluster.members = [", "]\n");
+        int id = 1;
+        for (String address :
+                addresses.stream().map(AddressOption::checked).distinct().toList()) {
+            members.add("{ id = " + id++ + ", address = " + ConfigUtil.quoteString(address) + " }");
+        }
+        return members + "balsa.node { id = 1, address = \"\" }\nbalsa.server.port = 0";
+    }
+
+    private static String checked(String address) {
+        try {
+            return Address.parse(address).toString();
+        } catch (IllegalArgumentException e) {
+            throw new UserError("--address: " + e.getMessage(), e);
+        }
+    }
+
+    static List<String> addressesOf(List<BalsaConfig> configs) {
+        return configs.stream()
+                .flatMap(config -> config.cluster().initialMembers().all().stream())
+                .map(Member::address)
+                .distinct()
+                .toList();
+    }
+
+    /** What one of the nodes at the addresses says of itself. @throws HostConnection.Failure if none answers */
+    static NodeInfo identify(RaftPorts ports, List<String> addresses) throws HostConnection.Failure {
+        List<Inquiry> inquiries = ports.identify(addresses);
+        List<NodeInfo> answers =
+                inquiries.stream().map(Inquiry::info).filter(Objects::nonNull).toList();
+        if (answers.isEmpty()) {
+            StringBuilder text = new StringBuilder("no node answers on its Raft port\n");
+            for (int i = 0; i < addresses.size(); i++) {
+                String refusal = inquiries.get(i).refusal();
+                text.append("  %s: %s\n".formatted(addresses.get(i), refusal.isEmpty() ? "no answer" : refusal));
+            }
+            throw new HostConnection.Failure(text + SILENCE_ADVICE);
+        }
+        List<String> clusters = answers.stream()
+                .map(info -> info.text("cluster_name"))
+                .distinct()
+                .toList();
+        if (clusters.size() > 1) {
+            throw new UserError("the addresses belong to the clusters " + String.join(" and ", clusters)
+                    + "; give those of one cluster");
+        }
+        return answers.getFirst();
+    }
+
+    /** The configuration with the cluster and the group of that node. */
+    static BalsaConfig named(BalsaConfig config, NodeInfo node) {
+        return config.with("balsa.cluster { name = " + ConfigUtil.quoteString(node.text("cluster_name"))
+                + ", group-id = " + node.number("group_id") + " }");
+    }
+}

@@ -1,0 +1,187 @@
+package io.balsa.server.cluster;
+
+import io.balsa.api.Reason;
+import io.balsa.codec.ClientHelloEncoder;
+import io.balsa.codec.ElsewhereDecoder;
+import io.balsa.codec.WelcomeDecoder;
+import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.ReceivedFrame;
+import io.balsa.internal.wire.StatusFrames;
+import io.balsa.server.cluster.Inquiry.Outcome;
+import io.balsa.spi.ClientTransport;
+import io.balsa.spi.NodeIdentity;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the node at one address for its status, over the Raft port. The asking thread drives the transport, and the link stays up between
+ * questions that follow closely. Thread safe.
+ */
+public final class StatusProbe implements AutoCloseable {
+    /** The {@link StatusFrames#KIND} of a node that does not know the request. It reveals only its id, cluster and group. */
+    public static final String EARLIER_RELEASE = "earlier_release";
+
+    private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** For a link to come up, and again for the reply. UDP does not report a closed port, so a dead node costs all of it. */
+    private static final long TIMEOUT_NS = 2000 * MS;
+    /** For an address that was silent a moment ago. The transport goes on connecting where it left off. */
+    private static final long SHORT_TIMEOUT_NS = 500 * MS;
+
+    private static final long HANDSHAKE_TIMEOUT_NS = 8000 * MS;
+    /** After this long without a question, the node may have dropped the link. */
+    private static final long IDLE_NS = 1500 * MS;
+    /** An earlier release ignores the request and answers a hello. It comes late, because a wrong cluster name in it is logged. */
+    private static final long HELLO_AFTER_NS = 500 * MS;
+
+    private static final long REPEAT_NS = 20 * MS;
+    /** A longer step means that this process stood still or loaded classes, which is no silence of the node. */
+    private static final long LONGEST_STEP_NS = 50 * MS;
+
+    /** A node of another cluster answers with no more than it was sent, and needs room for its name. */
+    private static final int HELLO_BLOCK_LENGTH = NodeIdentity.MAX_NAME_LENGTH + ElsewhereDecoder.clusterHeaderLength();
+
+    private static final int FRAMES_PER_POLL = 16;
+
+    private final UnsafeBuffer request = new UnsafeBuffer(new byte[StatusFrames.REQUEST_LENGTH]);
+    private final UnsafeBuffer hello = new UnsafeBuffer(new byte[Envelope.LENGTH + HELLO_BLOCK_LENGTH]);
+    private final ClientTransport transport;
+    private final String address;
+    private final Envelope envelope;
+
+    private @Nullable NodeInfo answer;
+    private long nonce;
+    private long askedAtNs = System.nanoTime() - IDLE_NS;
+    private boolean wasSilent;
+    private boolean isEarlierRelease;
+
+    /** @param expected the cluster and group, as far as they are known; the name may be empty */
+    public StatusProbe(ClientTransport transport, String address, NodeIdentity expected) {
+        this.transport = transport;
+        this.address = address;
+        this.envelope = new Envelope(expected, 0);
+        envelope.write(hello, 0, ClientHelloEncoder.TEMPLATE_ID, HELLO_BLOCK_LENGTH);
+    }
+
+    /** Blocks for a few seconds at most. The outcome is {@code ANSWERED}, {@code REFUSED} or {@code NOBODY}. */
+    public synchronized Inquiry ask() {
+        boolean isIdle = System.nanoTime() - askedAtNs >= IDLE_NS;
+        if (isIdle) {
+            transport.connect(address);
+        }
+        long beforeMs = System.currentTimeMillis();
+        answer = null;
+        StatusFrames.writeRequest(request, envelope, ++nonce);
+        NodeInfo info = await(wasSilent && !isIdle ? SHORT_TIMEOUT_NS : TIMEOUT_NS);
+        askedAtNs = System.nanoTime();
+        wasSilent = info == null;
+        if (info == null) {
+            Reason refusal = transport.refusal();
+            return refusal == null
+                    ? new Inquiry(Outcome.NOBODY, null, "")
+                    : new Inquiry(Outcome.REFUSED, null, explain(refusal));
+        }
+        isEarlierRelease = info.text(StatusFrames.KIND).equals(EARLIER_RELEASE);
+        return info.text(StatusFrames.REFUSED).isEmpty()
+                ? new Inquiry(Outcome.ANSWERED, info.heard(beforeMs, System.currentTimeMillis()), "")
+                : new Inquiry(Outcome.REFUSED, null, explain(Reason.REMOVED_MEMBER));
+    }
+
+    private @Nullable NodeInfo await(long timeoutNs) {
+        boolean wasConnected = transport.isConnected();
+        long deadlineNs = timeoutNs;
+        long helloAtNs = isEarlierRelease ? 0 : HELLO_AFTER_NS;
+        long sendAtNs = 0;
+        long waitedNs = 0;
+        while (answer == null && waitedNs < deadlineNs) {
+            boolean isConnected = transport.isConnected();
+            if (isConnected && !wasConnected) {
+                wasConnected = true;
+                deadlineNs = waitedNs + TIMEOUT_NS;
+                helloAtNs += waitedNs;
+            } else if (!wasConnected && transport.isHandshaking() && transport.refusal() == null) {
+                deadlineNs = Math.clamp(waitedNs + SHORT_TIMEOUT_NS, deadlineNs, HANDSHAKE_TIMEOUT_NS);
+            }
+            if (isConnected && waitedNs >= sendAtNs) {
+                sendAtNs = waitedNs + REPEAT_NS;
+                send(waitedNs >= helloAtNs);
+            }
+            waitedNs += step();
+        }
+        return answer;
+    }
+
+    private void send(boolean withHello) {
+        transport.send(request, 0, request.capacity());
+        if (withHello) {
+            transport.send(hello, 0, hello.capacity());
+        }
+    }
+
+    /** @return the time that counts as waiting */
+    private long step() {
+        long beganNs = System.nanoTime();
+        int work = transport.flush() + transport.poll(this::onFrame, FRAMES_PER_POLL);
+        if (work == 0 && !transport.await(MS)) {
+            LockSupport.parkNanos(MS / 4);
+        }
+        return Math.min(System.nanoTime() - beganNs, LONGEST_STEP_NS);
+    }
+
+    private void onFrame(DirectBuffer frame, int offset, int length) {
+        String lines = StatusFrames.readReply(frame, offset, length, nonce);
+        if (lines != null) {
+            answer = NodeInfo.parse(lines);
+            return;
+        }
+        ReceivedFrame header = new ReceivedFrame();
+        if (header.wrap(frame, offset, length)
+                && header.isOfSchema()
+                && header.version() < StatusFrames.SINCE_VERSION) {
+            String cluster = clusterOf(header, frame, length);
+            if (cluster != null) {
+                answer = new NodeInfo(Map.ofEntries(
+                        Map.entry(StatusFrames.KIND, EARLIER_RELEASE),
+                        Map.entry("cluster_name", cluster),
+                        Map.entry("group_id", Integer.toString(header.groupId())),
+                        Map.entry("node_id", Integer.toString(header.sender()))));
+            }
+        }
+    }
+
+    /** The cluster of a node that answers a hello; null for any other frame. */
+    private @Nullable String clusterOf(ReceivedFrame header, DirectBuffer frame, int length) {
+        if (header.template() == WelcomeDecoder.TEMPLATE_ID && header.isOfGroup(envelope)) {
+            return envelope.clusterName();
+        }
+        int room = length - Envelope.LENGTH - header.blockLength() - ElsewhereDecoder.clusterHeaderLength();
+        if (header.template() != ElsewhereDecoder.TEMPLATE_ID || room < 1) {
+            return null;
+        }
+        ElsewhereDecoder elsewhere =
+                new ElsewhereDecoder().wrap(frame, header.bodyOffset(), header.blockLength(), header.version());
+        return elsewhere.clusterLength() < 1 || elsewhere.clusterLength() > room ? null : elsewhere.cluster();
+    }
+
+    private static String explain(Reason refusal) {
+        return switch (refusal) {
+            case PLAIN_TEXT_REFUSED ->
+                "plain text refused: one side requires TLS; give --cacert, --cert and --key if the node has it, and"
+                        + " none of them if not";
+            case CERTIFICATE_EXPIRED -> "expired: a certificate is not valid now; renew it, and compare the clocks";
+            case UNKNOWN_AUTHORITY ->
+                "unknown authority: one side does not trust the other's certificate; check --cacert and --cert";
+            case WRONG_ID -> "wrong id: the certificate is not for this cluster";
+            case REMOVED_MEMBER -> "the certificate belongs to a removed member; use one with the role read";
+            default -> "TLS failed; see the node's log";
+        };
+    }
+
+    @Override
+    public synchronized void close() {
+        transport.close();
+    }
+}
