@@ -1,6 +1,7 @@
 package io.balsa.benchmarks;
 
 import io.balsa.benchmarks.cluster.ClusterRun;
+import io.balsa.benchmarks.cluster.CommitCommand;
 import io.balsa.benchmarks.command.Machine;
 import io.balsa.benchmarks.command.MeasureCommand;
 import io.balsa.benchmarks.compare.CompareCommand;
@@ -30,6 +31,7 @@ public final class Main {
         switch (args.length == 0 ? "" : args[0]) {
             case "jmh" -> jmh(rest);
             case "cluster" -> cluster(rest);
+            case "commit" -> System.exit(commandLine(new CommitCommand()).execute(rest));
             case "load" -> System.exit(commandLine(new LoadCommand()).execute(rest));
             case "failover" -> System.exit(commandLine(new FailoverCommand()).execute(rest));
             case "rows" -> System.exit(commandLine(new RowsCommand()).execute(rest));
@@ -39,7 +41,8 @@ public final class Main {
             case "compare" -> System.exit(commandLine(new CompareCommand()).execute(rest));
             default -> {
                 System.err.println(
-                        "balsa: jmh, cluster, load, floor, failover, rows or compare? ./balsa bench says what they do");
+                        "balsa: commit, jmh, cluster, load, floor, failover, rows or compare? ./balsa bench says what"
+                                + " they do");
                 System.exit(2);
             }
         }

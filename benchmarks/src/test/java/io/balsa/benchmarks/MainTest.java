@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.balsa.benchmarks.cluster.ClusterRun;
+import io.balsa.benchmarks.cluster.CommitCommand;
 import io.balsa.benchmarks.compare.CompareCommand;
 import io.balsa.benchmarks.failover.FailoverCommand;
 import io.balsa.benchmarks.floor.FloorCommand;
@@ -26,7 +27,12 @@ class MainTest {
 
     static Stream<Object> commands() {
         return Stream.of(
-                new LoadCommand(), new FloorCommand(), new FailoverCommand(), new RowsCommand(), new CompareCommand());
+                new CommitCommand(),
+                new LoadCommand(),
+                new FloorCommand(),
+                new FailoverCommand(),
+                new RowsCommand(),
+                new CompareCommand());
     }
 
     private int run(Object command, String... arguments) {

@@ -2,6 +2,7 @@ package io.balsa.benchmarks.cluster;
 
 import io.balsa.benchmarks.engine.ClusterSettings;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -40,12 +41,18 @@ public class CommitLatencyBenchmark {
     @Param({"32", "256", "1024", "4096", "65536"})
     private int payload;
 
+    /** A configuration file, which replaces durability and profile; empty for none. */
+    @Param("")
+    private String config;
+
     private LocalCluster cluster;
     private Caller caller;
 
     @Setup
     public void start() throws IOException {
-        cluster = LocalCluster.start(new ClusterSettings(durability, profile, ""), nodes);
+        cluster = config.isEmpty()
+                ? LocalCluster.start(new ClusterSettings(durability, profile, ""), nodes)
+                : LocalCluster.start(ConfiguredCluster.load(Path.of(config)), nodes);
         caller = new Caller(cluster.leader(), payload, 1);
     }
 

@@ -2,6 +2,7 @@ package io.balsa.benchmarks.cluster;
 
 import io.balsa.benchmarks.engine.ClusterSettings;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -25,7 +26,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @Fork(1)
 public class CommitThroughputBenchmark {
     /** What callers may have waiting for the loop, as by default. */
-    private static final int RING_BYTES = 16 << 20;
+    static final int RING_BYTES = 16 << 20;
 
     /** Commands under way; where so many are more bytes than a node takes, the combination is refused. */
     @Param({"16", "256", "4096"})
@@ -47,6 +48,10 @@ public class CommitThroughputBenchmark {
     @Param({"32", "256", "1024", "4096", "65536"})
     private int payload;
 
+    /** A configuration file, which replaces durability and profile; empty for none. */
+    @Param("")
+    private String config;
+
     private LocalCluster cluster;
     private Caller caller;
 
@@ -58,7 +63,9 @@ public class CommitThroughputBenchmark {
             throw new IllegalArgumentException("a window of " + window + " commands of " + payload
                     + " bytes is more than a node takes: it is at most " + most + " (-p window=" + most + ")");
         }
-        cluster = LocalCluster.start(new ClusterSettings(durability, profile, ""), nodes);
+        cluster = config.isEmpty()
+                ? LocalCluster.start(new ClusterSettings(durability, profile, ""), nodes)
+                : LocalCluster.start(ConfiguredCluster.load(Path.of(config)), nodes);
         caller = new Caller(cluster.leader(), payload, window);
     }
 

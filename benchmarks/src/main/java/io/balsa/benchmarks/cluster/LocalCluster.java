@@ -5,6 +5,7 @@ import io.balsa.api.NodeStatus;
 import io.balsa.api.RoleName;
 import io.balsa.benchmarks.engine.ClusterSettings;
 import io.balsa.benchmarks.machine.Directories;
+import io.balsa.config.BalsaConfig;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.transport.aeron.AeronTransport;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 
 /** The nodes of a cluster in this JVM, on free ports and in a temporary directory that is deleted in the end. */
 public final class LocalCluster implements AutoCloseable {
@@ -22,20 +24,36 @@ public final class LocalCluster implements AutoCloseable {
     private final Path directory;
     private final List<RaftNode> nodes = new ArrayList<>();
 
+    /** The configurations of the nodes. */
+    private interface Layout {
+        List<BalsaConfig> at(List<Integer> ports, Path directory) throws IOException;
+    }
+
     private LocalCluster(Path directory) {
         this.directory = directory;
     }
 
     /** Starts so many nodes and waits until one leads and the others know it. */
     public static LocalCluster start(ClusterSettings settings, int nodes) throws IOException {
+        Layout layout = (ports, directory) -> IntStream.rangeClosed(1, nodes)
+                .mapToObj(id -> settings.of(id, ports, directory))
+                .toList();
+        return start(layout, nodes, false);
+    }
+
+    /** The same for a configuration file. The nodes take snapshots and compact their logs as it says. */
+    static LocalCluster start(ConfiguredCluster configured, int nodes) throws IOException {
+        return start(configured::at, nodes, true);
+    }
+
+    private static LocalCluster start(Layout layout, int nodes, boolean hasSnapshots) throws IOException {
         LocalCluster cluster = new LocalCluster(Directories.temporary("cluster"));
         try {
-            List<Integer> ports = FreePorts.udp(nodes);
-            for (int id = 1; id <= ports.size(); id++) {
-                cluster.nodes.add(RaftNode.builder(settings.of(id, ports, cluster.directory))
+            for (BalsaConfig config : layout.at(FreePorts.udp(nodes), cluster.directory)) {
+                cluster.nodes.add(RaftNode.builder(config)
                         .journal(ChronicleJournal::open)
                         .transport(AeronTransport::open)
-                        .stateMachine(new Counter())
+                        .stateMachine(new Counter(hasSnapshots))
                         .start());
             }
             cluster.awaitLeader();

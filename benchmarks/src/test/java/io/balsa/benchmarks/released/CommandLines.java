@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.released;
 
 import io.balsa.benchmarks.cluster.ClusterRun;
+import io.balsa.benchmarks.cluster.CommitCommand;
 import io.balsa.benchmarks.compare.CompareCommand;
 import io.balsa.benchmarks.failover.FailoverCommand;
 import io.balsa.benchmarks.floor.FloorCommand;
@@ -33,6 +34,7 @@ final class CommandLines {
         CommandLines found = new CommandLines();
         found.add("balsa", new BalsaCommand());
         for (Object command : List.of(
+                new CommitCommand(),
                 new LoadCommand(),
                 new FloorCommand(),
                 new FailoverCommand(),
