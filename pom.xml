@@ -23,6 +23,7 @@
     <module>journal</module>
     <module>transport-aeron</module>
     <module>simulator</module>
+    <module>typed</module>
     <module>visualizer</module>
     <module>redis</module>
     <module>server</module>
@@ -119,6 +120,11 @@
       <dependency>
         <groupId>io.balsa</groupId>
         <artifactId>balsa-simulator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>balsa-typed</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -366,7 +372,7 @@
           <version>3.4.0</version>
         </plugin>
         <plugin>
-          <!-- mvn -B -DskipTests -pl simulator,transport-aeron -am compile javadoc:javadoc-no-fork -->
+          <!-- mvn -B -DskipTests -pl typed,transport-aeron -am compile javadoc:javadoc-no-fork -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
@@ -383,6 +389,7 @@
               <sourceFileInclude>io/balsa/journal/*.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/journal/chronicle/SegmentRollCycle.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/transport/aeron/*.java</sourceFileInclude>
+              <sourceFileInclude>io/balsa/typed/*.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/simulator/*.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/simulator/check/*.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/simulator/machine/FailedSync.java</sourceFileInclude>

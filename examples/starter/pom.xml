@@ -16,6 +16,10 @@
     <dependency><groupId>io.balsa</groupId><artifactId>balsa-journal</artifactId><version>${balsa.version}</version></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>balsa-transport-aeron</artifactId><version>${balsa.version}</version></dependency>
 
+    <!-- The typed layer, and the library that its default codec uses. The byte API needs neither. -->
+    <dependency><groupId>io.balsa</groupId><artifactId>balsa-typed</artifactId><version>${balsa.version}</version></dependency>
+    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>3.2.4</version></dependency>
+
     <!-- For testing your state machine under simulated faults. -->
     <dependency><groupId>io.balsa</groupId><artifactId>balsa-simulator</artifactId><version>${balsa.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>6.1.3</version><scope>test</scope></dependency>

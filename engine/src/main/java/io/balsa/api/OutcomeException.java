@@ -6,7 +6,8 @@ public final class OutcomeException extends RuntimeException {
 
     private final transient Outcome outcome;
 
-    OutcomeException(Outcome outcome) {
+    /** For a layer over the byte API that reads results itself. */
+    public OutcomeException(Outcome outcome) {
         super(outcome.toString());
         this.outcome = outcome;
     }

@@ -18,8 +18,8 @@ class ManualTest {
     private static final Existing EXISTING = new Existing();
 
     private static final Pattern FILE = Pattern.compile(
-            "(docs|engine|journal|transport-aeron|simulator|visualizer|redis|server|examples|benchmarks)/[\\w./-]+"
-                    + "|[a-z][\\w./-]*\\.(md|conf|xml|args|java|tla)");
+            "(docs|engine|journal|transport-aeron|simulator|typed|visualizer|redis|server|examples|benchmarks)/[\\w./-]+"
+                + "|[a-z][\\w./-]*\\.(md|conf|xml|args|java|tla)");
     private static final Pattern CODE = Pattern.compile("([a-z]\\w*\\.)*[A-Z][A-Z0-9]*[a-z]\\w*([.#]\\w+)*");
     private static final Pattern PACKAGE = Pattern.compile("(io\\.balsa|internal(?=\\.))(\\.[a-z]\\w*)*");
     private static final Pattern KEY =

@@ -19,6 +19,7 @@ class ManualSourcesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "main/java/io/balsa/examples/counter/ByteCounter.java",
                 "main/java/io/balsa/examples/counter/OnceCounter.java",
                 "main/java/io/balsa/examples/ticker/Ticker.java",
                 "main/java/io/balsa/examples/ticker/PriceClient.java",

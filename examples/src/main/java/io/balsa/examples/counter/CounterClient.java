@@ -1,8 +1,8 @@
 package io.balsa.examples.counter;
 
 import io.balsa.RaftClient;
-import io.balsa.api.Outcome;
 import io.balsa.transport.aeron.AeronClientTransport;
+import io.balsa.typed.TypedOutcome;
 import java.util.List;
 
 final class CounterClient {
@@ -11,12 +11,14 @@ final class CounterClient {
                 .cluster("app")
                 .transport(AeronClientTransport::open)
                 .start()) {
-            switch (client.submit(new byte[] {5}).get()) {
-                case Outcome.Applied applied -> System.out.println("added, which makes " + applied.asLong());
-                case Outcome.NotAppended(var reason) -> System.out.println("not added, safe to retry: " + reason);
-                case Outcome.Unknown(var reason) -> System.out.println("unknown, call whatBecameOf: " + reason);
+            var counter = Counter.PROTOCOL.client(client);
+            switch (counter.submit(new Counter.Add(5)).get()) {
+                case TypedOutcome.Applied(var _, var value) -> System.out.println("added, which makes " + value);
+                case TypedOutcome.Rejected(var _, var message) -> System.out.println(message);
+                case TypedOutcome.NotAppended(var reason) -> System.out.println("not added, safe to retry: " + reason);
+                case TypedOutcome.Unknown(var outcome) -> System.out.println("call whatBecameOf: " + outcome);
             }
-            long value = client.query(new byte[0]).get().asLong(); // throws unless it was applied
+            long value = counter.query(new Counter.Get()).get().result(); // throws unless it was applied
             System.out.println("the counter is " + value);
         }
     }

@@ -1,2 +1,2 @@
-/** The replicated counter of the README, its remote client, and a variant that deduplicates commands by their ids. */
+/** The typed counter of the README with its node and client, the same on the byte API, and one that deduplicates commands. */
 package io.balsa.examples.counter;

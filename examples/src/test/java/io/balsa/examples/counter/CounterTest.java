@@ -15,9 +15,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replicated counter against lost power and partitions. */
 class CounterTest {
-    private static final SimulationOptions COUNTERS = SimulationOptions.of(3).stateMachine(Counter::new);
-    private static final byte[] ADD = {1};
-    private static final byte[] READ = {};
+    private static final SimulationOptions COUNTERS =
+            SimulationOptions.of(3).stateMachine(() -> new Counter().withStateHash());
+    private static final byte[] ADD = Counter.PROTOCOL.encodeCommand(new Counter.Add(1));
+    private static final byte[] READ = Counter.PROTOCOL.encodeQuery(new Counter.Get());
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
@@ -42,7 +43,9 @@ class CounterTest {
             simulation.network().heal();
             simulation.nodes().stream().filter(node -> !node.isUp()).forEach(Node::start);
             Operation read = simulation.client(simulation.leader().id()).query(READ);
-            long count = simulation.await(read).requireOutcome().asLong();
+            long count = Counter.PROTOCOL
+                    .decode(simulation.await(read).requireOutcome())
+                    .result();
             long applied = additions.stream().filter(Operation::isApplied).count();
             long unknown = additions.stream().filter(Operation::isUnknown).count();
             assertThat(count).isBetween(applied, applied + unknown);

@@ -27,9 +27,7 @@ class ReadmeTest {
     private static final Pattern PROPERTY = Pattern.compile("<([a-z.-]+\\.version)>(.*?)</");
     private static final Pattern VERSIONED =
             Pattern.compile("<artifactId>(?!my-service)[^<]*</artifactId>\\s*<version>[^<]*</version>");
-    private static final Pattern OPTIONAL_METHOD =
-            Pattern.compile("(?s)@Override\\s+public \\w+ (snapshot|restore|stateHash)\\(.*?\n    }");
-    private static final int PROMISED_LINES = 30;
+    private static final int PROMISED_LINES = 25;
 
     @TempDir
     private Path folder;
@@ -55,15 +53,14 @@ class ReadmeTest {
 
     @Test
     void theReadmeShowsTheSources() throws IOException {
-        assertThat(blocks("java")).containsExactly(shown("Counter"), shown("CounterClient"));
+        assertThat(blocks("java")).containsExactly(shown("Counter"), shown("CounterNode"), shown("CounterClient"));
         assertThat(blocks("hocon")).containsExactly(Files.readString(ROOT.resolve("examples/starter/node1.conf")));
     }
 
     @Test
-    void aReplicatedCounterTakesThirtyLinesWithoutItsOptionalMethods() throws IOException {
-        String required = OPTIONAL_METHOD.matcher(shown("Counter")).replaceAll("");
-        assertThat(required.lines().filter(line -> !line.isBlank() && !line.startsWith("import ")))
-                .hasSizeLessThanOrEqualTo(PROMISED_LINES);
+    void aCounterWithSnapshotsTakesTwentyFiveLines() throws IOException {
+        assertThat(shown("Counter").lines()).hasSizeLessThanOrEqualTo(PROMISED_LINES);
+        assertThat(new Counter().snapshot()).isNotNull();
     }
 
     /** A project that copies them gets what Balsa itself is built and tested with. */
@@ -77,7 +74,7 @@ class ReadmeTest {
                 .map(match -> match.group().replace("junit-jupiter", "junit-bom"))
                 .toList();
         assertThat(versioned)
-                .hasSize(9)
+                .hasSize(11)
                 .allSatisfy(artifact -> assertThat(build).containsIgnoringWhitespaces(artifact));
     }
 
@@ -92,7 +89,7 @@ class ReadmeTest {
         for (int id = 1; id <= ports.size(); id++) {
             String own = config.replace("node.id = 1", "node.id = " + id);
             Path file = Files.writeString(folder.resolve("node" + id + ".conf"), own);
-            outputs.add(start("@" + ROOT.resolve("jvm.args"), Counter.class, file.toString()));
+            outputs.add(start("@" + ROOT.resolve("jvm.args"), CounterNode.class, file.toString()));
         }
         for (Path output : outputs) {
             await(output, "added 5, which makes ");
@@ -111,7 +108,7 @@ class ReadmeTest {
         Path file =
                 Files.writeString(folder.resolve("node.conf"), blocks("hocon").getFirst());
         String missing = "the JVM lacks --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED";
-        await(start("-Xmx64m", Counter.class, file.toString()), missing);
+        await(start("-Xmx64m", CounterNode.class, file.toString()), missing);
         await(start("-Xmx64m", CounterClient.class, "127.0.0.1:9101"), missing);
     }
 

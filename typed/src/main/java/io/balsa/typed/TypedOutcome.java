@@ -1,0 +1,55 @@
+package io.balsa.typed;
+
+import io.balsa.api.Outcome;
+import io.balsa.api.OutcomeException;
+import io.balsa.api.Reason;
+
+/**
+ * An {@link Outcome} with a decoded result.
+ *
+ * @param <R> the type of the result
+ */
+public sealed interface TypedOutcome<R> {
+    /**
+     * Committed and applied, or for a query, answered.
+     *
+     * @param index as {@link Outcome.Applied#index()}
+     */
+    record Applied<R>(long index, R result) implements TypedOutcome<R> {}
+
+    /**
+     * The cluster could not decode the command or query, or did not {@linkplain TypedStateMachine#accepts accept} it. Nothing changed.
+     *
+     * @param index as {@link Outcome.Applied#index()}; a rejected command is in the log too
+     */
+    record Rejected<R>(long index, String message) implements TypedOutcome<R> {
+        @Override
+        public R result() {
+            throw new IllegalArgumentException(message);
+        }
+    }
+
+    /** See {@link Outcome.NotAppended}. */
+    record NotAppended<R>(Reason reason) implements TypedOutcome<R> {
+        @Override
+        public R result() {
+            throw new OutcomeException(new Outcome.NotAppended(reason));
+        }
+    }
+
+    /** See {@link Outcome.Unknown}. Pass it to {@link TypedClient#whatBecameOf}. */
+    record Unknown<R>(Outcome.Unknown outcome) implements TypedOutcome<R> {
+        @Override
+        public R result() {
+            throw new OutcomeException(outcome);
+        }
+    }
+
+    /**
+     * The result.
+     *
+     * @throws OutcomeException if the call was not applied, or that is unknown
+     * @throws IllegalArgumentException if it was rejected
+     */
+    R result();
+}

@@ -1,0 +1,196 @@
+package io.balsa.typed;
+
+import io.balsa.api.Command;
+import io.balsa.api.Effects;
+import io.balsa.api.Identity;
+import io.balsa.api.ResultWriter;
+import io.balsa.api.StateMachine;
+import io.balsa.api.StateSnapshot;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link StateMachine} that decodes its commands and queries, encodes its replies, and writes and restores snapshots of {@link #state}.
+ * The rules of {@link StateMachine} hold: be deterministic, do not block, and do not throw from {@link #apply(Object, Command)}. Override
+ * {@link #onTimer} and the other callbacks of that interface as needed.
+ *
+ * <p>A command that cannot be decoded changes nothing, and its caller receives {@link TypedOutcome.Rejected}.
+ *
+ * @param <C> commands
+ * @param <Q> queries
+ * @param <R> replies: the results of commands and queries, and messages
+ * @param <S> the state
+ */
+public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
+    /**
+     * The whole replicated state. Modify it in place, or assign a new value, but never null. Restoring a snapshot replaces it, so keep no
+     * part of it in another field.
+     */
+    protected S state;
+
+    private final Protocol<C, Q, R> protocol;
+    private final Codec<S> stateCodec;
+    private @Nullable Effects effects;
+    private boolean hashesState;
+
+    /**
+     * Creates a state machine in its initial state.
+     *
+     * @throws IllegalArgumentException if the protocol's codecs do not support the state's type, or cannot encode the initial state
+     */
+    protected TypedStateMachine(Protocol<C, Q, R> protocol, Class<S> stateType, S initialState) {
+        this.protocol = protocol;
+        this.stateCodec = protocol.stateCodec(stateType);
+        this.state = initialState;
+        stateCodec.encode(initialState); // fails now instead of at the first snapshot
+    }
+
+    /**
+     * Applies a committed command. An exception, or a result longer than {@code balsa.limits.max-result-length}, stops every replica: for a
+     * command that is well formed but wrong, return a reply that says so.
+     *
+     * @param entry the command's index, cluster time, session and caller; valid only during the call
+     */
+    protected abstract R apply(C command, Command entry);
+
+    /** Answers a read. Must not change the state. The answer is encoded at once, so it may refer to mutable parts of the state. */
+    protected abstract R query(Q query);
+
+    /** Answers a read for a caller. Override it to authorize reads; by default it calls {@link #query(Object)}. */
+    protected R query(Q query, @Nullable Identity caller) {
+        return query(query);
+    }
+
+    /**
+     * Whether to apply a decoded command. If not, it is rejected exactly like one that cannot be decoded. During a rolling upgrade, reject
+     * new commands until the state says that all nodes know them; old and new replicas then agree. Must depend only on the command and the
+     * state.
+     *
+     * @return true unless overridden
+     */
+    protected boolean accepts(C command) {
+        return true;
+    }
+
+    /**
+     * A copy of the state that later commands do not change, so that another thread can encode the snapshot. For an immutable state,
+     * return {@link #state} itself.
+     *
+     * @return null (the default) to encode {@link #state} on the event loop, which suits a state of up to a few megabytes
+     */
+    protected @Nullable S copyForSnapshot() {
+        return null;
+    }
+
+    /** The timers of this state machine, for use in {@code apply} and in the callbacks. */
+    protected final Effects effects() {
+        if (effects == null) {
+            throw new IllegalStateException("effects are available once a node runs this state machine");
+        }
+        return effects;
+    }
+
+    /** As {@link Effects#send}. The client decodes the message with {@link Protocol#messages}. */
+    protected final boolean send(long session, R message) {
+        byte[] bytes = protocol.encodeMessage(message);
+        return effects().send(session, new UnsafeBuffer(bytes), 0, bytes.length);
+    }
+
+    /**
+     * Makes {@link #stateHash} hash the encoded state, so that the simulator compares the states of the replicas. Each hash encodes the
+     * whole state, and differs between releases whose state types differ.
+     *
+     * @return this state machine
+     */
+    public final StateMachine withStateHash() {
+        hashesState = true;
+        return this;
+    }
+
+    /** 0, unless {@link #withStateHash} was called. Override it with a hash that is cheap to maintain, if you have one. */
+    @Override
+    public long stateHash() {
+        if (!hashesState) {
+            return 0;
+        }
+        CRC32C checksum = new CRC32C();
+        try {
+            stateCodec.write(state, new CheckedOutputStream(OutputStream.nullOutputStream(), checksum));
+        } catch (IOException e) {
+            throw new UncheckedIOException("the state cannot be encoded", e);
+        }
+        return checksum.getValue() + 1; // 0 means no hash
+    }
+
+    @Override
+    public final void attach(Effects attached) {
+        effects = attached;
+    }
+
+    @Override
+    public final void apply(Command entry, ResultWriter result) {
+        C command = decodeOrNull(entry);
+        if (command == null || !accepts(command)) {
+            // Without the codec's message, which can differ between replicas and between releases.
+            Protocol.writeRejection("", result);
+        } else {
+            protocol.writeResult(apply(command, entry), result);
+        }
+    }
+
+    private @Nullable C decodeOrNull(Command entry) {
+        try {
+            return protocol.decodeCommand(entry.buffer(), entry.offset(), entry.length());
+        } catch (RuntimeException malformed) {
+            return null;
+        }
+    }
+
+    @Override
+    public final void query(DirectBuffer bytes, int offset, int length, ResultWriter result) {
+        query(null, bytes, offset, length, result);
+    }
+
+    @Override
+    public final void query(
+            @Nullable Identity caller, DirectBuffer bytes, int offset, int length, ResultWriter result) {
+        Q query;
+        try {
+            query = protocol.decodeQuery(bytes, offset, length);
+        } catch (RuntimeException e) {
+            Protocol.writeRejection("the cluster cannot decode the query: " + e.getMessage(), result);
+            return;
+        }
+        protocol.writeResult(query(query, caller), result);
+    }
+
+    @Override
+    public final StateSnapshot snapshot() {
+        S copy = copyForSnapshot();
+        if (copy != null) {
+            return out -> stateCodec.write(copy, out);
+        }
+        // Only the encoding happens on the event loop; another thread waits for the disk.
+        try {
+            byte[] bytes = stateCodec.encode(state);
+            return out -> out.write(bytes);
+        } catch (RuntimeException e) {
+            return _ -> {
+                throw new IOException("the state cannot be encoded: " + e.getMessage(), e);
+            };
+        }
+    }
+
+    @Override
+    public final Runnable restore(InputStream snapshot) throws IOException {
+        S restored = stateCodec.read(snapshot);
+        return () -> state = restored;
+    }
+}
