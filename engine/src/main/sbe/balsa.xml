@@ -67,6 +67,7 @@
             <validValue name="COMMAND_BATCH" description="Many of COMMAND, with consecutive indexes and sequences; payload is the template `BatchHeader` and what follows it">7</validValue>
             <validValue name="ONCE_BATCH" description="Many of ONCE, with consecutive indexes and numbers, applied all or not at all; payload as for COMMAND_BATCH">8</validValue>
             <validValue name="CALLER" description="Defines its `callerId`, and ends all higher ones. Payload: one byte for the role (1 read, 2 write, 3 operate), then the name in UTF-8">9</validValue>
+            <validValue name="CURSOR" description="Changes a named cursor of the feed; payload is the template `CursorEntry`">12</validValue>
         </enum>
         <enum name="RequestKind" encodingType="uint8">
             <validValue name="SUBMIT" description="Through the log">1</validValue>
@@ -98,6 +99,23 @@
             <validValue name="READMIT">4</validValue>
             <validValue name="CHANGE_OF_LEARNERS" description="A CHANGE with LEARN or PROMOTE, which earlier releases would take for PUT">5</validValue>
             <validValue name="RESET_TIME" description="Sets the cluster time back; `target` is 1 to keep deadlines at their dates, else 0">6</validValue>
+            <validValue name="CURSOR" sinceVersion="8" description="The payload is the template `CursorEntry`, and the answer is as io.balsa.internal.wire.CursorRequest describes">8</validValue>
+        </enum>
+        <enum name="CursorChange" encodingType="uint8">
+            <validValue name="OPEN" description="Creates the cursor, or sets it. Index 0: a new one begins at 1, and another stays; -1: after this entry">1</validValue>
+            <validValue name="MOVE" description="Forward only">2</validValue>
+            <validValue name="DELETE">3</validValue>
+            <validValue name="LIST" description="Never in the log">4</validValue>
+        </enum>
+        <enum name="FeedStatus" encodingType="uint8">
+            <validValue name="COMMANDS" description="The page holds templates `Entry`: those that were applied, and one CALLER wherever the caller changes">1</validValue>
+            <validValue name="SNAPSHOT" description="The page holds a part of the state; an empty one ends it">2</validValue>
+            <validValue name="GAP" description="`nextIndex` is the lowest that can be read, and `snapshotIndex` that of the newest snapshot">3</validValue>
+            <validValue name="BEHIND" description="To a member: the sender has not applied that index yet">4</validValue>
+            <validValue name="NO_SNAPSHOT">5</validValue>
+            <validValue name="OTHER_LOG" description="`historyId` or `previousTerm` does not fit the sender's log">6</validValue>
+            <validValue name="DENIED" description="The client lacks the role">7</validValue>
+            <validValue name="BUSY" description="Too many readers">8</validValue>
         </enum>
         <enum name="SessionChange" encodingType="uint8">
             <validValue name="OPEN" description="The index of the entry is the id of the new session">1</validValue>
@@ -265,6 +283,37 @@
             <field name="index" id="5" type="int64" description="Of the entry that was applied"/>
             <data name="payload" id="6" type="varDataEncoding"/>
         </group>
+    </sbe:message>
+
+    <!-- The feed: from clients to nodes, and between members -->
+
+    <sbe:message name="FeedRequest" id="62" sinceVersion="8" description="Answered by the parts of one FeedPage, once there are entries. Repeated until then; replaces the reader's earlier request">
+        <field name="reader" id="1" type="int64" description="Unique in the sender's process"/>
+        <field name="fromIndex" id="2" type="int64" description="-1: the end of the log. Of a snapshot: the offset in its state"/>
+        <field name="previousTerm" id="3" type="int64" description="Of the entry before fromIndex; 0: not known"/>
+        <field name="historyId" id="4" type="int64" description="Of the log that was read so far; 0: not known"/>
+        <field name="snapshotIndex" id="5" type="int64" description="0: commands are wanted; -1: the newest snapshot"/>
+        <field name="snapshotId" id="6" type="int64"/>
+    </sbe:message>
+
+    <sbe:message name="FeedPage" id="63" sinceVersion="8" description="A part of the answer to a FeedRequest">
+        <field name="reader" id="1" type="int64" description="Echoed"/>
+        <field name="fromIndex" id="2" type="int64" description="Echoed"/>
+        <field name="nextIndex" id="3" type="int64" description="fromIndex of the next request"/>
+        <field name="term" id="4" type="int64" description="Of the entry before nextIndex, or of the snapshot"/>
+        <field name="historyId" id="5" type="int64"/>
+        <field name="snapshotIndex" id="6" type="int64"/>
+        <field name="snapshotId" id="7" type="int64"/>
+        <field name="pageLength" id="8" type="int32" description="Of the whole page"/>
+        <field name="pageOffset" id="9" type="int32" description="Of these bytes"/>
+        <field name="status" id="10" type="FeedStatus"/>
+        <data name="bytes" id="11" type="varDataEncoding"/>
+    </sbe:message>
+
+    <sbe:message name="CursorEntry" id="64" sinceVersion="8" description="Payload of entries of type CURSOR and of their requests: no messageHeader. The cursor's name follows, in ASCII">
+        <field name="kind" id="1" type="ClusterRequestKind" description="Always CURSOR"/>
+        <field name="change" id="2" type="CursorChange"/>
+        <field name="index" id="3" type="int64" description="At which the reader resumes"/>
     </sbe:message>
 
     <!-- Between members, about who is one -->

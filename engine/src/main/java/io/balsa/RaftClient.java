@@ -5,6 +5,7 @@ import static io.balsa.internal.client.CallForms.SUBMIT;
 
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.CommandClaim;
+import io.balsa.api.CommandFeed;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.MessageListener;
 import io.balsa.api.Outcome;
@@ -25,6 +26,7 @@ import io.balsa.internal.platform.JvmFlags;
 import io.balsa.spi.ClientTransport;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
@@ -155,6 +157,31 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
     public boolean query(
             DirectBuffer query, int offset, int length, Duration timeout, long correlationId, OutcomeHandler handler) {
         return forms.call(QUERY, query, offset, length, timeout.toNanos(), correlationId, handler);
+    }
+
+    @Override
+    public CommandFeed tail(long from) {
+        return forms.feeds().tail(from);
+    }
+
+    @Override
+    public CommandFeed tail(String cursor) {
+        return forms.feeds().tail(cursor);
+    }
+
+    @Override
+    public CommandFeed tail(String cursor, long from) {
+        return forms.feeds().tail(cursor, from);
+    }
+
+    @Override
+    public CompletableFuture<Map<String, Long>> cursors(Duration timeout) {
+        return forms.feeds().cursors(timeout);
+    }
+
+    @Override
+    public CompletableFuture<Void> deleteCursor(String cursor, Duration timeout) {
+        return forms.feeds().delete(cursor, timeout);
     }
 
     @Override

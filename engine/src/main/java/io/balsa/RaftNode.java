@@ -5,6 +5,7 @@ import static io.balsa.internal.client.CallForms.SUBMIT;
 
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.CommandClaim;
+import io.balsa.api.CommandFeed;
 import io.balsa.api.Freshness;
 import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
@@ -43,6 +44,7 @@ import io.balsa.spi.Transport;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.agrona.DirectBuffer;
@@ -189,6 +191,31 @@ public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
     public boolean query(
             DirectBuffer query, int offset, int length, Duration timeout, long correlationId, OutcomeHandler handler) {
         return threads.calls().call(QUERY, query, offset, length, timeout.toNanos(), correlationId, handler);
+    }
+
+    @Override
+    public CommandFeed tail(long from) {
+        return threads.calls().feeds().tail(from);
+    }
+
+    @Override
+    public CommandFeed tail(String cursor) {
+        return threads.calls().feeds().tail(cursor);
+    }
+
+    @Override
+    public CommandFeed tail(String cursor, long from) {
+        return threads.calls().feeds().tail(cursor, from);
+    }
+
+    @Override
+    public CompletableFuture<Map<String, Long>> cursors(Duration timeout) {
+        return threads.calls().feeds().cursors(timeout);
+    }
+
+    @Override
+    public CompletableFuture<Void> deleteCursor(String cursor, Duration timeout) {
+        return threads.calls().feeds().delete(cursor, timeout);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.balsa.api;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -187,6 +188,49 @@ public interface ReplicatedStateMachine {
     /** As {@link #query(DirectBuffer, int, int, long, OutcomeHandler)}, with a timeout. */
     boolean query(
             DirectBuffer query, int offset, int length, Duration timeout, long correlationId, OutcomeHandler handler);
+
+    /**
+     * Opens a feed of the applied commands, and returns at once. A node reads its own log, whatever its role. A client reads from the member
+     * that it is connected to, and follows a failover. Without a cursor, nothing holds back compaction for this reader.
+     *
+     * @param from the lowest index to deliver: 1 for all commands, or {@link CommandFeed#END} for new ones only
+     */
+    default CommandFeed tail(long from) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no feed");
+    }
+
+    /**
+     * As {@link #tail(long)}, from where a named cursor was last {@linkplain CommandFeed#commit() committed}. A new cursor begins at index 1.
+     * Cursors are replicated, and every member keeps the log after them, up to {@code balsa.snapshots.max-cursor-lag}.
+     *
+     * @param cursor 1 to 128 ASCII letters, digits and {@code . _ - : /}
+     */
+    default CommandFeed tail(String cursor) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no feed");
+    }
+
+    /** As {@link #tail(String)}, but first sets the cursor to {@code from}. For a reader that stores its position with its own data. */
+    default CommandFeed tail(String cursor, long from) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no feed");
+    }
+
+    /**
+     * Fetches the named cursors from the leader, each with the index at which it resumes.
+     *
+     * @return completed exceptionally, with a {@link CommandFeed.FeedException}, if there is no answer in time
+     */
+    default CompletableFuture<Map<String, Long>> cursors(Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no feed");
+    }
+
+    /**
+     * Deletes a named cursor, if it exists, and so releases the log that it holds.
+     *
+     * @return as {@link CommandFeed#commit(long)}
+     */
+    default CompletableFuture<Void> deleteCursor(String cursor, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no feed");
+    }
 
     /** As {@link #members(Duration)}, with a timeout of 5 seconds. */
     default CompletableFuture<ClusterOutcome> members() {

@@ -179,7 +179,8 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                 in.integer("log-to-state-percent", 0, 10_000),
                 in.durationNs("interval", 0, YEAR),
                 in.bytes("transfer-rate", 64 * KIB, Long.MAX_VALUE / 2),
-                in.bytes("min-free-space", 0, Long.MAX_VALUE / 2));
+                in.bytes("min-free-space", 0, Long.MAX_VALUE / 2),
+                in.bytes("max-cursor-lag", 0, Long.MAX_VALUE / 2));
     }
 
     private static SessionConfig sessions(SectionReader in) {

@@ -8,9 +8,17 @@ package io.balsa.config;
  * @param intervalNs a snapshot is taken after this long, however short the log is; 0 for never
  * @param transferRate maximum bytes of snapshots that a node sends per second
  * @param minFreeBytes snapshots are taken earlier when less than this would be free after another snapshot; 0 for never
+ * @param maxCursorLagBytes bytes of applied log that a named cursor of the feed may keep from being purged
  */
 public record SnapshotConfig(
-        long minLogBytes, int logToStatePercent, long intervalNs, long transferRate, long minFreeBytes) {
+        long minLogBytes,
+        int logToStatePercent,
+        long intervalNs,
+        long transferRate,
+        long minFreeBytes,
+        long maxCursorLagBytes) {
+    private static final long DEFAULT_CURSOR_LAG_BYTES = 4L << 30;
+
     /** Log that a snapshot has to cover while room is short, where min-log-bytes does not say less. */
     private static final long WORTHWHILE_BYTES = 64L << 20;
     /** And in relation to its own size, so that a disk that stays full is not kept busy with snapshots. */
@@ -24,7 +32,14 @@ public record SnapshotConfig(
                 .require(intervalNs >= 0, "must not be negative", "interval")
                 .require(transferRate > 0, "must be positive", "transfer-rate")
                 .require(minFreeBytes >= 0, "must not be negative", "min-free-space")
+                .require(maxCursorLagBytes >= 0, "must not be negative", "max-cursor-lag")
                 .enforce();
+    }
+
+    /** With the default lag of cursors. */
+    public SnapshotConfig(
+            long minLogBytes, int logToStatePercent, long intervalNs, long transferRate, long minFreeBytes) {
+        this(minLogBytes, logToStatePercent, intervalNs, transferRate, minFreeBytes, DEFAULT_CURSOR_LAG_BYTES);
     }
 
     /** Without a minimum of free disk space. */

@@ -48,6 +48,7 @@ public final class CallForms {
     private final CallEvents events;
     private final CommandForms withSession;
     private final CommandForms withoutSession;
+    private final FeedCalls feeds;
     private final int maxLength;
     private final long defaultTimeoutNs;
 
@@ -64,6 +65,12 @@ public final class CallForms {
         this.defaultTimeoutNs = limits.submitTimeoutNs();
         this.withSession = new CommandForms(this, queue, SUBMIT);
         this.withoutSession = new CommandForms(this, queue, PLAIN);
+        this.feeds = new FeedCalls(this, queue, clock);
+    }
+
+    /** The calls about the feed and its cursors. */
+    public FeedCalls feeds() {
+        return feeds;
     }
 
     /** Of a call that names none. */

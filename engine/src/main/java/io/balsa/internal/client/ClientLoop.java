@@ -31,6 +31,7 @@ public final class ClientLoop implements Loop {
     private final NodeAddresses addresses;
     private final LeaderSearch search;
     private final NodeConnection connection;
+    private final RemoteFetches fetches;
     private final IncomingFrames incoming;
     private final Consumer<Request> taker;
     private final int maxPayloadLength;
@@ -64,7 +65,8 @@ public final class ClientLoop implements Loop {
         search = new LeaderSearch(addresses);
         connection = new NodeConnection(
                 transport, settings.times(), search, new Greeting(envelope, session, messages), sender);
-        incoming = new IncomingFrames(envelope, connection, addresses, sender, messages, own, pendingCalls);
+        fetches = new RemoteFetches(pendingCalls.forms().feeds(), envelope);
+        incoming = new IncomingFrames(envelope, connection, addresses, sender, messages, own, pendingCalls, fetches);
         taker = sender::add;
         checkFrames();
         connection.start(clock.nanoTime());
@@ -104,6 +106,7 @@ public final class ClientLoop implements Loop {
             probeForLosses(nowNs);
             work += sender.sendTo(sink, search.nodeId(), epoch, nowNs);
         }
+        work += fetches.send(sink, search.nodeId(), connection.version(), nowNs);
         work += transport.flush();
         Reason refusal = connection.isAtLeader() ? null : transport.refusal();
         if (refusal != null) {
@@ -126,6 +129,7 @@ public final class ClientLoop implements Loop {
      */
     public void releaseBuffers() {
         sender.releaseBuffers();
+        fetches.releaseBuffers();
     }
 
     @Override
@@ -143,6 +147,7 @@ public final class ClientLoop implements Loop {
         return pendingCalls.isQuiet()
                 && pendingCalls.completions().isEmpty()
                 && !own.hasWork()
+                && fetches.isIdle()
                 && !calledWithin(LIVELY_NS);
     }
 

@@ -1,6 +1,7 @@
 package io.balsa.internal.client;
 
 import io.balsa.api.Reason;
+import io.balsa.codec.FeedPageDecoder;
 import io.balsa.codec.GoodbyeDecoder;
 import io.balsa.codec.MessagesDecoder;
 import io.balsa.codec.MessagesDecoder.MessageDecoder;
@@ -30,6 +31,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
     private final OwnMessages ownMessages;
     private final OwnSession session;
     private final PendingCalls pendingCalls;
+    private final RemoteFetches fetches;
     private final OtherClusterNotice otherCluster;
     private long nowNs;
     private long dropped;
@@ -41,7 +43,8 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
             Sender sender,
             OwnMessages ownMessages,
             OwnSession session,
-            PendingCalls pendingCalls) {
+            PendingCalls pendingCalls,
+            RemoteFetches fetches) {
         this.envelope = envelope;
         this.connection = connection;
         this.addresses = addresses;
@@ -49,6 +52,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
         this.ownMessages = ownMessages;
         this.session = session;
         this.pendingCalls = pendingCalls;
+        this.fetches = fetches;
         this.otherCluster = new OtherClusterNotice(envelope);
     }
 
@@ -107,6 +111,10 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
             case MessagesDecoder.TEMPLATE_ID -> {
                 connection.onTraffic(nowNs);
                 return onMessages(frame);
+            }
+            case FeedPageDecoder.TEMPLATE_ID -> {
+                connection.onTraffic(nowNs);
+                fetches.onPage(received, frame, nowNs);
             }
             case GoodbyeDecoder.TEMPLATE_ID -> connection.onGoodbye(nowNs);
             default -> throw new IllegalStateException("no node says " + received.template());

@@ -2,12 +2,14 @@ package io.balsa.internal.client;
 
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.CommandClaim;
+import io.balsa.api.CommandFeed;
 import io.balsa.api.Freshness;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.ReplicatedStateMachine;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.DirectBuffer;
 
@@ -92,6 +94,31 @@ public final class PlainCalls implements ReplicatedStateMachine {
     @Override
     public CompletableFuture<Outcome> query(byte[] query, Freshness freshness, Duration timeout) {
         return others.query(query, freshness, timeout);
+    }
+
+    @Override
+    public CommandFeed tail(long from) {
+        return others.tail(from);
+    }
+
+    @Override
+    public CommandFeed tail(String cursor) {
+        return others.tail(cursor);
+    }
+
+    @Override
+    public CommandFeed tail(String cursor, long from) {
+        return others.tail(cursor, from);
+    }
+
+    @Override
+    public CompletableFuture<Map<String, Long>> cursors(Duration timeout) {
+        return others.cursors(timeout);
+    }
+
+    @Override
+    public CompletableFuture<Void> deleteCursor(String cursor, Duration timeout) {
+        return others.deleteCursor(cursor, timeout);
     }
 
     @Override

@@ -119,6 +119,12 @@ public final class Authorizer {
         return client == null ? null : refusal(client, Role.READ);
     }
 
+    /** The feed shows every caller's commands, and bypasses what the state machine allows in queries, so the role {@code read} is not enough. */
+    public boolean mayReadFeed(long link) {
+        Principal client = principalOf(link);
+        return client == null || refusal(client, Role.OPERATE) == null;
+    }
+
     /** Whether that client may have a session, and so receive messages. */
     boolean mayHaveSession(Principal client) {
         return refusal(client, commandRole) == null;

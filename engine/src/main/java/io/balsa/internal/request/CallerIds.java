@@ -5,6 +5,7 @@ import io.balsa.codec.EntryType;
 import io.balsa.core.Raft;
 import io.balsa.internal.statemachine.Callers;
 import io.balsa.internal.statemachine.Service;
+import io.balsa.internal.wire.CallerCodec;
 import org.agrona.collections.Object2IntHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,7 @@ final class CallerIds {
             defined = new Object2IntHashMap<>(NONE);
         }
         int id = defined.size() + 1;
-        UnsafeBuffer payload = new UnsafeBuffer(Callers.encode(caller));
+        UnsafeBuffer payload = new UnsafeBuffer(CallerCodec.encode(caller));
         raft.origin(0, 0, context.clock().nowMs());
         raft.caller(id);
         long index = raft.append(EntryType.CALLER, payload, 0, payload.capacity());

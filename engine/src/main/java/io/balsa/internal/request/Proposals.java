@@ -16,6 +16,7 @@ import io.balsa.internal.client.Request;
 import io.balsa.internal.client.Sender;
 import io.balsa.internal.statemachine.Callers;
 import io.balsa.internal.statemachine.Service;
+import io.balsa.internal.wire.CursorRequest;
 import io.balsa.node.Counter;
 import io.balsa.node.DropReason;
 import io.balsa.spi.Checksum;
@@ -59,6 +60,7 @@ public final class Proposals implements Sender.LocalLeader {
     private final MemberVersions versions;
     private final StageTimes stages;
     private final CallerIds callerIds;
+    private final CursorRequests cursors;
 
     /** Of the frame that is being handled; null unless it comes from an authenticated client. */
     private @Nullable Principal client;
@@ -93,6 +95,7 @@ public final class Proposals implements Sender.LocalLeader {
         this.versions = versions;
         this.stages = stages;
         this.callerIds = new CallerIds(context, service, versions);
+        this.cursors = new CursorRequests(context, service, versions, answers);
     }
 
     /** Requests that a member forwards. */
@@ -144,7 +147,11 @@ public final class Proposals implements Sender.LocalLeader {
             context.counters().dropped(DropReason.CONTENT);
         } else if (isNew(request, seen)) {
             switch (kind) {
-                case CLUSTER -> cluster.takeRemote(from, request.session(), payload, offset, length);
+                case CLUSTER -> {
+                    if (!changeCursor(payload, offset, length)) {
+                        cluster.takeRemote(from, request.session(), payload, offset, length);
+                    }
+                }
                 case SESSION -> changeSession(payload, offset, length);
                 default -> submitRemote(kind, sessionOf(request), request.sequence(), payload, offset, length);
             }
@@ -198,7 +205,9 @@ public final class Proposals implements Sender.LocalLeader {
     public boolean take(Request request, long session, long sequence) {
         from.local(request.token());
         if (request.kind() == CallForms.CLUSTER) {
-            cluster.take(from, request.buffer(), request.offset(), request.length());
+            if (!changeCursor(request.buffer(), request.offset(), request.length())) {
+                cluster.take(from, request.buffer(), request.offset(), request.length());
+            }
             return true;
         }
         if (request.kind() == CallForms.SESSION) {
@@ -266,6 +275,18 @@ public final class Proposals implements Sender.LocalLeader {
         }
     }
 
+    /** @return false if the request is about something else */
+    private boolean changeCursor(DirectBuffer payload, int offset, int length) {
+        boolean isCursor = CursorRequest.isOne(payload, offset, length);
+        if (isCursor && cursors.admit(from, payload, offset, length)) {
+            long index = append(EntryType.CURSOR, 0, 0, payload, offset, length);
+            if (index < 0) {
+                answers.notAppended(from, index == Raft.BUSY ? Reason.BUSY : Reason.NOT_LEADER);
+            }
+        }
+        return isCursor;
+    }
+
     private void changeSession(DirectBuffer payload, int offset, int length) {
         boolean isWhole = length >= SessionEntryDecoder.BLOCK_LENGTH;
         if (isWhole) {
@@ -329,6 +350,7 @@ public final class Proposals implements Sender.LocalLeader {
     /** Counts what this turn appended. */
     public void endTurn() {
         callerIds.poll();
+        cursors.poll();
         if (commandsInTurn > 0) {
             context.counters().add(Counter.BATCHES, 1);
             context.counters().add(Counter.COMMANDS, commandsInTurn);

@@ -81,6 +81,7 @@ final class Applier {
 
     private void onRestored() {
         service.onRestored(clusterTimeMs);
+        service.feed().onRestored(appliedIndex);
         if (service.hasBatches()) {
             context.raft().onBatchApplied();
         }
@@ -89,6 +90,11 @@ final class Applier {
     /** Last index that the state machine reflects. */
     long appliedIndex() {
         return appliedIndex;
+    }
+
+    /** Last index of the last entry that is applied whole. */
+    long wholeIndex() {
+        return wholeIndex;
     }
 
     /** Highest time stamp of the entries that the state machine reflects. */
@@ -235,6 +241,9 @@ final class Applier {
         }
         clusterTimeMs = Math.max(clusterTimeMs, entry.clusterTimeMs());
         Reason refusal = machine.begin(entry);
+        if (refusal != null || machine.isRepeated()) {
+            service.feed().skip(entry);
+        }
         if (refusal != null) {
             quota--;
             if (isAwaited()) {

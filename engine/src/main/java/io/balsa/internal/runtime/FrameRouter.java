@@ -3,6 +3,8 @@ package io.balsa.internal.runtime;
 import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.codec.ClockNoticeDecoder;
+import io.balsa.codec.FeedPageDecoder;
+import io.balsa.codec.FeedRequestDecoder;
 import io.balsa.codec.GoodbyeDecoder;
 import io.balsa.codec.ReadIndexReplyDecoder;
 import io.balsa.codec.ReadIndexRequestDecoder;
@@ -15,6 +17,7 @@ import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.core.Raft;
+import io.balsa.internal.feed.Feed;
 import io.balsa.internal.request.Authorizer;
 import io.balsa.internal.request.Clients;
 import io.balsa.internal.request.ClockMonitor;
@@ -58,6 +61,7 @@ final class FrameRouter implements TransportHandler {
     private final PendingEntries pending;
     private final ClockMonitor clocks;
     private final @Nullable NodeSnapshots snapshots;
+    private final Feed feed;
 
     private final LongFrames longFrames;
     private final RemovedMembers removed;
@@ -76,7 +80,8 @@ final class FrameRouter implements TransportHandler {
             SessionMessages messages,
             PendingEntries pending,
             ClockMonitor clocks,
-            @Nullable NodeSnapshots snapshots) {
+            @Nullable NodeSnapshots snapshots,
+            Feed feed) {
         this.raft = context.raft();
         this.admission = admission;
         this.status = status;
@@ -91,6 +96,7 @@ final class FrameRouter implements TransportHandler {
         this.pending = pending;
         this.clocks = clocks;
         this.snapshots = snapshots;
+        this.feed = feed;
         this.longFrames = new LongFrames(raft);
         this.removed = new RemovedMembers(raft);
         this.authorizer = context.authorizer();
@@ -128,6 +134,7 @@ final class FrameRouter implements TransportHandler {
                 raft.onMessage(frame, offset, length);
             }
             case ClockNoticeDecoder.TEMPLATE_ID -> clocks.onNotice(received, frame);
+            case FeedRequestDecoder.TEMPLATE_ID, FeedPageDecoder.TEMPLATE_ID -> feed.onMemberFrame(received, frame);
             default -> raft.onMessage(frame, offset, length);
         }
     }
@@ -185,6 +192,7 @@ final class FrameRouter implements TransportHandler {
             case RequestsDecoder.TEMPLATE_ID -> onClientRequests(clientLink, frame);
             case ClientHelloDecoder.TEMPLATE_ID -> onHello(clientLink, frame);
             case GoodbyeDecoder.TEMPLATE_ID -> onGoodbye(clientLink);
+            case FeedRequestDecoder.TEMPLATE_ID -> onFeedRequest(clientLink, frame);
             case Admission.HELLO_TO_ANOTHER_CLUSTER -> clients.onStranger(clientLink, length);
             default -> {}
         }
@@ -215,6 +223,14 @@ final class FrameRouter implements TransportHandler {
             counters.dropped(DropReason.CLIENT);
         } else {
             proposals.onClient(clientLink, clients.seenFrom(clientLink), requests(frame));
+        }
+    }
+
+    private void onFeedRequest(long clientLink, DirectBuffer frame) {
+        if (clients.find(clientLink) == null) {
+            counters.dropped(DropReason.CLIENT);
+        } else {
+            feed.onClientRequest(clientLink, received, frame);
         }
     }
 

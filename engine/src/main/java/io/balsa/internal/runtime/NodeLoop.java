@@ -18,6 +18,7 @@ import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.internal.eventloop.Loop;
 import io.balsa.internal.eventloop.LoopClock;
 import io.balsa.internal.eventloop.StatusBoard;
+import io.balsa.internal.feed.Feed;
 import io.balsa.internal.membership.NameSource;
 import io.balsa.internal.peer.CatchUp;
 import io.balsa.internal.peer.FailureDetector;
@@ -98,6 +99,7 @@ public final class NodeLoop implements Loop, JournalEvents {
     private final ClockMonitor clocks;
     private final SessionMessages messages;
     private final Resignation resignation;
+    private final Feed feed;
 
     private final Admission admission;
     private final Journal journal;
@@ -150,6 +152,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         messages = new SessionMessages(context, service, session, applier::appliedIndex);
         SnapshotSetup keeping = setup.snapshots();
         snapshots = keeping == null ? null : new NodeSnapshots(context, keeping, service, applier, names);
+        feed = newFeed();
         router = connect(events, new StatusAnswers(this, context, events.refusals(), keeping));
         statusBoard = new StatusBoard(this::status, setup.clocks().monotonic());
     }
@@ -180,6 +183,11 @@ public final class NodeLoop implements Loop, JournalEvents {
                 service, limits.maxResultLength(), counters, pendingCalls.interrupts(), setup.pool());
     }
 
+    private Feed newFeed() {
+        var readers = snapshots == null ? null : snapshots.readers;
+        return new Feed(context, service, journal, admission.versions(), pendingCalls.forms(), readers);
+    }
+
     private PendingCalls newPendingCalls(Clocks sources, BufferPool pool) {
         return new PendingCalls(
                 limits, sources.monotonic(), (int) sources.random().getAsLong(), counters.ofCalls(), pool);
@@ -192,7 +200,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         events.onTruncation(forwards::onTruncated);
         return new FrameRouter(
                 context, admission, status, proposals, forwards, queries, grants, clients, messages, pending, clocks,
-                snapshots);
+                snapshots, feed);
     }
 
     /**
@@ -295,6 +303,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         pendingCalls.flush(nowNs);
         stages.afterAnswering(applier.appliedIndex());
         upkeep += transport.flush();
+        upkeep += feed.poll(applier.wholeIndex());
         endTurn(nowNs);
     }
 
@@ -307,6 +316,8 @@ public final class NodeLoop implements Loop, JournalEvents {
     public void onRead(long token, long firstIndex, long lastIndex, DirectBuffer frames, int offset, int length) {
         if (token == Applier.READ_TOKEN) {
             applier.onRead(lastIndex, frames, offset, length);
+        } else if (token == Feed.READ_TOKEN) {
+            feed.onRead(frames, offset, length);
         } else {
             raft.onRead(token, firstIndex, frames, offset, length);
         }
@@ -367,6 +378,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         clients.releaseBuffers(service);
         answers.releaseBuffers();
         messages.releaseBuffers();
+        feed.releaseBuffers();
         if (snapshots != null) {
             snapshots.releaseBuffers();
         }
@@ -455,6 +467,7 @@ public final class NodeLoop implements Loop, JournalEvents {
                 && grants.isEmpty()
                 && answers.isFlushed()
                 && messages.isFlushed()
+                && feed.isIdle()
                 && clients.areWelcomed()
                 && applier.appliedIndex() == raft.commitIndex()
                 && service.isBetweenEntries()
@@ -529,6 +542,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         raft.close();
         queries.discard();
         answers.discard();
+        feed.close();
     }
 
     private void notifyRequesters() {

@@ -5,6 +5,8 @@ import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
 import io.balsa.core.Raft;
 import io.balsa.internal.eventloop.BackgroundTasks;
+import io.balsa.internal.feed.CursorRetention;
+import io.balsa.internal.feed.FeedSnapshots;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.snapshot.SnapshotFetch;
 import io.balsa.internal.snapshot.SnapshotOffers;
@@ -40,6 +42,8 @@ final class NodeSnapshots implements SnapshotFetch.Target {
     private final SnapshotSource source;
     private final SnapshotOffers offers;
     private final SnapshotFetch fetch;
+    private final CursorRetention cursors;
+    final FeedSnapshots readers;
     // One object for all turns, so that a turn allocates nothing.
     private final Supplier<SnapshotHead> position = this::position;
     private long purgedBefore = 1;
@@ -62,6 +66,8 @@ final class NodeSnapshots implements SnapshotFetch.Target {
                 taker::want,
                 (member, isPending) -> context.raft().onSnapshotRead(member, isPending));
         offers = new SnapshotOffers(store, tasks, context.links(), source, usable, heartbeatNs, setup.config());
+        cursors = new CursorRetention(context.raft(), service, setup.config());
+        readers = new FeedSnapshots(store, tasks);
         fetch = new SnapshotFetch(
                 store,
                 service,
@@ -101,7 +107,13 @@ final class NodeSnapshots implements SnapshotFetch.Target {
     int poll() {
         long nowNs = context.clock().nowNs();
         int work = tasks.poll();
-        taker.onApplied(applier.takeAppliedBytes());
+        long appliedBytes = applier.takeAppliedBytes();
+        taker.onApplied(appliedBytes);
+        cursors.onApplied(applier.wholeIndex(), appliedBytes);
+        if (cursors.needsSnapshot(newestIndex())) {
+            taker.want();
+        }
+        offers.keepLogFrom(cursors.neededFrom());
         if (context.raft().isTermDurable()) {
             // A snapshot may be durable before the log that it reflects, but never before the term of its last entry
             // (Rule 1).
@@ -138,10 +150,12 @@ final class NodeSnapshots implements SnapshotFetch.Target {
 
     private void purge() {
         long neededFrom = Math.min(taker.neededFrom(), source.neededFrom());
+        neededFrom = Math.min(neededFrom, Math.min(cursors.neededFrom(), readers.neededFrom()));
         // Snapshots that were fetched, and that the state machine does not have yet, may reach further than the log.
         if (neededFrom > purgedBefore && neededFrom <= context.raft().commitIndex() + 1) {
             purgedBefore = neededFrom;
             context.raft().purgeBefore(neededFrom);
+            cursors.onPurged();
         }
     }
 

@@ -2,6 +2,7 @@ package io.balsa.internal.runtime;
 
 import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.CampaignNowDecoder;
+import io.balsa.codec.FeedRequestDecoder;
 import io.balsa.codec.IntroductionDecoder;
 import io.balsa.codec.ReadIndexReplyDecoder;
 import io.balsa.codec.ReadIndexRequestDecoder;
@@ -40,6 +41,7 @@ final class RemovedMembers {
             case RequestsDecoder.TEMPLATE_ID,
                     ReadIndexRequestDecoder.TEMPLATE_ID,
                     SnapshotRequestDecoder.TEMPLATE_ID,
+                    FeedRequestDecoder.TEMPLATE_ID,
                     ReadmissionDecoder.TEMPLATE_ID,
                     ReadmissionReplyDecoder.TEMPLATE_ID -> false;
             case AppendEntriesDecoder.TEMPLATE_ID, CampaignNowDecoder.TEMPLATE_ID, ReadIndexReplyDecoder.TEMPLATE_ID ->

@@ -41,6 +41,7 @@ public final class SnapshotOffers {
     /** Of snapshots that were offered, by their ids. */
     private final Long2LongHashMap lengths = new Long2LongHashMap(UNKNOWN);
 
+    private long keptFrom = Long.MAX_VALUE;
     private boolean isMeasuring;
     private long nextAtNs;
     private boolean isStarted;
@@ -62,6 +63,11 @@ public final class SnapshotOffers {
         this.minSparedBytes = Math.max(1, config.minLogBytes() / SHORTER_BY);
     }
 
+    /** A cursor holds the log from this index on, so a member that can catch up from the log must not skip it. */
+    public void keepLogFrom(long index) {
+        keptFrom = index;
+    }
+
     /** Once a turn. */
     public void poll(Raft raft, long nowNs) {
         if (isStarted && nowNs - nextAtNs < 0) {
@@ -79,7 +85,7 @@ public final class SnapshotOffers {
             if (raft.needsSnapshot(member)) {
                 SnapshotHead begun = source.fetchedBy(member);
                 offer(raft, member, begun == null ? newest : begun);
-            } else {
+            } else if (newest.index() < keptFrom) {
                 offerIfShorter(raft, member, newest);
             }
         }

@@ -1,8 +1,7 @@
 package io.balsa.internal.statemachine;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.balsa.api.Identity;
+import io.balsa.internal.wire.CallerCodec;
 import io.balsa.spi.EntryFrame;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,28 +19,7 @@ public final class Callers {
     /** The highest id that an entry can hold. */
     public static final int MAX_ID = Character.MAX_VALUE;
 
-    /** In the order of their stored codes, from 1. */
-    private static final List<Identity.Role> ROLES =
-            List.of(Identity.Role.READ, Identity.Role.WRITE, Identity.Role.OPERATE);
-
     private final List<Identity> byId = new ArrayList<>(0);
-
-    /** The payload of the entry that defines an id for this caller. */
-    public static byte[] encode(Identity caller) {
-        byte[] name = caller.name().getBytes(UTF_8);
-        return ByteBuffer.allocate(1 + name.length)
-                .put((byte) (ROLES.indexOf(caller.role()) + 1))
-                .put(name)
-                .array();
-    }
-
-    /** @throws IllegalArgumentException when these bytes are no caller */
-    private static Identity decode(byte[] bytes) {
-        if (bytes.length == 0 || bytes[0] < 1 || bytes[0] > ROLES.size()) {
-            throw new IllegalArgumentException("a caller has no known role");
-        }
-        return new Identity(new String(bytes, 1, bytes.length - 1, UTF_8), ROLES.get(bytes[0] - 1));
-    }
 
     /** Whether no caller was ever defined. */
     boolean isEmpty() {
@@ -54,10 +32,15 @@ public final class Callers {
         if (id < 1 || id > byId.size() + 1) {
             throw new IllegalStateException(entry + " defines caller " + id + " after caller " + byId.size());
         }
-        byte[] payload = new byte[entry.length()];
-        entry.buffer().getBytes(entry.offset(), payload);
         byId.subList(id - 1, byId.size()).clear();
-        byId.add(decode(payload));
+        byId.add(CallerCodec.decode(entry));
+    }
+
+    /** Gives a feed's record the callers that are in force where it begins. */
+    void defineIn(FeedState feed) {
+        for (int i = 0; i < byId.size(); i++) {
+            feed.define(0, i + 1, byId.get(i));
+        }
     }
 
     /** The caller of a command or a change of sessions; null for none. */
@@ -93,13 +76,13 @@ public final class Callers {
     }
 
     static void write(Identity caller, ByteBuffer into) {
-        byte[] bytes = encode(caller);
+        byte[] bytes = CallerCodec.encode(caller);
         into.putChar((char) bytes.length).put(bytes);
     }
 
     static Identity readOne(ByteBuffer from) {
         byte[] bytes = new byte[from.getChar()];
         from.get(bytes);
-        return decode(bytes);
+        return CallerCodec.decode(bytes);
     }
 }

@@ -115,6 +115,11 @@ public final class GuardedStateMachine {
         return null;
     }
 
+    /** Whether the commands of the entry that has begun were applied before, so that {@link #next} only returns their results. */
+    public boolean isRepeated() {
+        return isRepeated;
+    }
+
     /**
      * Applies the next commands of the entry that has begun: one, and more up to {@code most} while the turn has time.
      *

@@ -11,6 +11,7 @@ import io.balsa.codec.EntryType;
 import io.balsa.codec.SessionEntryDecoder;
 import io.balsa.config.SessionConfig;
 import io.balsa.internal.client.SessionMessage;
+import io.balsa.internal.wire.CallerCodec;
 import io.balsa.internal.wire.ResultBlock;
 import io.balsa.internal.wire.SettledCommand;
 import io.balsa.spi.CommandNumber;
@@ -38,6 +39,7 @@ public final class Service implements Effects {
     private final SessionMessage message = new SessionMessage();
     private Timers timers = new Timers();
     private Sessions sessions = new Sessions();
+    private FeedState feed = new FeedState();
 
     /** First index of the last entry that has begun. */
     private long reachedIndex;
@@ -163,6 +165,16 @@ public final class Service implements Effects {
         }
     }
 
+    /** First index of the last entry that has begun in this process; 0 for none. */
+    public long reachedIndex() {
+        return reachedIndex;
+    }
+
+    /** The cursors, and the record of what was applied. A restore replaces it. */
+    public FeedState feed() {
+        return feed;
+    }
+
     /** Whether an entry that defines a caller was ever applied to this state. */
     public boolean hasCallers() {
         return !sessions.callers.isEmpty();
@@ -202,6 +214,9 @@ public final class Service implements Effects {
             change(entry, result);
         } else if (entry.typeRaw() == EntryType.CALLER.value()) {
             sessions.callers.define(entry);
+            feed.define(entry.index(), entry.callerId(), CallerCodec.decode(entry));
+        } else if (entry.typeRaw() == EntryType.CURSOR.value()) {
+            feed.changeCursor(entry, result);
         } else if (entry.index() == 1) {
             begunWith = entry.sequence();
         }
@@ -398,7 +413,7 @@ public final class Service implements Effects {
     /** All of it as it is now; null when the state machine has no snapshots. */
     public @Nullable Snapshot snapshot() {
         StateSnapshot state = stateMachine.snapshot();
-        return state == null ? null : new Snapshot(state, sessions.toBytes(), timers.toBytes());
+        return state == null ? null : new Snapshot(state, feed.before(sessions.toBytes()), timers.toBytes());
     }
 
     /** As {@link StateMachine#canRestoreBeside}. */
@@ -419,9 +434,11 @@ public final class Service implements Effects {
      */
     public Runnable restore(SnapshotStore.Content content) throws IOException {
         Runnable state = stateMachine.restore(content.state());
-        Sessions restoredSessions = Sessions.of(content.sessions());
+        byte[] kept = content.sessions();
+        Sessions restoredSessions = Sessions.of(FeedState.sessionsIn(kept));
+        FeedState restoredFeed = restoredSessions == null ? null : FeedState.of(kept, restoredSessions.callers);
         Timers restoredTimers = Timers.of(content.timers());
-        if (restoredSessions == null || restoredTimers == null) {
+        if (restoredSessions == null || restoredFeed == null || restoredTimers == null) {
             throw new IOException("the snapshot has sessions or timers that this release cannot read");
         }
         return () -> {
@@ -429,6 +446,7 @@ public final class Service implements Effects {
             isDiscarded = false;
             remaining = 0;
             sessions = restoredSessions;
+            feed = restoredFeed;
             timers = restoredTimers;
             outbox.onSessionsChanged();
         };

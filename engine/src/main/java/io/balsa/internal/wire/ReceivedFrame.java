@@ -5,6 +5,8 @@ import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.codec.CampaignNowDecoder;
 import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.codec.ClockNoticeDecoder;
+import io.balsa.codec.FeedPageDecoder;
+import io.balsa.codec.FeedRequestDecoder;
 import io.balsa.codec.GoodbyeDecoder;
 import io.balsa.codec.IntroductionDecoder;
 import io.balsa.codec.MessageHeaderDecoder;
@@ -236,6 +238,8 @@ public final class ReceivedFrame {
             case ReadmissionDecoder.TEMPLATE_ID -> ReadmissionDecoder.BLOCK_LENGTH;
             case ReadmissionReplyDecoder.TEMPLATE_ID -> ReadmissionReplyDecoder.BLOCK_LENGTH;
             case ClockNoticeDecoder.TEMPLATE_ID -> ClockNoticeDecoder.BLOCK_LENGTH;
+            case FeedRequestDecoder.TEMPLATE_ID -> FeedRequestDecoder.BLOCK_LENGTH;
+            case FeedPageDecoder.TEMPLATE_ID -> FeedPageDecoder.BLOCK_LENGTH;
             default -> NOT_SPOKEN;
         };
     }
@@ -245,6 +249,7 @@ public final class ReceivedFrame {
         return switch (templateId) {
             case RequestsDecoder.TEMPLATE_ID -> RequestsDecoder.BLOCK_LENGTH;
             case ClientHelloDecoder.TEMPLATE_ID -> ClientHelloDecoder.sessionEncodingOffset();
+            case FeedRequestDecoder.TEMPLATE_ID -> FeedRequestDecoder.BLOCK_LENGTH;
             case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.BLOCK_LENGTH;
             default -> NOT_SPOKEN;
         };
@@ -257,6 +262,7 @@ public final class ReceivedFrame {
             case WelcomeDecoder.TEMPLATE_ID -> inVersion(version, templateId, WelcomeDecoder.BLOCK_LENGTH);
             case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.BLOCK_LENGTH;
             case MessagesDecoder.TEMPLATE_ID -> MessagesDecoder.BLOCK_LENGTH;
+            case FeedPageDecoder.TEMPLATE_ID -> FeedPageDecoder.BLOCK_LENGTH;
             default -> NOT_SPOKEN;
         };
     }
@@ -267,6 +273,7 @@ public final class ReceivedFrame {
             case AppendEntriesDecoder.TEMPLATE_ID,
                     SnapshotOfferDecoder.TEMPLATE_ID,
                     SnapshotChunkDecoder.TEMPLATE_ID,
+                    FeedPageDecoder.TEMPLATE_ID,
                     IntroductionDecoder.TEMPLATE_ID -> afterData(frame, offset, end) >= 0;
             case RequestsDecoder.TEMPLATE_ID -> groupFits(RequestDecoder.sbeBlockLength(), frame, offset, end);
             case RepliesDecoder.TEMPLATE_ID -> groupFits(ReplyDecoder.sbeBlockLength(), frame, offset, end);

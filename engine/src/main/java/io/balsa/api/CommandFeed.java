@@ -1,0 +1,133 @@
+package io.balsa.api;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Reads the commands that the state machine has applied, each once and in log order. Open one with {@link ReplicatedStateMachine#tail(long)},
+ * or with {@link ReplicatedStateMachine#tail(String)} for a named cursor.
+ *
+ * <pre>{@code
+ * try (CommandFeed feed = client.tail("audit")) {
+ *     while (isRunning) {
+ *         feed.poll(command -> store(command), Duration.ofSeconds(1));
+ *         feed.commit();
+ *     }
+ * }
+ * }</pre>
+ *
+ * <p>Indexes rise, but are not consecutive: the log also has entries that hold no command, and retries that were not applied. The reader pulls
+ * at its own pace, and the cluster never waits for it. Not thread safe, except for {@link #close}.
+ */
+public interface CommandFeed extends AutoCloseable {
+    /** In place of an index: begin at the end of the committed log. That is fixed once {@link #position} returns another value. */
+    long END = -1;
+
+    /**
+     * Passes the next commands to the handler, on the calling thread. A call delivers at most about 1 MiB. It keeps waiting through elections
+     * and lost connections. If the handler throws, the next call delivers that command again.
+     *
+     * @param timeout how long to wait if there is no command yet; with zero it never blocks. An interrupt ends the wait, and leaves the
+     *     thread's interrupt flag set
+     * @return the number of commands delivered; 0 if none came in time, or the feed was closed meanwhile
+     * @throws GapException if the next commands have been compacted away; the position is unchanged
+     * @throws FeedException if the feed, node or client is closed, or the cluster refuses the reader; the message says why
+     * @throws IllegalStateException if it would block the event loop of the node or client
+     */
+    int poll(Handler handler, Duration timeout);
+
+    /**
+     * The index to resume from: every command below it has been delivered or skipped. {@link #END} until the cluster has answered, for a feed
+     * that begins at the end or at its cursor.
+     */
+    long position();
+
+    /**
+     * Continues at another index, earlier or later. The cursor stays where it is.
+     *
+     * @param index from 1, or {@link #END}
+     */
+    void seek(long index);
+
+    /** As {@link #commit(long)} for the {@link #position}. Does nothing if the feed has not moved past a command since the last commit. */
+    CompletableFuture<Void> commit();
+
+    /**
+     * Moves the named cursor forward, so that the log below {@code index} may be compacted, and {@link ReplicatedStateMachine#tail(String)}
+     * resumes there. Commit only what you have stored safely. A commit is a log entry, so about one a second is enough.
+     *
+     * @return completed when the cursor has moved; exceptionally, with a {@link FeedException}, if that is not known. A later commit makes up
+     *     for a failed one
+     * @throws IllegalStateException if the feed has no cursor
+     * @throws IllegalArgumentException if the index is beyond the {@link #position}
+     */
+    CompletableFuture<Void> commit(long index);
+
+    /**
+     * Streams the newest snapshot of the serving member to the reader, and then continues after it. This is the way across a
+     * {@linkplain GapException gap}.
+     *
+     * @param timeout the longest wait for each part of the snapshot
+     * @return the last index that the snapshot reflects
+     * @throws IOException if there is no snapshot, the transfer broke off, or the reader threw; the position is unchanged, so call it again
+     * @throws FeedException as {@link #poll} does
+     */
+    long restore(SnapshotReader reader, Duration timeout) throws IOException;
+
+    /** Ends this reader. Its cursor stays until {@link ReplicatedStateMachine#deleteCursor}. Any thread. Idempotent. */
+    @Override
+    void close();
+
+    /** Receives commands. */
+    @FunctionalInterface
+    interface Handler {
+        /** @param command as {@link StateMachine#apply} saw it; valid only during this call */
+        void onCommand(Command command);
+    }
+
+    /** Receives a snapshot. */
+    @FunctionalInterface
+    interface SnapshotReader {
+        /** @param state the bytes that {@link StateSnapshot#writeTo} wrote; valid only during this call */
+        void read(InputStream state) throws IOException;
+    }
+
+    /** A feed cannot be read, or a cursor cannot be changed. The position is unchanged, and the call may be repeated. */
+    class FeedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        /** @hidden Internal, not part of the API. */
+        public FeedException(String message) {
+            super(message);
+        }
+    }
+
+    /** No member that can be reached has the next commands any more. {@link #restore} a snapshot, or {@link #seek} past the gap. */
+    final class GapException extends FeedException {
+        private static final long serialVersionUID = 1;
+
+        private final long firstIndex;
+        private final long snapshotIndex;
+
+        /** @hidden Internal, not part of the API. */
+        public GapException(long position, long firstIndex, long snapshotIndex) {
+            super("the commands from index " + position + " to " + (firstIndex - 1)
+                    + " have been compacted away; restore the snapshot at index " + snapshotIndex
+                    + ", or continue at index " + firstIndex);
+            this.firstIndex = firstIndex;
+            this.snapshotIndex = snapshotIndex;
+        }
+
+        /** The lowest index from which the feed can be read. */
+        public long firstIndex() {
+            return firstIndex;
+        }
+
+        /** The last index that the offered snapshot reflects. */
+        public long snapshotIndex() {
+            return snapshotIndex;
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.balsa.internal.client;
+
+import io.balsa.api.Command;
+import io.balsa.api.Identity;
+import io.balsa.codec.EntryType;
+import io.balsa.internal.platform.BoundedBuffer;
+import io.balsa.internal.wire.CallerCodec;
+import io.balsa.spi.Checksum;
+import io.balsa.spi.CommandBatch;
+import io.balsa.spi.EntryFrame;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Steps through the commands of a feed's page, and shows each as the state machine saw it. A flyweight; the reader's thread. */
+final class FeedCommands implements Command {
+    private final EntryFrame entry = new EntryFrame();
+    private final CommandBatch batch = new CommandBatch();
+    private final Checksum checksum = new Checksum();
+    private final UnsafeBuffer payload = BoundedBuffer.make();
+    private DirectBuffer page = new UnsafeBuffer(0, 0);
+    private int at;
+    private int end;
+    private boolean isInEntry;
+    private @Nullable Identity caller;
+
+    /** Whether the bytes are whole entries with the right checksums. If so, this stands before their first command. */
+    boolean wrap(DirectBuffer frames, int length) {
+        clear();
+        for (int offset = 0; offset < length; offset += entry.frameLength()) {
+            if (!entry.wrap(frames, offset).isValid(length - offset, checksum)) {
+                return false;
+            }
+        }
+        page = frames;
+        end = length;
+        return true;
+    }
+
+    void clear() {
+        at = 0;
+        end = 0;
+        isInEntry = false;
+        caller = null;
+    }
+
+    /** Moves to the next command. @return false when there is none */
+    boolean next() {
+        while (!isInEntry || !batch.next()) {
+            if (at >= end) {
+                isInEntry = false;
+                return false;
+            }
+            at += entry.wrap(page, at).frameLength();
+            isInEntry = entry.isCommand() || entry.isOnce();
+            batch.wrap(entry);
+            if (entry.typeRaw() == EntryType.CALLER.value()) {
+                caller = CallerCodec.decode(entry);
+            }
+        }
+        payload.wrap(page, batch.offset(), batch.length());
+        return true;
+    }
+
+    @Override
+    public long index() {
+        return batch.index();
+    }
+
+    @Override
+    public long term() {
+        return batch.term();
+    }
+
+    @Override
+    public long clusterTimeMs() {
+        return batch.clusterTimeMs();
+    }
+
+    @Override
+    public long session() {
+        return batch.session();
+    }
+
+    @Override
+    public @Nullable Identity caller() {
+        return entry.callerId() == 0 ? null : caller;
+    }
+
+    @Override
+    public long sequence() {
+        return batch.sequence();
+    }
+
+    @Override
+    public DirectBuffer buffer() {
+        return payload;
+    }
+
+    @Override
+    public int offset() {
+        return 0;
+    }
+
+    @Override
+    public int length() {
+        return payload.capacity();
+    }
+
+    @Override
+    public String toString() {
+        return batch.toString();
+    }
+}

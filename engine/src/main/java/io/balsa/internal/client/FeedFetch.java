@@ -1,0 +1,221 @@
+package io.balsa.internal.client;
+
+import io.balsa.codec.FeedPageDecoder;
+import io.balsa.codec.FeedPageEncoder;
+import io.balsa.codec.FeedRequestDecoder;
+import io.balsa.codec.FeedRequestEncoder;
+import io.balsa.codec.FeedStatus;
+import io.balsa.spi.Plausible;
+import java.util.Arrays;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * One request of a feed reader, and the page that answers it. The reader's thread fills in the request and hands the object to the loop, which
+ * owns it until {@link #complete}. A node also keeps one for each remote reader.
+ *
+ * <p>A page of commands holds the entries from {@link #from} to before {@link #next} that were applied, as they are in the log, and an entry of
+ * the type {@code CALLER} wherever the caller changes. Every member builds the same bytes for the same range, so a late or repeated answer
+ * does no harm, and needs no request id.
+ */
+public final class FeedFetch {
+    /** Schema version of the first nodes that have a feed. */
+    public static final int KNOWN_FROM = 8;
+
+    /** In place of {@link #wantedSnapshot}: the request is for commands. */
+    public static final long COMMANDS = 0;
+
+    /** In place of {@link #wantedSnapshot}. */
+    public static final long NEWEST_SNAPSHOT = -1;
+
+    private static final byte[] EMPTY = {};
+
+    // The request.
+    /** Names the reader within its process. */
+    public long reader;
+    /** The first index wanted, or the offset in a snapshot's state. */
+    public long from;
+    /** Term of the entry before {@link #from}; 0 if the reader does not know it. */
+    public long previousTerm;
+    /** Of the log that the reader has read so far; 0 if it does not know it. */
+    public long knownHistory;
+    /** Index of the snapshot. */
+    public long wantedSnapshot;
+
+    public long wantedSnapshotId;
+
+    // The answer.
+    public FeedStatus status = FeedStatus.NULL_VAL;
+    /** Where the next request begins. Of a gap: the lowest index that can be read. */
+    public long next;
+    /** Of the entry before {@link #next}, or of the snapshot. */
+    public long term;
+
+    public long history;
+    public long snapshotIndex;
+    public long snapshotId;
+
+    private final UnsafeBuffer page = new UnsafeBuffer(EMPTY);
+    private int length;
+    /** Of the page that is being received; negative when none is. */
+    private int announcedLength = -1;
+
+    private final Runnable onDone;
+    private volatile boolean isDone;
+    private volatile boolean isCancelled;
+
+    /** @param onDone runs on the loop, and must not block */
+    public FeedFetch(Runnable onDone) {
+        this.onDone = onDone;
+    }
+
+    /** Forgets the answer. */
+    public void clear() {
+        status = FeedStatus.NULL_VAL;
+        next = from;
+        term = 0;
+        history = 0;
+        snapshotIndex = 0;
+        snapshotId = 0;
+        length = 0;
+        announcedLength = -1;
+        isDone = false;
+    }
+
+    /** Gives up the memory of a page that is empty. */
+    public void releaseBuffers() {
+        if (length == 0) {
+            page.wrap(EMPTY);
+        }
+    }
+
+    public UnsafeBuffer page() {
+        return page;
+    }
+
+    public int length() {
+        return length;
+    }
+
+    /** Makes the page longer. @return where the new bytes go */
+    public int reserve(int count) {
+        int at = length;
+        length = Math.addExact(at, count);
+        if (length > page.capacity()) {
+            page.wrap(Arrays.copyOf(page.byteArray(), Math.max(length, at + at / 2)));
+        }
+        return at;
+    }
+
+    public void append(DirectBuffer source, int offset, int count) {
+        int at = reserve(count);
+        page.putBytes(at, source, offset, count);
+    }
+
+    /** Hands the answer to the reader. The loop must not touch this object afterwards. */
+    public void complete() {
+        isDone = true;
+        onDone.run();
+    }
+
+    boolean isDone() {
+        return isDone;
+    }
+
+    /** The reader has left this object to the loop, and waits for no answer. */
+    void cancel() {
+        isCancelled = true;
+    }
+
+    public boolean isCancelled() {
+        return isCancelled;
+    }
+
+    public void writeRequest(FeedRequestEncoder request) {
+        request.reader(reader)
+                .fromIndex(from)
+                .previousTerm(previousTerm)
+                .historyId(knownHistory)
+                .snapshotIndex(wantedSnapshot)
+                .snapshotId(wantedSnapshotId);
+    }
+
+    public void readRequest(FeedRequestDecoder request) {
+        reader = request.reader();
+        from = request.fromIndex();
+        previousTerm = request.previousTerm();
+        knownHistory = request.historyId();
+        wantedSnapshot = request.snapshotIndex();
+        wantedSnapshotId = request.snapshotId();
+        clear();
+    }
+
+    public boolean isSameRequest(FeedRequestDecoder request) {
+        return from == request.fromIndex()
+                && wantedSnapshot == request.snapshotIndex()
+                && wantedSnapshotId == request.snapshotId();
+    }
+
+    /** Encodes the answer with a part of its page. */
+    public void writePart(FeedPageEncoder part, int offset, int count) {
+        part.reader(reader)
+                .fromIndex(from)
+                .nextIndex(next)
+                .term(term)
+                .historyId(history)
+                .snapshotIndex(snapshotIndex)
+                .snapshotId(snapshotId)
+                .pageLength(length)
+                .pageOffset(offset)
+                .status(status)
+                .putBytes(page, offset, count);
+    }
+
+    /** Takes a part of an answer. @return false if it is ignored, because it neither begins an answer to this request nor continues one */
+    public boolean readPart(FeedPageDecoder part) {
+        int count = part.bytesLength();
+        if (!answersRequest(part) || part.pageOffset() < 0 || count > (long) part.pageLength() - part.pageOffset()) {
+            return false;
+        }
+        if (part.pageOffset() == 0) {
+            status = part.status();
+            next = part.nextIndex();
+            term = part.term();
+            history = part.historyId();
+            snapshotIndex = part.snapshotIndex();
+            snapshotId = part.snapshotId();
+            announcedLength = part.pageLength();
+            length = 0;
+        } else if (part.pageOffset() != length
+                || part.pageLength() != announcedLength
+                || part.nextIndex() != next
+                || part.historyId() != history
+                || part.snapshotId() != snapshotId) {
+            return false;
+        }
+        append(part.buffer(), part.limit() + FeedPageDecoder.bytesHeaderLength(), count);
+        return true;
+    }
+
+    /** After {@link #readPart}: whether that was the last. */
+    public boolean isWhole() {
+        return length == announcedLength;
+    }
+
+    private boolean answersRequest(FeedPageDecoder part) {
+        int code = part.statusRaw();
+        if (part.fromIndex() != from || code < FeedStatus.COMMANDS.value() || code > FeedStatus.BUSY.value()) {
+            return false;
+        }
+        return switch (part.status()) {
+            case COMMANDS, GAP ->
+                wantedSnapshot == COMMANDS
+                        && part.nextIndex() > Math.max(0, from)
+                        && Plausible.isCount(part.nextIndex());
+            case SNAPSHOT ->
+                wantedSnapshot == NEWEST_SNAPSHOT
+                        || wantedSnapshot == part.snapshotIndex() && wantedSnapshotId == part.snapshotId();
+            default -> true;
+        };
+    }
+}

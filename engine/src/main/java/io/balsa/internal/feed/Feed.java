@@ -1,0 +1,99 @@
+package io.balsa.internal.feed;
+
+import io.balsa.internal.client.CallForms;
+import io.balsa.internal.client.FeedCalls;
+import io.balsa.internal.client.FeedFetch;
+import io.balsa.internal.request.LoopContext;
+import io.balsa.internal.request.MemberVersions;
+import io.balsa.internal.statemachine.Service;
+import io.balsa.internal.wire.ReceivedFrame;
+import io.balsa.spi.Journal;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** A node's entrance to its feed. It has a {@link FeedServer} only while there are readers, because a host has very many loops. Loop thread. */
+public final class Feed {
+    /** Token of the feed's reads from the journal. */
+    public static final long READ_TOKEN = -1;
+
+    final LoopContext context;
+    final Service service;
+    final Journal journal;
+    final MemberVersions versions;
+    final @Nullable FeedSnapshots snapshots;
+    private final FeedCalls calls;
+    private @Nullable FeedServer server;
+    private long lastRelay;
+
+    public Feed(
+            LoopContext context,
+            Service service,
+            Journal journal,
+            MemberVersions versions,
+            CallForms calls,
+            @Nullable FeedSnapshots snapshots) {
+        this.context = context;
+        this.service = service;
+        this.journal = journal;
+        this.versions = versions;
+        this.calls = calls.feeds();
+        this.snapshots = snapshots;
+    }
+
+    private FeedServer server() {
+        server = server == null ? new FeedServer(this) : server;
+        return server;
+    }
+
+    Relay newRelay() {
+        return new Relay(context, versions, ++lastRelay);
+    }
+
+    /** A request of a client that has said hello. */
+    public void onClientRequest(long link, ReceivedFrame received, DirectBuffer frame) {
+        server().onClientRequest(link, received, frame);
+    }
+
+    /** A request or a part of a page from a member. */
+    public void onMemberFrame(ReceivedFrame received, DirectBuffer frame) {
+        server().onMemberFrame(received, frame);
+    }
+
+    /** Entries that the journal was asked for with {@link #READ_TOKEN}. */
+    public void onRead(DirectBuffer frames, int offset, int length) {
+        server().onRead(frames, offset, length);
+    }
+
+    /**
+     * Once a turn, after the replies have left.
+     *
+     * @param appliedIndex the last index of the last entry that is applied whole
+     * @return how much there was to do
+     */
+    public int poll(long appliedIndex) {
+        for (FeedFetch fetch = calls.take(); fetch != null; fetch = calls.take()) {
+            server().onLocalRequest(fetch);
+        }
+        int work = server == null ? 0 : server.poll(appliedIndex);
+        return work == 0 ? 0 : work + context.transport().flush();
+    }
+
+    /** Whether only a request, new commands, the journal or a background task can give it work. */
+    public boolean isIdle() {
+        return server == null || server.isIdle();
+    }
+
+    /** Between turns: gives up memory that is not in use. */
+    public void releaseBuffers() {
+        if (server != null && server.releaseBuffers()) {
+            server = null;
+        }
+    }
+
+    /** The loop has ended. */
+    public void close() {
+        if (snapshots != null) {
+            snapshots.close();
+        }
+    }
+}

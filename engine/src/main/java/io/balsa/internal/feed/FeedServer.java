@@ -1,0 +1,414 @@
+package io.balsa.internal.feed;
+
+import io.balsa.api.CommandFeed;
+import io.balsa.codec.FeedPageDecoder;
+import io.balsa.codec.FeedPageEncoder;
+import io.balsa.codec.FeedRequestDecoder;
+import io.balsa.codec.FeedStatus;
+import io.balsa.core.Raft;
+import io.balsa.internal.client.FeedFetch;
+import io.balsa.internal.membership.HistoryId;
+import io.balsa.internal.request.LoopContext;
+import io.balsa.internal.request.Requester;
+import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.ReceivedFrame;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers the requests of feed readers from memory, from the journal, or through another member. A reader has at most one request here and gets
+ * one page for it, so one that stalls costs nothing. A turn copies and sends a bounded amount for all readers together, and one read from the
+ * journal is in flight at a time. Loop thread.
+ */
+final class FeedServer {
+    /** Bytes that a turn copies from the tail or sends. Also the length of a page from the tail, and of one for a member. */
+    private static final int TURN_BYTES = 256 * 1024;
+
+    private static final int READ_BYTES = 512 * 1024;
+    private static final int PART_OVERHEAD =
+            Envelope.LENGTH + FeedPageEncoder.BLOCK_LENGTH + FeedPageEncoder.bytesHeaderLength();
+
+    /** A client repeats its request far more often than this while it waits. */
+    private static final long READER_TIMEOUT_NS = 5_000_000_000L;
+    /** For a reader that takes a snapshot, and may be slow to load each part. */
+    private static final long TRANSFER_TIMEOUT_NS = 30_000_000_000L;
+
+    private enum State {
+        /** Its request is to be answered, at once or when there are commands. */
+        WAITING,
+        /** The journal or a background task reads for it. */
+        READING,
+        RELAYING,
+        SENDING,
+        ANSWERED
+    }
+
+    private static final class Reader {
+        /** As in {@link Requester}. */
+        final int kind;
+
+        final long source;
+        final long id;
+        /** Of a local reader: its own, which must not be touched once it is answered. */
+        FeedFetch fetch;
+
+        State state = State.ANSWERED;
+        /** Counts its requests, so that what was read for an earlier one is dropped. */
+        long requests;
+
+        long heardNs;
+        int sent;
+
+        @Nullable
+        Relay relay;
+
+        FeedSnapshots.@Nullable Transfer transfer;
+
+        Reader(int kind, long source, long id, FeedFetch fetch) {
+            this.kind = kind;
+            this.source = source;
+            this.id = id;
+            this.fetch = fetch;
+        }
+    }
+
+    private final List<Reader> readers = new ArrayList<>();
+    private final FeedRequestDecoder request = new FeedRequestDecoder();
+    private final FeedPageDecoder receivedPart = new FeedPageDecoder();
+    private final FeedPageEncoder part = new FeedPageEncoder();
+    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
+    private final PageWriter pages = new PageWriter();
+    private final Feed feed;
+    private final LoopContext context;
+    private final Raft raft;
+
+    /** For which the journal reads; null while it does not. */
+    private @Nullable Reader cold;
+
+    private long coldRequest;
+    /** Readers take turns from here on. */
+    private int nextReader;
+
+    private long appliedIndex;
+    private int budget;
+
+    FeedServer(Feed feed) {
+        this.feed = feed;
+        this.context = feed.context;
+        this.raft = context.raft();
+    }
+
+    void onLocalRequest(FeedFetch fetch) {
+        Reader reader = find(Requester.LOCAL, 0, fetch.reader);
+        if (reader == null) {
+            reader = new Reader(Requester.LOCAL, 0, fetch.reader, fetch);
+            readers.add(reader);
+        }
+        reader.fetch = fetch;
+        begin(reader);
+    }
+
+    void onClientRequest(long link, ReceivedFrame received, DirectBuffer bytes) {
+        request.wrap(bytes, received.bodyOffset(), received.blockLength(), received.version());
+        if (context.authorizer().mayReadFeed(link)) {
+            onRemoteRequest(Requester.CLIENT, link);
+        } else {
+            refuse(Requester.CLIENT, link, FeedStatus.DENIED);
+        }
+    }
+
+    void onMemberFrame(ReceivedFrame received, DirectBuffer bytes) {
+        if (received.template() == FeedRequestDecoder.TEMPLATE_ID) {
+            request.wrap(bytes, received.bodyOffset(), received.blockLength(), received.version());
+            onRemoteRequest(Requester.MEMBER, received.sender());
+            return;
+        }
+        receivedPart.wrap(bytes, received.bodyOffset(), received.blockLength(), received.version());
+        for (int i = 0; i < readers.size(); i++) {
+            Reader reader = readers.get(i);
+            if (reader.state == State.RELAYING
+                    && reader.relay != null
+                    && reader.relay.onPart(received.sender(), receivedPart, reader.fetch)) {
+                answer(reader, FeedStatus.COMMANDS);
+            }
+        }
+    }
+
+    private void onRemoteRequest(int kind, long source) {
+        Reader reader = find(kind, source, request.reader());
+        if (reader == null) {
+            if (readers.size() >= context.limits().maxClients() && !makeRoom()) {
+                refuse(kind, source, FeedStatus.BUSY);
+                return;
+            }
+            reader = new Reader(kind, source, request.reader(), new FeedFetch(() -> {}));
+            readers.add(reader);
+        }
+        if (reader.state != State.ANSWERED && reader.fetch.isSameRequest(request)) {
+            reader.heardNs = context.clock().nowNs();
+        } else {
+            reader.fetch.readRequest(request);
+            begin(reader);
+        }
+    }
+
+    /** @return whether the limit leaves room for another remote reader, once those are forgotten that wait for nothing */
+    private boolean makeRoom() {
+        readers.removeIf(FeedServer::isForgettable);
+        return readers.stream().filter(reader -> reader.kind != Requester.LOCAL).count()
+                < context.limits().maxClients();
+    }
+
+    private static boolean isForgettable(Reader reader) {
+        return reader.state == State.ANSWERED && reader.transfer == null;
+    }
+
+    /** A refusal that finds no room is made up for when the request is repeated. */
+    private void refuse(int kind, long source, FeedStatus status) {
+        FeedFetch refusal = new FeedFetch(() -> {});
+        refusal.readRequest(request);
+        refusal.status = status;
+        sendPart(new Reader(kind, source, refusal.reader, refusal), 0);
+    }
+
+    private @Nullable Reader find(int kind, long source, long id) {
+        for (int i = 0; i < readers.size(); i++) {
+            Reader reader = readers.get(i);
+            if (reader.id == id && reader.kind == kind && reader.source == source) {
+                return reader;
+            }
+        }
+        return null;
+    }
+
+    private void begin(Reader reader) {
+        reader.state = State.WAITING;
+        reader.requests++;
+        reader.heardNs = context.clock().nowNs();
+    }
+
+    int poll(long applied) {
+        appliedIndex = applied;
+        budget = TURN_BYTES;
+        removeGone();
+        int work = 0;
+        for (int left = readers.size(); left > 0 && budget > 0; left--) {
+            nextReader = nextReader + 1 < readers.size() ? nextReader + 1 : 0;
+            work += serve(readers.get(nextReader)) ? 1 : 0;
+        }
+        return work;
+    }
+
+    private void removeGone() {
+        long nowNs = context.clock().nowNs();
+        for (int i = readers.size() - 1; i >= 0; i--) {
+            Reader reader = readers.get(i);
+            boolean isGone = reader.kind == Requester.LOCAL && reader.state != State.ANSWERED
+                    ? reader.fetch.isCancelled()
+                    : nowNs - reader.heardNs >= (reader.transfer == null ? READER_TIMEOUT_NS : TRANSFER_TIMEOUT_NS);
+            if (isGone) {
+                readers.remove(i);
+                reader.state = State.ANSWERED;
+                endTransfer(reader);
+            }
+        }
+    }
+
+    /** @return whether it got on */
+    private boolean serve(Reader reader) {
+        State before = reader.state;
+        if (reader.state == State.WAITING && reader.fetch.wantedSnapshot == FeedFetch.COMMANDS) {
+            endTransfer(reader);
+            serveCommands(reader, reader.fetch);
+        } else if (reader.state == State.WAITING) {
+            serveSnapshot(reader, reader.fetch);
+        }
+        if (reader.state == State.RELAYING && reader.relay != null && !reader.relay.poll(reader.fetch)) {
+            answerGap(reader, reader.relay.firstIndex());
+        }
+        boolean hasSent = reader.state == State.SENDING && send(reader);
+        return hasSent || reader.state != before;
+    }
+
+    private void serveCommands(Reader reader, FeedFetch fetch) {
+        if (isOfOtherLog(fetch)) {
+            answer(reader, FeedStatus.OTHER_LOG);
+        } else if (fetch.from == CommandFeed.END) {
+            // Until an entry of the leader's term is committed, nobody knows where the committed log ends.
+            if (raft.leaderId() != 0 && raft.termAt(raft.commitIndex()) == raft.term()) {
+                fetch.next = raft.knownCommitIndex() + 1;
+                answer(reader, FeedStatus.COMMANDS);
+            }
+        } else if (fetch.from < firstIndex()) {
+            askOthers(reader);
+        } else if (fetch.from <= appliedIndex) {
+            readCommands(reader, fetch);
+        } else if (reader.kind == Requester.MEMBER) {
+            answer(reader, FeedStatus.BEHIND);
+        }
+    }
+
+    /** The lowest index that this node can serve. */
+    private long firstIndex() {
+        return Math.max(raft.firstIndex(), feed.service.feed().firstIndex());
+    }
+
+    /** Indexes mean other commands after a restore from a backup, or after a recovery that lost committed entries. */
+    private boolean isOfOtherLog(FeedFetch fetch) {
+        long history = raft.envelope().history().id();
+        if (HistoryId.isCommitted(history)
+                && HistoryId.isCommitted(fetch.knownHistory)
+                && HistoryId.differ(history, fetch.knownHistory)) {
+            return true;
+        }
+        long previous = fetch.from - 1;
+        return fetch.previousTerm != 0
+                && previous >= raft.firstIndex() - 1
+                && previous <= appliedIndex
+                && raft.termAt(previous) != fetch.previousTerm;
+    }
+
+    private void readCommands(Reader reader, FeedFetch fetch) {
+        int bytes = pages.fromMemory(fetch, feed.service.feed(), raft, appliedIndex, TURN_BYTES);
+        long toIndex = Math.min(appliedIndex, raft.writtenIndex());
+        if (bytes > 0) {
+            budget -= bytes;
+            answer(reader, FeedStatus.COMMANDS);
+        } else if (cold == null && fetch.from <= toIndex) {
+            cold = reader;
+            coldRequest = reader.requests;
+            reader.state = State.READING;
+            feed.journal.read(
+                    Feed.READ_TOKEN, fetch.from, toIndex, reader.kind == Requester.MEMBER ? TURN_BYTES : READ_BYTES);
+        }
+    }
+
+    void onRead(DirectBuffer frames, int offset, int length) {
+        Reader reader = cold;
+        cold = null;
+        if (reader == null || reader.state != State.READING || reader.requests != coldRequest) {
+            return;
+        }
+        // The next read is for another reader, if one waits.
+        nextReader = readers.indexOf(reader);
+        // The log may have been purged meanwhile, and with it the record of what was applied.
+        if (reader.fetch.from >= firstIndex()
+                && pages.fromJournal(reader.fetch, feed.service.feed(), frames, offset, length)) {
+            answer(reader, FeedStatus.COMMANDS);
+        } else {
+            askOthers(reader);
+        }
+    }
+
+    private void askOthers(Reader reader) {
+        if (reader.kind == Requester.MEMBER) {
+            answerGap(reader, Long.MAX_VALUE);
+            return;
+        }
+        reader.relay = reader.relay == null ? feed.newRelay() : reader.relay;
+        reader.relay.begin();
+        reader.state = State.RELAYING;
+    }
+
+    private void answerGap(Reader reader, long othersFirstIndex) {
+        FeedFetch fetch = reader.fetch;
+        fetch.clear();
+        fetch.next = Math.max(fetch.from + 1, Math.min(firstIndex(), othersFirstIndex));
+        fetch.snapshotIndex = feed.snapshots == null ? 0 : feed.snapshots.newestIndex();
+        answer(reader, FeedStatus.GAP);
+    }
+
+    private void serveSnapshot(Reader reader, FeedFetch fetch) {
+        FeedSnapshots snapshots = feed.snapshots;
+        if (reader.transfer != null && !FeedSnapshots.isWanted(reader.transfer.head, fetch)) {
+            endTransfer(reader);
+        }
+        if (reader.transfer == null && snapshots != null) {
+            reader.transfer = snapshots.begin(fetch);
+        }
+        if (snapshots == null || reader.transfer == null || fetch.from < 0) {
+            answer(reader, FeedStatus.NO_SNAPSHOT);
+        } else if (!reader.transfer.isReading()) {
+            long requests = reader.requests;
+            reader.state = State.READING;
+            snapshots.read(reader.transfer, fetch.from, result -> {
+                if (reader.state == State.READING && reader.requests == requests) {
+                    result.accept(fetch);
+                    answer(reader, fetch.status);
+                }
+            });
+        }
+    }
+
+    private void endTransfer(Reader reader) {
+        if (reader.transfer != null && feed.snapshots != null) {
+            feed.snapshots.end(reader.transfer);
+            reader.transfer = null;
+        }
+    }
+
+    private void answer(Reader reader, FeedStatus status) {
+        reader.fetch.status = status;
+        reader.fetch.history = raft.envelope().history().id();
+        reader.heardNs = context.clock().nowNs();
+        reader.sent = 0;
+        if (reader.kind == Requester.LOCAL) {
+            reader.state = State.ANSWERED;
+            reader.fetch.complete();
+        } else {
+            reader.state = State.SENDING;
+        }
+    }
+
+    /** Sends parts of a page as far as the link and the budget allow, and at least one. @return whether any left */
+    private boolean send(Reader reader) {
+        int most = Math.min(Envelope.USUAL_FRAME_LENGTH, context.transport().maxFrameLength()) - PART_OVERHEAD;
+        boolean hasSent = false;
+        do {
+            int count = Math.min(most, reader.fetch.length() - reader.sent);
+            if (!sendPart(reader, count)) {
+                return hasSent;
+            }
+            hasSent = true;
+            reader.sent += count;
+            reader.heardNs = context.clock().nowNs();
+            budget -= PART_OVERHEAD + count;
+        } while (reader.sent < reader.fetch.length() && budget > 0);
+        reader.state = reader.sent < reader.fetch.length() ? State.SENDING : State.ANSWERED;
+        return true;
+    }
+
+    private boolean sendPart(Reader reader, int count) {
+        int member = reader.kind == Requester.MEMBER ? (int) reader.source : 0;
+        raft.envelope().write(frame, member, FeedPageEncoder.TEMPLATE_ID, FeedPageEncoder.BLOCK_LENGTH);
+        reader.fetch.writePart(part.wrap(frame, Envelope.LENGTH), reader.sent, count);
+        return member == 0
+                ? context.transport().reply(reader.source, frame, 0, part.limit())
+                : context.transport().send(member, frame, 0, part.limit());
+    }
+
+    boolean isIdle() {
+        for (int i = 0; i < readers.size(); i++) {
+            Reader reader = readers.get(i);
+            boolean waitsForCommands = reader.state == State.WAITING && reader.fetch.from > appliedIndex;
+            if (reader.transfer != null || reader.state != State.ANSWERED && !waitsForCommands) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** @return whether nothing is left that has to be remembered */
+    boolean releaseBuffers() {
+        readers.removeIf(FeedServer::isForgettable);
+        for (int i = 0; i < readers.size(); i++) {
+            if (readers.get(i).state == State.WAITING) {
+                readers.get(i).fetch.releaseBuffers();
+            }
+        }
+        return readers.isEmpty() && cold == null;
+    }
+}

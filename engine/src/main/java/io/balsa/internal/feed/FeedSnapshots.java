@@ -1,0 +1,158 @@
+package io.balsa.internal.feed;
+
+import io.balsa.codec.FeedStatus;
+import io.balsa.internal.client.FeedFetch;
+import io.balsa.internal.eventloop.BackgroundTasks;
+import io.balsa.spi.SnapshotHead;
+import io.balsa.spi.SnapshotStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.agrona.CloseHelper;
+import org.jspecify.annotations.Nullable;
+
+/** Streams the state in a snapshot to feed readers, a part for each request. Files are read in the background. Loop thread. */
+public final class FeedSnapshots {
+    private static final System.Logger LOG = System.getLogger(FeedSnapshots.class.getName());
+    private static final int PART_BYTES = 256 * 1024;
+
+    private final SnapshotStore store;
+    private final BackgroundTasks tasks;
+    private final List<Transfer> transfers = new ArrayList<>(0);
+
+    /** One snapshot on its way to one reader. */
+    static final class Transfer {
+        final SnapshotHead head;
+        private boolean isReading;
+        private boolean isEnded;
+
+        // Owned by the background while it reads.
+        private @Nullable InputStream state;
+        private long partOffset;
+        private byte[] part = {};
+
+        private Transfer(SnapshotHead head) {
+            this.head = head;
+        }
+
+        boolean isReading() {
+            return isReading;
+        }
+    }
+
+    public FeedSnapshots(SnapshotStore store, BackgroundTasks tasks) {
+        this.store = store;
+        this.tasks = tasks;
+    }
+
+    /** The lowest index that a reader needs once its snapshot has arrived; {@link Long#MAX_VALUE} for none. */
+    public long neededFrom() {
+        long needed = Long.MAX_VALUE;
+        for (int i = 0; i < transfers.size(); i++) {
+            needed = Math.min(needed, transfers.get(i).head.index() + 1);
+        }
+        return needed;
+    }
+
+    /** 0 for none. */
+    long newestIndex() {
+        List<SnapshotHead> kept = store.list();
+        return kept.isEmpty() ? 0 : kept.getFirst().index();
+    }
+
+    /** @return null if this node does not have the snapshot that is asked for */
+    @Nullable
+    Transfer begin(FeedFetch request) {
+        for (SnapshotHead head : store.list()) {
+            if (request.wantedSnapshot == FeedFetch.NEWEST_SNAPSHOT || isWanted(head, request)) {
+                Transfer transfer = new Transfer(head);
+                transfers.add(transfer);
+                return transfer;
+            }
+        }
+        return null;
+    }
+
+    static boolean isWanted(SnapshotHead head, FeedFetch request) {
+        return head.index() == request.wantedSnapshot && head.id() == request.wantedSnapshotId;
+    }
+
+    /** @param then takes what writes the answer into a fetch, in a later turn */
+    void read(Transfer transfer, long offset, Consumer<Consumer<FeedFetch>> then) {
+        transfer.isReading = true;
+        tasks.submit(
+                () -> readPart(transfer, offset),
+                part -> {
+                    onRead(transfer);
+                    then.accept(answer -> fill(answer, transfer.head, part));
+                },
+                failure -> {
+                    onRead(transfer);
+                    then.accept(answer -> answer.status = FeedStatus.NO_SNAPSHOT);
+                });
+    }
+
+    private static void fill(FeedFetch answer, SnapshotHead head, byte[] part) {
+        answer.status = FeedStatus.SNAPSHOT;
+        answer.snapshotIndex = head.index();
+        answer.snapshotId = head.id();
+        answer.term = head.term();
+        answer.next = answer.from + part.length;
+        int at = answer.reserve(part.length);
+        answer.page().putBytes(at, part);
+    }
+
+    /** In the background. The last part is kept, because its answer may be lost. */
+    private byte[] readPart(Transfer transfer, long offset) throws IOException {
+        if (transfer.state != null && offset == transfer.partOffset) {
+            return transfer.part;
+        }
+        try {
+            InputStream state = transfer.state;
+            if (state == null || offset != transfer.partOffset + transfer.part.length) {
+                closeFile(transfer);
+                state = store.read(transfer.head);
+                transfer.state = state;
+                state.skipNBytes(offset);
+            }
+            transfer.part = state.readNBytes(PART_BYTES);
+            transfer.partOffset = offset;
+            return transfer.part;
+        } catch (IOException failure) {
+            closeFile(transfer);
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the snapshot at index " + transfer.head.index() + " cannot be sent to a feed reader: " + failure);
+            throw failure;
+        }
+    }
+
+    private static Transfer closeFile(Transfer transfer) {
+        CloseHelper.quietClose(transfer.state);
+        transfer.state = null;
+        return transfer;
+    }
+
+    private void onRead(Transfer transfer) {
+        transfer.isReading = false;
+        if (transfer.isEnded) {
+            end(transfer);
+        }
+    }
+
+    void end(Transfer transfer) {
+        transfer.isEnded = true;
+        transfers.remove(transfer);
+        if (!transfer.isReading) {
+            tasks.submit(() -> closeFile(transfer), closed -> {}, failure -> {});
+        }
+    }
+
+    /** The loop has ended. */
+    void close() {
+        transfers.forEach(FeedSnapshots::closeFile);
+        transfers.clear();
+    }
+}

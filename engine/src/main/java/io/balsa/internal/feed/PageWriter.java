@@ -1,0 +1,68 @@
+package io.balsa.internal.feed;
+
+import io.balsa.codec.EntryType;
+import io.balsa.core.Raft;
+import io.balsa.internal.client.FeedFetch;
+import io.balsa.internal.platform.BufferPool;
+import io.balsa.internal.statemachine.FeedState;
+import io.balsa.spi.EntryFrame;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Copies the entries whose commands were applied into a page, and leaves out all others (Rule 50). Loop thread. */
+final class PageWriter {
+    private static final DirectBuffer NOTHING = BufferPool.emptyBuffer();
+
+    private final EntryFrame entry = new EntryFrame();
+    private final EntryFrame.Writer writer = new EntryFrame.Writer();
+    private @Nullable DirectBuffer caller;
+
+    /**
+     * Fills a page from the log's tail, up to about {@code maxBytes} of log.
+     *
+     * @param appliedIndex the end of an entry
+     * @return bytes of log that the page covers; 0 if its first entry is not in memory
+     */
+    int fromMemory(FeedFetch page, FeedState state, Raft raft, long appliedIndex, int maxBytes) {
+        int bytes = 0;
+        caller = null;
+        while (page.next <= appliedIndex && bytes < maxBytes && raft.entryAt(page.next, entry)) {
+            bytes += entry.frameLength();
+            add(page, state);
+        }
+        entry.wrap(NOTHING, 0);
+        return bytes;
+    }
+
+    /** Fills a page from entries that the journal has read, which are applied. @return false if they do not begin where the page does */
+    boolean fromJournal(FeedFetch page, FeedState state, DirectBuffer frames, int offset, int length) {
+        caller = null;
+        for (int at = offset; at < offset + length; at += entry.frameLength()) {
+            entry.wrap(frames, at);
+            if (entry.index() <= page.next && page.next <= entry.lastIndex()) {
+                add(page, state);
+            }
+        }
+        entry.wrap(NOTHING, 0);
+        return page.next > page.from;
+    }
+
+    private void add(FeedFetch page, FeedState state) {
+        if ((entry.isCommand() || entry.isOnce()) && !state.isSkipped(entry.index())) {
+            if (entry.callerId() != 0) {
+                addCaller(page, state.callerOf(entry));
+            }
+            page.append(entry.buffer(), entry.frameOffset(), entry.frameLength());
+        }
+        page.next = entry.lastIndex() + 1;
+        page.term = entry.term();
+    }
+
+    private void addCaller(FeedFetch page, DirectBuffer payload) {
+        if (!payload.equals(caller)) {
+            caller = payload;
+            int at = page.reserve(EntryFrame.frameLength(payload.capacity()));
+            writer.write(page.page(), at, EntryType.CALLER, entry.index(), entry.term(), payload);
+        }
+    }
+}

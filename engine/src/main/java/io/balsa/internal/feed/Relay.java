@@ -1,0 +1,136 @@
+package io.balsa.internal.feed;
+
+import io.balsa.api.Member;
+import io.balsa.codec.FeedPageDecoder;
+import io.balsa.codec.FeedRequestEncoder;
+import io.balsa.codec.FeedStatus;
+import io.balsa.core.Raft;
+import io.balsa.internal.client.FeedFetch;
+import io.balsa.internal.peer.Links.Link;
+import io.balsa.internal.request.LoopContext;
+import io.balsa.internal.request.MemberVersions;
+import io.balsa.internal.wire.Envelope;
+import java.util.ArrayDeque;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Fetches a page that this node no longer has from the other members, one after the other. A member that caught up from a snapshot never had
+ * the log that a cursor holds, and members purge at different times, so one member's gap need not be the cluster's. Loop thread.
+ */
+final class Relay {
+    /** Election timeouts for which a member that does not answer is asked again, before the reader is told of a gap. */
+    private static final int PATIENCE = 20;
+
+    private final UnsafeBuffer frame = new UnsafeBuffer(new byte[Envelope.LENGTH + FeedRequestEncoder.BLOCK_LENGTH]);
+    private final FeedRequestEncoder request = new FeedRequestEncoder();
+    private final ArrayDeque<Integer> unasked = new ArrayDeque<>();
+    private final LoopContext context;
+    private final MemberVersions versions;
+    private final long id;
+
+    /** The member that answered last with commands is asked first. */
+    private int preferred;
+    /** 0 for none. */
+    private int asked;
+
+    private long beganNs;
+    private long roundNs;
+    private long heardNs;
+    private boolean isAnySilent;
+    private long firstIndex;
+
+    /** @param id names this reader to other members */
+    Relay(LoopContext context, MemberVersions versions, long id) {
+        this.context = context;
+        this.versions = versions;
+        this.id = id;
+    }
+
+    void begin() {
+        beganNs = context.clock().nowNs();
+        beginRound();
+    }
+
+    private void beginRound() {
+        Raft raft = context.raft();
+        roundNs = context.clock().nowNs();
+        asked = 0;
+        isAnySilent = false;
+        firstIndex = Long.MAX_VALUE;
+        unasked.clear();
+        for (Member member : raft.membership().all()) {
+            int version = versions.of(member.id(), raft);
+            if (member.id() == raft.envelope().nodeId() || version > 0 && version < FeedFetch.KNOWN_FROM) {
+                continue;
+            }
+            if (member.id() == preferred) {
+                unasked.addFirst(member.id());
+            } else {
+                unasked.addLast(member.id());
+            }
+        }
+    }
+
+    /** @return false once it is known that no member will answer with commands */
+    boolean poll(FeedFetch fetch) {
+        long nowNs = context.clock().nowNs();
+        long timeoutNs = context.raftConfig().electionTimeoutNs();
+        if (asked != 0 && nowNs - heardNs >= timeoutNs) {
+            asked = 0;
+            isAnySilent = true;
+        }
+        while (asked == 0 && !unasked.isEmpty()) {
+            ask(unasked.removeFirst(), fetch);
+        }
+        if (asked != 0) {
+            return true;
+        }
+        if (!isAnySilent || nowNs - beganNs >= PATIENCE * timeoutNs) {
+            return false;
+        }
+        if (nowNs - roundNs >= timeoutNs / 2) {
+            beginRound();
+        }
+        return true;
+    }
+
+    private void ask(int member, FeedFetch fetch) {
+        Link link = context.links().to(member);
+        link.envelope(frame, FeedRequestEncoder.TEMPLATE_ID, FeedRequestEncoder.BLOCK_LENGTH);
+        fetch.clear();
+        fetch.writeRequest(request.wrap(frame, Envelope.LENGTH));
+        request.reader(id).historyId(context.raft().envelope().history().id());
+        if (link.send(frame, 0, frame.capacity())) {
+            asked = member;
+            heardNs = context.clock().nowNs();
+        } else {
+            isAnySilent = true;
+        }
+    }
+
+    /** @return whether the fetch has its commands now */
+    boolean onPart(int member, FeedPageDecoder part, FeedFetch fetch) {
+        if (part.reader() != id || member != asked || !fetch.readPart(part)) {
+            return false;
+        }
+        heardNs = context.clock().nowNs();
+        if (!fetch.isWhole()) {
+            return false;
+        }
+        asked = 0;
+        if (fetch.status == FeedStatus.COMMANDS) {
+            preferred = member;
+            return true;
+        }
+        if (fetch.status == FeedStatus.GAP) {
+            firstIndex = Math.min(firstIndex, fetch.next);
+        }
+        isAnySilent |= fetch.status == FeedStatus.BEHIND || fetch.status == FeedStatus.BUSY;
+        return false;
+    }
+
+    /** The lowest index that any other member has offered; {@link Long#MAX_VALUE} for none. */
+    long firstIndex() {
+        return firstIndex;
+    }
+}

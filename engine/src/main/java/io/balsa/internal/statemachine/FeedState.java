@@ -1,0 +1,314 @@
+package io.balsa.internal.statemachine;
+
+import io.balsa.api.Identity;
+import io.balsa.internal.wire.CallerCodec;
+import io.balsa.spi.EntryFrame;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a feed needs besides the log (Rule 50). An entry does not show whether it was applied, or who its caller id stood for: that depended on
+ * the sessions and callers of its time. So both are recorded as entries are applied, for as long as the log has them. The record is exact from
+ * {@link #firstIndex} on, and no feed is served from before that.
+ *
+ * <p>Snapshots hold all this once the cluster has used a cursor, because earlier releases cannot read it. Only the cursors are equal on all
+ * replicas; the rest is true for all, but begins at different indexes. Loop thread.
+ */
+public final class FeedState {
+    /**
+     * Before the sessions in a snapshot: a zero, this mark, a length, and the state. Earlier releases take it for the messages of a session that
+     * does not exist, and refuse the snapshot.
+     */
+    private static final long MARK = -12;
+
+    private static final int HEADER_LENGTH = 2 * Long.BYTES + Integer.BYTES;
+
+    /** The log that cursors may hold is measured in so many stretches. */
+    private static final int STRETCHES = 128;
+
+    /** Null until the first entry about a cursor. */
+    private @Nullable Cursors cursors;
+    /** Of that entry; 0 if it came before the snapshot that this state was read from. */
+    private long storedSince;
+    /** 0 until {@link #onRestored}, unless a snapshot said it. */
+    private long firstIndex;
+
+    /** First and last index of each run of entries whose commands were not applied. */
+    private final Pairs skipped = new Pairs();
+
+    private List<Definition> definitions = List.of();
+
+    /** Last index and bytes of each stretch from {@link #holdableFrom} on. */
+    private final Pairs stretches = new Pairs();
+
+    private long holdableFrom = 1;
+    private long holdableBytes;
+    private long openStretchBytes;
+
+    /** @param payload of the entry that defined the id */
+    private record Definition(long index, int id, DirectBuffer payload) {}
+
+    /** The lowest index that the record covers. */
+    public long firstIndex() {
+        return firstIndex;
+    }
+
+    /** Null while the cluster has never had a cursor. */
+    public @Nullable Cursors cursors() {
+        return cursors;
+    }
+
+    /** Whether a snapshot at that index lacks this state, although later ones have it. */
+    public boolean isMissingAt(long snapshotIndex) {
+        return snapshotIndex < storedSince;
+    }
+
+    /** The state machine has the state after that index, from a snapshot or from the start. */
+    public void onRestored(long index) {
+        if (firstIndex == 0) {
+            firstIndex = index + 1;
+            holdableFrom = firstIndex;
+        }
+    }
+
+    /** The commands of this entry are not applied: they were before, or never will be. */
+    public void skip(EntryFrame entry) {
+        int last = skipped.size() - 1;
+        if (last >= 0 && skipped.second(last) == entry.index() - 1) {
+            skipped.second(last, entry.lastIndex());
+        } else {
+            skipped.add(entry.index(), entry.lastIndex());
+        }
+    }
+
+    /** Whether the command at an index, which the record covers, was not applied. */
+    public boolean isSkipped(long index) {
+        int low = 0;
+        int high = skipped.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (skipped.second(middle) < index) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low < skipped.size() && skipped.first(low) <= index;
+    }
+
+    void define(long index, int id, Identity caller) {
+        definitions = definitions.isEmpty() ? new ArrayList<>(1) : definitions;
+        definitions.add(new Definition(index, id, new UnsafeBuffer(CallerCodec.encode(caller))));
+    }
+
+    /** The payload of the entry that defined the caller of an applied entry, which has one. The same object for the same definition. */
+    public DirectBuffer callerOf(EntryFrame entry) {
+        int last = definitionsBefore(entry.index()) - 1;
+        // Each leader defines its ids in order, from 1.
+        int at = last < 0 ? -1 : last - (definitions.get(last).id() - entry.callerId());
+        if (at < 0 || at > last || definitions.get(at).id() != entry.callerId()) {
+            throw new IllegalStateException(entry + " names caller " + entry.callerId() + ", which is not recorded");
+        }
+        return definitions.get(at).payload();
+    }
+
+    private int definitionsBefore(long index) {
+        int low = 0;
+        int high = definitions.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (definitions.get(middle).index() < index) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    void changeCursor(EntryFrame entry, ResultBuffer result) {
+        if (cursors == null) {
+            cursors = new Cursors();
+            storedSince = entry.index();
+        }
+        cursors.apply(entry, result);
+    }
+
+    /** So many bytes of log were applied since the last call, up to that index. Cursors may hold {@code maxBytes}. */
+    public void onApplied(long index, long bytes, long maxBytes) {
+        holdableBytes += bytes;
+        openStretchBytes += bytes;
+        if (openStretchBytes > maxBytes / STRETCHES) {
+            stretches.add(index, openStretchBytes);
+            openStretchBytes = 0;
+        }
+        while (stretches.size() > 0 && holdableBytes - stretches.second(0) >= maxBytes) {
+            holdableFrom = stretches.first(0) + 1;
+            holdableBytes -= stretches.second(0);
+            stretches.removeFirst(1);
+        }
+    }
+
+    /** The lowest index that the log keeps for cursors; {@link Long#MAX_VALUE} if there is none. */
+    public long neededFrom() {
+        return cursors == null ? Long.MAX_VALUE : Math.max(cursors.lowest(), holdableFrom);
+    }
+
+    /** The log begins at that index now. */
+    public void onPurged(long index) {
+        firstIndex = Math.max(firstIndex, index);
+        int runs = 0;
+        while (runs < skipped.size() && skipped.second(runs) < firstIndex) {
+            runs++;
+        }
+        skipped.removeFirst(runs);
+        int last = definitionsBefore(firstIndex) - 1;
+        int superseded = last < 0 ? 0 : last - (definitions.get(last).id() - 1);
+        if (superseded > 0) {
+            definitions.subList(0, superseded).clear();
+        }
+    }
+
+    /** What a snapshot keeps in the place of these sessions. */
+    byte[] before(byte[] sessions) {
+        if (cursors == null) {
+            return sessions;
+        }
+        byte[] named = cursors.toBytes();
+        int length = 4 * Long.BYTES + skipped.length() + stretches.length() + Integer.BYTES + named.length;
+        for (Definition definition : definitions) {
+            length += Long.BYTES + 2 * Integer.BYTES + definition.payload().capacity();
+        }
+        ByteBuffer bytes = wrap(new byte[Math.addExact(HEADER_LENGTH + length, sessions.length)]);
+        bytes.putLong(0).putLong(MARK).putInt(length);
+        bytes.putLong(firstIndex).putLong(holdableFrom).putLong(holdableBytes).putLong(openStretchBytes);
+        skipped.write(bytes);
+        stretches.write(bytes);
+        bytes.putInt(definitions.size());
+        for (Definition definition : definitions) {
+            int payloadLength = definition.payload().capacity();
+            bytes.putLong(definition.index()).putInt(definition.id()).putInt(payloadLength);
+            definition.payload().getBytes(0, bytes, payloadLength);
+        }
+        return bytes.put(named).put(sessions).array();
+    }
+
+    /** The sessions among what {@link #before} returned. */
+    static byte[] sessionsIn(byte[] content) {
+        int length = lengthIn(content);
+        return length < 0 ? content : Arrays.copyOfRange(content, HEADER_LENGTH + length, content.length);
+    }
+
+    /** @return negative if there is no such state */
+    private static int lengthIn(byte[] content) {
+        ByteBuffer bytes = wrap(content);
+        boolean isThere = content.length >= HEADER_LENGTH && bytes.getLong() == 0 && bytes.getLong() == MARK;
+        int length = isThere ? bytes.getInt() : -1;
+        return length <= bytes.remaining() ? length : -1;
+    }
+
+    /**
+     * Reads what {@link #before} returned.
+     *
+     * @param callers of the same snapshot, for one that has no such state
+     * @return null if the bytes are damaged
+     */
+    static @Nullable FeedState of(byte[] content, Callers callers) {
+        FeedState state = new FeedState();
+        int length = lengthIn(content);
+        if (length < 0) {
+            callers.defineIn(state);
+            return state;
+        }
+        try {
+            state.read(wrap(content).position(HEADER_LENGTH).limit(HEADER_LENGTH + length));
+            return state;
+        } catch (BufferUnderflowException | IllegalArgumentException damaged) {
+            return null;
+        }
+    }
+
+    private void read(ByteBuffer from) {
+        firstIndex = from.getLong();
+        holdableFrom = from.getLong();
+        holdableBytes = from.getLong();
+        openStretchBytes = from.getLong();
+        skipped.read(from);
+        stretches.read(from);
+        for (int left = from.getInt(); left > 0; left--) {
+            long index = from.getLong();
+            int id = from.getInt();
+            byte[] payload = new byte[Math.clamp(from.getInt(), 0, from.remaining())];
+            from.get(payload);
+            define(index, id, CallerCodec.decode(payload));
+        }
+        cursors = Cursors.read(from);
+    }
+
+    private static ByteBuffer wrap(byte[] content) {
+        return ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    /** A list of pairs of numbers, which takes no memory while it is empty. */
+    private static final class Pairs {
+        private static final long[] NONE = {};
+        private static final int FIRST_SIZE = 8;
+
+        private long[] numbers = NONE;
+        private int size;
+
+        int size() {
+            return size;
+        }
+
+        long first(int pair) {
+            return numbers[2 * pair];
+        }
+
+        long second(int pair) {
+            return numbers[2 * pair + 1];
+        }
+
+        void second(int pair, long number) {
+            numbers[2 * pair + 1] = number;
+        }
+
+        void add(long first, long second) {
+            if (2 * size == numbers.length) {
+                numbers = Arrays.copyOf(numbers, 2 * Math.max(FIRST_SIZE, 2 * size));
+            }
+            numbers[2 * size] = first;
+            second(size++, second);
+        }
+
+        void removeFirst(int count) {
+            size -= count;
+            System.arraycopy(numbers, 2 * count, numbers, 0, 2 * size);
+        }
+
+        /** Bytes that {@link #write} takes. */
+        int length() {
+            return Integer.BYTES + 2 * size * Long.BYTES;
+        }
+
+        void write(ByteBuffer into) {
+            into.putInt(size);
+            for (int i = 0; i < 2 * size; i++) {
+                into.putLong(numbers[i]);
+            }
+        }
+
+        void read(ByteBuffer from) {
+            for (int left = from.getInt(); left > 0; left--) {
+                add(from.getLong(), from.getLong());
+            }
+        }
+    }
+}
