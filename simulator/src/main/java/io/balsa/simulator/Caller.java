@@ -1,11 +1,16 @@
 package io.balsa.simulator;
 
+import io.balsa.internal.client.PendingCalls;
 import org.jspecify.annotations.Nullable;
 
 /** Where a client's calls go: into a node's process, or into a process of the client's own. */
 interface Caller {
     /** Takes a call; the outcome is told to its client. @return false when it is refused */
     boolean call(Operation operation);
+
+    /** The calls of the process, whose next turn comes soon; null while it is down. */
+    @Nullable
+    PendingCalls wakeForCalls();
 
     /** Whether the process runs. */
     boolean isUp();

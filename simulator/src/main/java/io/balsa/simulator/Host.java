@@ -8,6 +8,7 @@ import io.balsa.api.RemovedException;
 import io.balsa.api.RoleName;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.ClusterCalls;
+import io.balsa.internal.client.PendingCalls;
 import io.balsa.journal.Durability;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.DiskFaults;
@@ -284,6 +285,12 @@ final class Host implements Caller {
         boolean isTaken = operation.placeIn(present.calls(), simulation.kindOf(operation));
         wake();
         return isTaken;
+    }
+
+    @Override
+    public @Nullable PendingCalls wakeForCalls() {
+        wake();
+        return isUp && process != null ? process.loop().pendingCalls() : null;
     }
 
     /** Asks for something about the cluster itself, as whoever runs the node does. */

@@ -81,6 +81,12 @@ final class RemoteProcess implements Caller {
     }
 
     @Override
+    public PendingCalls wakeForCalls() {
+        wake();
+        return pendingCalls;
+    }
+
+    @Override
     public boolean isUp() {
         return true;
     }

@@ -45,6 +45,10 @@ public final class SimClient implements OutcomeHandler {
         return caller.nodeId() == 0;
     }
 
+    Caller caller() {
+        return caller;
+    }
+
     @Nullable
     Hearer hearer() {
         return caller.hearer();

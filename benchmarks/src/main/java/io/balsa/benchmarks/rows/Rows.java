@@ -15,6 +15,7 @@ enum Rows {
     SNAPSHOT(new WritingSnapshots()),
     JOIN(new Joining()),
     JOIN_KILLED(new JoiningKilled()),
+    FEED(new Feed()),
     SOAK(new Soak()),
     GROUPS(new Groups());
 

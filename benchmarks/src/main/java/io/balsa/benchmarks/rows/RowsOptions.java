@@ -16,8 +16,8 @@ final class RowsOptions extends ProcessOptions {
     @Parameters(
             arity = "1..*",
             paramLabel = "ROW",
-            description = "start, replay, catch-up, slow-follower, memory, idle, snapshot, join, join-killed, soak or"
-                    + " groups.")
+            description = "start, replay, catch-up, slow-follower, memory, idle, snapshot, join, join-killed, feed,"
+                    + " soak or groups.")
     private List<String> rows = List.of();
 
     @Option(
@@ -63,8 +63,10 @@ final class RowsOptions extends ProcessOptions {
         if (groups < Spec.NODES || active < 1) {
             throw new IllegalArgumentException("--groups is " + Spec.NODES + " or more, --active 1 or more");
         }
-        if (rows.contains(Rows.GROUPS.word()) && !peer().name().equals("balsa")) {
-            throw new IllegalArgumentException("the row groups measures only --peer balsa");
+        for (Rows own : List.of(Rows.GROUPS, Rows.FEED)) {
+            if (rows.contains(own.word()) && !peer().name().equals("balsa")) {
+                throw new IllegalArgumentException("the row " + own.word() + " measures only --peer balsa");
+            }
         }
     }
 

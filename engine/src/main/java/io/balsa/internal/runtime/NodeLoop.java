@@ -99,7 +99,7 @@ public final class NodeLoop implements Loop, JournalEvents {
     private final ClockMonitor clocks;
     private final SessionMessages messages;
     private final Resignation resignation;
-    private final Feed feed;
+    private Feed feed;
 
     private final Admission admission;
     private final Journal journal;
@@ -152,7 +152,6 @@ public final class NodeLoop implements Loop, JournalEvents {
         messages = new SessionMessages(context, service, session, applier::appliedIndex);
         SnapshotSetup keeping = setup.snapshots();
         snapshots = keeping == null ? null : new NodeSnapshots(context, keeping, service, applier, names);
-        feed = newFeed();
         router = connect(events, new StatusAnswers(this, context, events.refusals(), keeping));
         statusBoard = new StatusBoard(this::status, setup.clocks().monotonic());
     }
@@ -183,11 +182,6 @@ public final class NodeLoop implements Loop, JournalEvents {
                 service, limits.maxResultLength(), counters, pendingCalls.interrupts(), setup.pool());
     }
 
-    private Feed newFeed() {
-        var readers = snapshots == null ? null : snapshots.readers;
-        return new Feed(context, service, journal, admission.versions(), pendingCalls.forms(), readers);
-    }
-
     private PendingCalls newPendingCalls(Clocks sources, BufferPool pool) {
         return new PendingCalls(
                 limits, sources.monotonic(), (int) sources.random().getAsLong(), counters.ofCalls(), pool);
@@ -198,6 +192,8 @@ public final class NodeLoop implements Loop, JournalEvents {
         raft.limitBatches(PendingCalls.batchLimit(limits));
         events.connect(raft, admission, pending, grants);
         events.onTruncation(forwards::onTruncated);
+        var readers = snapshots == null ? null : snapshots.readers;
+        feed = new Feed(context, service, journal, admission.versions(), pendingCalls.forms(), readers);
         return new FrameRouter(
                 context, admission, status, proposals, forwards, queries, grants, clients, messages, pending, clocks,
                 snapshots, feed);

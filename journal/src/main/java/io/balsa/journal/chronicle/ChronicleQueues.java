@@ -44,7 +44,7 @@ final class ChronicleQueues {
     }
 
     /** One thread at a time: Chronicle's class initializers depend on each other, so two threads could deadlock in them. */
-    private static synchronized void load() {
+    static synchronized void load() {
         if (isLoaded) {
             return;
         }

@@ -35,6 +35,8 @@ import picocli.CommandLine.IVersionProvider;
             MemberCommand.class,
             LeaderCommand.class,
             TimeCommand.class,
+            TailCommand.class,
+            CursorCommand.class,
             StatusCommand.class,
             TopCommand.class,
             DoctorCommand.class,

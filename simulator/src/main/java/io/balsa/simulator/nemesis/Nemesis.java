@@ -28,6 +28,7 @@ public final class Nemesis {
     private static final int NARROW_LINKS = 1 << 24;
     private static final int CLOCKS = 1 << 27;
     private static final int BATCHES = 1 << 28;
+    private static final int FEED = 5_201;
     private static final long MIN_GAP_MS = 100;
     private static final long MAX_GAP_MS = 6_000;
     /** Of the plans with a minority, those in which something stays wrong before all is healed. */
@@ -64,6 +65,7 @@ public final class Nemesis {
                 SnapshotTrouble.withLosses(new Chance(seed).branch(LOST_SNAPSHOTS), drawLastingSessions(seed, nodes));
         plan = plan.and(MemberMistakes.draw(new Chance(seed).branch(MISTYPED_ADDRESSES), plan));
         plan = withProvisioningMistake(plan, new Chance(seed).branch(PROVISIONING));
+        plan = withFeed(plan, new Chance(seed).branch(FEED));
         boolean hasSessions = plan.parameters().get(Parameter.SESSIONS) != 0;
         plan = hasSessions ? withShortSessions(plan, new Chance(seed).branch(EXPIRY)) : plan;
         plan = new BatchTrouble(new Chance(seed).branch(BATCHES), plan).draw();
@@ -94,6 +96,12 @@ public final class Nemesis {
         plan = new LeaseTrouble(new Chance(seed).branch(LEASES), plan).draw();
         plan = plan.and(new ReadmissionTrouble(new Chance(seed).branch(READMISSIONS), plan).draw());
         return plan.and(new LearnerTrouble(new Chance(seed).branch(LEARNERS), plan).draw());
+    }
+
+    /** In one plan of six. */
+    private static Plan withFeed(Plan plan, Chance chance) {
+        int feed = chance.below(6) == 0 ? 1 + chance.below(3) / 2 : 0;
+        return plan.with(plan.parameters().with(Parameter.FEED, feed));
     }
 
     /** In one plan of four. */

@@ -91,6 +91,8 @@ public enum Parameter {
     DISCARDS_STATE(0, 0, 1),
     /** So many nodes, from node 1 on, have a journal that stores no batches until they are upgraded. */
     OLD_NODES(0, 0, 7),
+    /** 1: readers follow the feed, one with a cursor; 2: and that holds only as much log as lies between two snapshots. */
+    FEED(0, 0, 2),
     /** 1: the cluster goes from plain text to required TLS; 2: it requires TLS from the start. Clients change certificates. Never drawn. */
     IDENTITIES(0, 0, 2),
     /** Of the turns: the node or client releases its buffers afterwards. 0: loops are not elastic. Never drawn. */
@@ -113,6 +115,7 @@ public enum Parameter {
         APART.add(PROVISIONING);
         APART.add(DISCARDS_STATE);
         APART.add(OLD_NODES);
+        APART.add(FEED);
         APART.add(IDENTITIES);
         APART.add(RELEASE_PERCENT);
     }

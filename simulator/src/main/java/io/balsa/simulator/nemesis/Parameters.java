@@ -164,7 +164,8 @@ public final class Parameters {
 
     private @Nullable SnapshotConfig snapshots() {
         int logBytes = get(Parameter.SNAPSHOT_LOG_BYTES);
-        return logBytes == 0 ? null : new SnapshotConfig(logBytes, 0, 0, get(Parameter.SNAPSHOT_RATE));
+        long cursorLag = get(Parameter.FEED) == 2 ? logBytes : Integer.MAX_VALUE;
+        return logBytes == 0 ? null : new SnapshotConfig(logBytes, 0, 0, get(Parameter.SNAPSHOT_RATE), 0, cursorLag);
     }
 
     /** Heartbeats go by the shortest patience in the cluster, which its own may exceed. */

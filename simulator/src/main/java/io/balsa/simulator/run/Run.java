@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 public final class Run {
     private static final int LOAD = 3;
     private static final int BURSTS = 4;
+    private static final int FEED = 5_202;
     private static final int CERTIFICATES = 4_001;
 
     private final Plan plan;
@@ -102,8 +103,7 @@ public final class Run {
         }
     }
 
-    private void play(Simulation simulation) {
-        Parameters parameters = plan.parameters();
+    private static void useFeatures(Simulation simulation, Parameters parameters) {
         if (parameters.get(Parameter.SESSIONS) != 0) {
             simulation.useSessions();
         }
@@ -113,6 +113,11 @@ public final class Run {
         if (parameters.get(Parameter.RELEASE_PERCENT) != 0) {
             simulation.lender.begin(parameters.get(Parameter.RELEASE_PERCENT));
         }
+    }
+
+    private void play(Simulation simulation) {
+        Parameters parameters = plan.parameters();
+        useFeatures(simulation, parameters);
         tell.andThen(onBegin).accept(simulation);
         jury.watch(simulation);
         Judge judge = new Judge(simulation, jury);
@@ -122,6 +127,7 @@ public final class Run {
         Bursts bursts = new Bursts(simulation, judge, plan, new Chance(plan.seed()).branch(BURSTS));
         load.include(bursts.clients());
         CertificateChanges.schedule(simulation, parameters, new Chance(plan.seed()).branch(CERTIFICATES));
+        FeedReaders readers = new FeedReaders(simulation, parameters, jury, new Chance(plan.seed()).branch(FEED));
         Stage stage = new Stage(simulation, parameters);
         stage.onBurst(burst -> bursts.perform(burst, stage));
         stage.restartNodes();
@@ -134,9 +140,11 @@ public final class Run {
             new Standing(stage, load, judge).check();
         }
         load.end();
+        readers.end();
         simulation.tell(() -> "--- everything is healed");
         stage.heal();
         new Liveness(stage, load, judge, stage.slowest()).check();
+        readers.check(stage);
         if (!judge.atEnd()) {
             tally.notDecided();
         }

@@ -138,10 +138,13 @@ final class BalsaCluster implements Cluster {
     }
 
     static Session remote(Spec spec, List<String> addresses, Replies replies) {
-        RaftClient.Builder client = RaftClient.builder(addresses)
+        return BalsaSession.remote(client(spec, addresses), profile(spec), replies);
+    }
+
+    static RaftClient.Builder client(Spec spec, List<String> addresses) {
+        return RaftClient.builder(addresses)
                 .cluster(ClusterSettings.CLUSTER_NAME)
                 .transport(() -> AeronClientTransport.open(AeronConfig.of(clientSecurity(spec))));
-        return BalsaSession.remote(client, profile(spec), replies);
     }
 
     private static String clientSecurity(Spec spec) {

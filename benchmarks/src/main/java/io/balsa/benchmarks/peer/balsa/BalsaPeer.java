@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.peer.balsa;
 
+import io.balsa.RaftClient;
 import io.balsa.benchmarks.engine.ClusterSettings;
 import io.balsa.benchmarks.peer.Cluster;
 import io.balsa.benchmarks.peer.DistributedPeer;
@@ -53,6 +54,11 @@ public final class BalsaPeer implements DistributedPeer {
     @Override
     public Session connect(Spec spec, Members members, Replies replies) {
         return BalsaCluster.remote(spec, BalsaNode.addresses(members), replies);
+    }
+
+    /** A client with a thread of its own, for what only this engine has. */
+    public static RaftClient client(Spec spec, Members members) {
+        return BalsaCluster.client(spec, BalsaNode.addresses(members)).start();
     }
 
     @Override

@@ -1,0 +1,63 @@
+package io.balsa.server.cli;
+
+import io.balsa.api.Command;
+import io.balsa.api.Identity;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HexFormat;
+
+/** A command of the feed as one line, for people or for programs. */
+final class FeedText {
+    private static final HexFormat HEX = HexFormat.of();
+
+    private FeedText() {}
+
+    static String text(Command command) {
+        StringBuilder line = new StringBuilder()
+                .append(command.index())
+                .append(' ')
+                .append(Instant.ofEpochMilli(command.clusterTimeMs()))
+                .append(" session=")
+                .append(command.session());
+        Identity caller = command.caller();
+        if (caller != null) {
+            line.append(" caller=").append(quoted(caller.name()));
+        }
+        line.append(' ');
+        for (byte each : bytesOf(command)) {
+            if (each >= ' ' && each <= '~' && each != '\\') {
+                line.append((char) each);
+            } else {
+                line.append("\\x").append(HEX.toHexDigits(each));
+            }
+        }
+        return line.append('\n').toString();
+    }
+
+    static String json(Command command) {
+        Identity caller = command.caller();
+        return "{\"index\":" + command.index() + ",\"term\":" + command.term() + ",\"time\":" + command.clusterTimeMs()
+                + ",\"session\":" + command.session() + ",\"sequence\":" + command.sequence() + ",\"caller\":"
+                + (caller == null ? "null" : quoted(caller.name())) + ",\"command\":\""
+                + Base64.getEncoder().encodeToString(bytesOf(command)) + "\"}\n";
+    }
+
+    private static byte[] bytesOf(Command command) {
+        byte[] bytes = new byte[command.length()];
+        command.buffer().getBytes(command.offset(), bytes);
+        return bytes;
+    }
+
+    private static String quoted(String text) {
+        StringBuilder json = new StringBuilder("\"");
+        for (int i = 0; i < text.length(); i++) {
+            char each = text.charAt(i);
+            if (each >= ' ' && each <= '~' && each != '\\' && each != '"') {
+                json.append(each);
+            } else {
+                json.append("\\u").append(HEX.toHexDigits(each));
+            }
+        }
+        return json.append('"').toString();
+    }
+}

@@ -1,0 +1,220 @@
+package io.balsa.server.cli;
+
+import static io.balsa.server.cli.Operator.call;
+import static io.balsa.server.cli.Operator.file;
+import static io.balsa.server.cli.Operator.run;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.server.Main;
+import io.balsa.server.client.RedisClient;
+import io.balsa.server.cluster.JavaCommand;
+import io.balsa.server.cluster.LocalCluster;
+import io.balsa.server.cluster.NodeProcess;
+import io.balsa.server.cluster.TestNodes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import net.openhft.chronicle.queue.ChronicleQueue;
+import net.openhft.chronicle.queue.ExcerptTailer;
+import net.openhft.chronicle.wire.DocumentContext;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code balsa tail} and {@code balsa cursor}, with real node processes. */
+class TailCommandTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Pattern VALUE = Pattern.compile("value<(\\d+)>");
+    private static final int PIPELINE = 20;
+
+    static {
+        // The monitor needs a library that this project excludes.
+        System.setProperty("chronicle.disk.monitor.disable", "true");
+    }
+
+    @TempDir
+    Path directory;
+
+    private final List<Integer> seen = new ArrayList<>();
+    private long lastIndex;
+
+    @Test
+    void printsResumesAndFillsAQueue() throws Exception {
+        try (LocalCluster cluster = LocalCluster.create("balsa-tail", 1, "", TestNodes.FLAGS)) {
+            cluster.startAll();
+            NodeProcess node = cluster.awaitLeader(PATIENCE);
+            String file = file(cluster, 1);
+            call(node, "SET", "k", "value<1>");
+            assertThat(tail(file, "--cursor", "c")).contains("value<1>").doesNotContain("balsa: ");
+            assertThat(tail(file, "--queue", directory.toString())).doesNotContain("balsa: ");
+            call(node, "SET", "k", "value<2>");
+
+            assertThat(tail(file, "--cursor", "c")).contains("value<2>").doesNotContain("value<1>");
+            assertThat(tail(file, "--queue", directory.toString())).doesNotContain("balsa: ");
+
+            try (ChronicleQueue queue = ChronicleQueue.single(directory.toString())) {
+                read(queue.createTailer());
+            }
+            assertThat(seen).containsExactly(1, 2);
+            assertThat(tail(file, "--from", Long.toString(lastIndex), "--output", "json"))
+                    .matches("\\{\"index\":" + lastIndex + ",.*,\"caller\":null,\"command\":\"[\\w+/=]+\"}\n");
+            assertThat(run("cursor", "list", "--config", file)).containsPattern((lastIndex + 1) + " +c\n");
+            assertThat(run("cursor", "delete", "--config", file, "c")).contains("deleted");
+            assertThat(run("cursor", "delete", "--config", file, "c")).contains("there is no cursor c");
+            assertThat(tail(file, "--from", "0")).contains("--from is an index from 1 on");
+            assertThat(tail(file, "--cursor", "a b")).contains("1 to 128 ASCII");
+            assertThat(tail(file, "--group", "g")).contains("leave out --group");
+            assertThat(tail(file, "--queue", cluster.directory(node).toString()))
+                    .contains("data directory");
+        }
+    }
+
+    @Tag("thorough")
+    @Test
+    void aGapEndsItUnlessItIsSkippedOrBridgedByASnapshot() throws Exception {
+        try (LocalCluster cluster = LocalCluster.create("balsa-gap", 1, "", TestNodes.FLAGS)) {
+            cluster.startAll();
+            NodeProcess node = cluster.awaitLeader(PATIENCE);
+            String file = file(cluster, 1);
+            call(node, "SET", "k", "value<1>");
+            call(node, "BGSAVE");
+            cluster.await("a snapshot", PATIENCE, () -> hasSnapshot(node));
+            node.terminate(PATIENCE);
+            node.start();
+            call(cluster.awaitLeader(PATIENCE), "SET", "k", "value<2>");
+            Path state = directory.resolve("state");
+
+            assertThat(tail(file, "--from", "1")).contains("compacted away", "--skip-gaps");
+            assertThat(tail(file)).contains("skipping", "value<2>").doesNotContain("value<1>");
+            assertThat(tail(file, "--from", "1", "--snapshot", state.toString()))
+                    .contains("saved the state", "value<2>");
+            assertThat(state).content(ISO_8859_1).contains("value<1>");
+        }
+    }
+
+    private static boolean hasSnapshot(NodeProcess node) {
+        try {
+            return !call(node, "INFO", "raft").contains("snapshot_index:0");
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** The writer's node stays up and retries through its session, so every command is acknowledged, and some are in the log twice. */
+    @Tag("thorough")
+    @Test
+    void aStockTailerSeesExactlyTheAcknowledgedCommandsThroughKills() throws Exception {
+        String settings = "balsa.limits.submit-timeout = 60s\nbalsa.snapshots.min-log-bytes = 64KiB";
+        AtomicInteger acknowledged = new AtomicInteger();
+        AtomicBoolean isOver = new AtomicBoolean();
+        try (LocalCluster cluster = LocalCluster.create("balsa-queue", 3, settings, TestNodes.FLAGS);
+                ChronicleQueue queue = ChronicleQueue.single(directory.toString())) {
+            cluster.startAll();
+            cluster.awaitLeader(PATIENCE);
+            assertThat(tail(file(cluster, 1), "--cursor", "q")).doesNotContain("balsa: ");
+            ExcerptTailer tailer = queue.createTailer();
+            var writing = CompletableFuture.runAsync(
+                    () -> write(cluster.node(1), acknowledged, isOver), Thread.ofPlatform()::start);
+            Process tail = startTail(cluster);
+            try {
+                for (int round = 0; round < 3; round++) {
+                    awaitMore(cluster, tailer);
+                    killLeader(cluster, tailer);
+                    tail.destroyForcibly().waitFor();
+                    read(tailer);
+                    tail = startTail(cluster);
+                }
+                isOver.set(true);
+                writing.join();
+                cluster.await("all commands", PATIENCE, () -> read(tailer) >= acknowledged.get());
+            } finally {
+                isOver.set(true);
+                tail.destroyForcibly().waitFor();
+            }
+            assertThat(seen)
+                    .isEqualTo(
+                            IntStream.rangeClosed(1, acknowledged.get()).boxed().toList());
+        }
+    }
+
+    private void killLeader(LocalCluster cluster, ExcerptTailer tailer) throws Exception {
+        if (cluster.awaitLeader(PATIENCE).id() == 1) {
+            cluster.await(
+                    "another leader",
+                    PATIENCE,
+                    () -> !run("leader", "transfer", "--config", file(cluster, 1))
+                            .contains("balsa: "));
+        }
+        NodeProcess leader = cluster.awaitLeader(PATIENCE);
+        assertThat(leader.id()).isNotEqualTo(1);
+        leader.kill();
+        leader.start();
+        cluster.awaitLeader(PATIENCE);
+        awaitMore(cluster, tailer);
+    }
+
+    private void awaitMore(LocalCluster cluster, ExcerptTailer tailer) throws IOException {
+        int before = read(tailer);
+        cluster.await("more commands in the queue", PATIENCE, () -> read(tailer) > before + 10 * PIPELINE);
+    }
+
+    private Process startTail(LocalCluster cluster) throws IOException {
+        List<String> arguments =
+                List.of("tail", "--config", file(cluster, 1), "--cursor", "q", "--queue", directory.toString());
+        return new ProcessBuilder(JavaCommand.of(Main.class.getName(), List.of("-XX:TieredStopAtLevel=1"), arguments))
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        cluster.folder().resolve("tail.log").toFile()))
+                .start();
+    }
+
+    private static void write(NodeProcess node, AtomicInteger acknowledged, AtomicBoolean isOver) {
+        try (RedisClient client = node.connect(PATIENCE)) {
+            while (!isOver.get() && acknowledged.get() < 5_000_000) {
+                for (int i = 1; i <= PIPELINE; i++) {
+                    client.send("SET", "k", "value<" + (acknowledged.get() + i) + ">");
+                }
+                client.flush();
+                for (int i = 0; i < PIPELINE; i++) {
+                    assertThat(String.valueOf(client.receive())).isEqualTo("OK");
+                    acknowledged.incrementAndGet();
+                }
+            }
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** @return how many values have been seen */
+    private int read(ExcerptTailer tailer) {
+        while (true) {
+            try (DocumentContext excerpt = tailer.readingDocument()) {
+                if (!excerpt.isPresent()) {
+                    return seen.size();
+                }
+                long index = excerpt.wire().read("index").int64();
+                assertThat(index).isGreaterThan(lastIndex);
+                assertThat(excerpt.wire().read("afterGap").bool()).isFalse();
+                lastIndex = index;
+                Matcher values =
+                        VALUE.matcher(new String(excerpt.wire().read("command").bytes(), ISO_8859_1));
+                values.results().forEach(value -> seen.add(Integer.valueOf(value.group(1))));
+            }
+        }
+    }
+
+    private static String tail(String file, String... options) {
+        List<String> arguments = new ArrayList<>(List.of("tail", "--no-follow", "--config", file));
+        arguments.addAll(List.of(options));
+        return run(arguments.toArray(String[]::new));
+    }
+}

@@ -1,0 +1,205 @@
+package io.balsa.simulator.run;
+
+import io.balsa.api.CommandFeed;
+import io.balsa.api.CommandFeed.FeedException;
+import io.balsa.api.CommandFeed.GapException;
+import io.balsa.internal.client.FeedCalls;
+import io.balsa.simulator.Node;
+import io.balsa.simulator.SimClient;
+import io.balsa.simulator.SimFeed;
+import io.balsa.simulator.Simulation;
+import io.balsa.simulator.machine.Chance;
+import io.balsa.simulator.nemesis.Parameter;
+import io.balsa.simulator.nemesis.Parameters;
+import io.balsa.simulator.nemesis.Stage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The readers of plans with {@link Parameter#FEED}, which {@link FeedTruth} judges. They stall, crash, and move between the processes of nodes
+ * and remote clients. One resumes from a named cursor. The other goes back to earlier indexes, and so reads from journals and through restarts.
+ */
+final class FeedReaders {
+    private static final String CURSOR = "reader";
+    private static final int UNLIMITED_LAG = 1;
+    private static final Duration TICK = Duration.ofMillis(50);
+    private static final long LONGEST_STALL_MS = 12_000;
+    /** Election timeouts without progress: a member that is down is waited for before a gap is reported. */
+    private static final int PROGRESS_WITHIN = 60;
+
+    private final Simulation simulation;
+    private final Parameters parameters;
+    private final Chance chance;
+    private final FeedTruth truth;
+    private final List<SimClient> remote;
+    private final List<Reader> readers = List.of(new Reader(true), new Reader(false));
+    /** Closed, but their processes may still have calls about the cursor. */
+    private final List<SimFeed> abandoned = new ArrayList<>();
+
+    private boolean isOver;
+    private long confirmed = 1;
+
+    /** Begins, if the plan has readers. After all remote clients were made. */
+    FeedReaders(Simulation simulation, Parameters parameters, Jury jury, Chance chance) {
+        this.simulation = simulation;
+        this.parameters = parameters;
+        this.chance = chance;
+        this.truth = new FeedTruth(simulation, jury);
+        // With certificates, the remote clients lack the role.
+        this.remote = simulation.clients().stream()
+                .filter(client -> client.isRemote() && parameters.get(Parameter.IDENTITIES) == 0)
+                .toList();
+        if (parameters.get(Parameter.FEED) != 0) {
+            truth.watch();
+            simulation.in(TICK, this::tick);
+        }
+    }
+
+    private void tick() {
+        abandoned.removeIf(feed -> !feed.completeCalls());
+        if (!isOver) {
+            readers.forEach(Reader::act);
+        }
+        simulation.in(TICK, this::tick);
+    }
+
+    /** The faults end. */
+    void end() {
+        isOver = true;
+        readers.forEach(Reader::close);
+    }
+
+    /** All is healed and equal: a reader goes on from where it was, and another reads all that is left, up to the last command. */
+    void check(Stage stage) {
+        if (parameters.get(Parameter.FEED) == 0) {
+            return;
+        }
+        List<Node> members = new Electorate(stage).members();
+        List<Node> up = members.stream().filter(Node::isUp).toList();
+        long patienceNs = PROGRESS_WITHIN * stage.slowest().ns(Parameter.ELECTION_MS) + 2 * Liveness.REMOTE_NS;
+        for (long from : List.of(readers.getFirst().position, 1L)) {
+            Reader reader = new Reader(false);
+            reader.position = Math.max(1, from);
+            reader.open(up, calls -> calls.tail(reader.position));
+            long last = truth.lastCommand();
+            long progressNs = simulation.nowNs();
+            while (reader.position <= last && simulation.nowNs() - progressNs < patienceNs) {
+                long before = reader.position;
+                simulation.advance(TICK);
+                reader.poll(members);
+                progressNs = reader.position > before ? simulation.nowNs() : progressNs;
+            }
+            truth.require(reader.position > last, "stalls at index " + reader.position + " of " + last);
+            reader.close();
+        }
+    }
+
+    private final class Reader {
+        private final boolean hasCursor;
+        private @Nullable SimFeed open;
+        /** {@link CommandFeed#END} while it is not known. */
+        private long position = 1;
+
+        private long confirmedAtOpening;
+        private long stalledUntilNs;
+
+        Reader(boolean hasCursor) {
+            this.hasCursor = hasCursor;
+        }
+
+        void act() {
+            if (open != null && (!open.completeCalls() || chance.below(hasCursor ? 120 : 40) == 0)) {
+                close();
+            }
+            if (open == null) {
+                reopen();
+            } else if (chance.below(150) == 0) {
+                stalledUntilNs = simulation.nowNs() + chance.between(0, LONGEST_STALL_MS) * Stage.MS;
+            } else if (simulation.nowNs() >= stalledUntilNs) {
+                poll(List.of());
+                commitSometimes();
+            }
+        }
+
+        private void reopen() {
+            if (hasCursor) {
+                position = CommandFeed.END;
+                confirmedAtOpening = confirmed;
+                open(simulation.nodes(), calls -> calls.tail(CURSOR));
+            } else {
+                position = chance.below(8) == 0 ? CommandFeed.END : chance.between(1, truth.lastCommand() + 1);
+                open(simulation.nodes(), calls -> calls.tail(position));
+            }
+        }
+
+        void open(List<Node> nodes, Function<FeedCalls, CommandFeed> opener) {
+            open = !remote.isEmpty() && chance.below(2) == 0
+                    ? SimFeed.open(remote.get(chance.below(remote.size())), opener)
+                    : SimFeed.open(nodes.get(chance.below(nodes.size())), opener);
+        }
+
+        /** @param reachable members that a gap is checked against */
+        void poll(List<Node> reachable) {
+            SimFeed reading = open;
+            if (reading == null || !reading.completeCalls()) {
+                return;
+            }
+            CommandFeed feed = reading.feed();
+            try {
+                reading.poll(command -> {
+                    onPosition(feed.position());
+                    truth.onDelivered(position, command);
+                    position = command.index() + 1;
+                });
+                onPosition(feed.position());
+            } catch (GapException gap) {
+                onPosition(feed.position());
+                truth.onGap(position, reachable);
+                simulation.tell(() -> "a reader is told: " + gap.getMessage());
+                position = gap.firstIndex();
+                feed.seek(position);
+            } catch (FeedException refused) {
+                // The first cursor needs all members, and a node that was removed stops.
+                truth.require(
+                        position == CommandFeed.END
+                                || String.valueOf(refused.getMessage()).contains("has stopped"),
+                        "fails: " + refused.getMessage());
+                close();
+            }
+        }
+
+        private void onPosition(long reached) {
+            if (position != CommandFeed.END) {
+                truth.require(reached >= position, "goes back from index " + position + " to " + reached);
+                truth.onPassed(position, reached);
+            } else if (hasCursor && reached != CommandFeed.END) {
+                truth.onResumed(reached, confirmedAtOpening);
+                if (parameters.get(Parameter.FEED) == UNLIMITED_LAG) {
+                    truth.onCursorHolds();
+                }
+            }
+            position = reached;
+        }
+
+        private void commitSometimes() {
+            if (hasCursor && open != null && position != CommandFeed.END && chance.below(40) == 0) {
+                long index = position;
+                truth.onCommitAsked(index);
+                var unused = open.feed().commit(index).thenRun(() -> confirmed = Math.max(confirmed, index));
+            }
+        }
+
+        void close() {
+            if (open != null) {
+                open.feed().close();
+                if (hasCursor) {
+                    abandoned.add(open);
+                }
+                open = null;
+            }
+        }
+    }
+}

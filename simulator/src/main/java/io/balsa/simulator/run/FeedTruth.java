@@ -1,0 +1,173 @@
+package io.balsa.simulator.run;
+
+import io.balsa.api.Command;
+import io.balsa.api.Identity;
+import io.balsa.simulator.Node;
+import io.balsa.simulator.NodeObserver;
+import io.balsa.simulator.Simulation;
+import io.balsa.simulator.Step;
+import io.balsa.simulator.StepObserver;
+import io.balsa.simulator.check.Violation;
+import io.balsa.spi.Checksum;
+import io.balsa.spi.Recovered;
+import io.balsa.spi.SnapshotHead;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rule 50: a feed delivers the commands that the state machines were given, each once and in order, and nothing else. A reader is told of a gap
+ * only if no member can serve it, and no node purges what a cursor holds.
+ */
+final class FeedTruth implements NodeObserver, StepObserver {
+    static final String NAME = "FeedTruth";
+
+    private final Simulation simulation;
+    private final boolean isJudging;
+    private final Checksum checksum = new Checksum();
+    private final TreeMap<Long, Seen> applied = new TreeMap<>();
+    private final Map<Integer, Log> logs = new TreeMap<>();
+
+    /** A node that has applied this index knows the cursor. */
+    private long cursorKnownAt = Long.MAX_VALUE;
+    /** The cursor is not beyond this index. */
+    private long cursorAtMost = 1;
+
+    private record Seen(
+            long term,
+            long timeMs,
+            long session,
+            long sequence,
+            int payload,
+            @Nullable Identity caller) {}
+
+    /** What was seen of a node's log in its present life. */
+    private static final class Log {
+        long firstIndex;
+        long appliedIndex;
+        /** Of the last snapshot that its state came from. */
+        long restoredIndex;
+    }
+
+    FeedTruth(Simulation simulation, Jury jury) {
+        this.simulation = simulation;
+        this.isJudging = jury.includes(NAME);
+    }
+
+    void watch() {
+        simulation.observe((NodeObserver) this);
+        simulation.observe((StepObserver) this);
+    }
+
+    private Seen see(Command command) {
+        int payload = checksum.of(command.buffer(), command.offset(), command.length());
+        return new Seen(
+                command.term(),
+                command.clusterTimeMs(),
+                command.session(),
+                command.sequence(),
+                payload,
+                command.caller());
+    }
+
+    @Override
+    public void onApply(Node node, Command command) {
+        applied.computeIfAbsent(command.index(), index -> see(command));
+    }
+
+    /** 0 for none. */
+    long lastCommand() {
+        return applied.isEmpty() ? 0 : applied.lastKey();
+    }
+
+    /** A reader that had come to {@code position} is given a command. */
+    void onDelivered(long position, Command command) {
+        long index = command.index();
+        require(index >= position, "delivers index " + index + " again, at position " + position);
+        onPassed(position, index);
+        Seen seen = applied.get(index);
+        require(seen != null, "delivers index " + index + ", which no state machine was given");
+        require(see(command).equals(seen), "delivers " + see(command) + " at index " + index + ", applied was " + seen);
+    }
+
+    /** A reader's position moves without a command. */
+    void onPassed(long from, long to) {
+        Long missed = applied.ceilingKey(from);
+        require(
+                missed == null || missed >= to,
+                "skips the command at index " + missed + ", from " + from + " to " + to);
+    }
+
+    /** A reader was told of a gap while all was healed, and these members could be asked. */
+    void onGap(long position, Iterable<Node> members) {
+        for (Node node : members) {
+            boolean canServe = node.isUp() && node.firstIndex() <= position && log(node).restoredIndex < position;
+            require(!canServe, "reports a gap at index " + position + ", from which " + node + " has applied the log");
+        }
+    }
+
+    /** The cursor, whose lag has no limit that a run reaches, was opened. */
+    void onCursorHolds() {
+        long committed =
+                simulation.nodes().stream().mapToLong(Node::lastIndex).max().orElse(0);
+        cursorKnownAt = Math.min(cursorKnownAt, committed);
+    }
+
+    void onCommitAsked(long index) {
+        cursorAtMost = Math.max(cursorAtMost, index);
+    }
+
+    /** @param confirmed the highest commit that had succeeded before the cursor was opened */
+    void onResumed(long position, long confirmed) {
+        require(
+                position >= confirmed && position <= cursorAtMost,
+                "resumes at index " + position + ", and its cursor is from " + confirmed + " to " + cursorAtMost);
+    }
+
+    private Log log(Node node) {
+        return logs.computeIfAbsent(node.id(), id -> new Log());
+    }
+
+    @Override
+    public void onRestore(Node node, long index) {
+        log(node).restoredIndex = index;
+    }
+
+    @Override
+    public void onStart(Node node, Recovered recovered) {
+        log(node).firstIndex = node.firstIndex();
+    }
+
+    @Override
+    public void onBeginAfter(Node node, SnapshotHead head, long position) {
+        log(node).firstIndex = head.index() + 1;
+    }
+
+    @Override
+    public void onEnd(Node node) {
+        logs.remove(node.id());
+    }
+
+    @Override
+    public void afterStep(Simulation watched, Step step) {
+        Node node = step.turned();
+        if (node == null || !node.isUp()) {
+            return;
+        }
+        Log log = log(node);
+        long firstIndex = node.firstIndex();
+        if (firstIndex > log.firstIndex && firstIndex > cursorAtMost && log.appliedIndex >= cursorKnownAt) {
+            require(
+                    false,
+                    "loses its log: " + node + " purges up to " + firstIndex + ", beyond the cursor " + cursorAtMost);
+        }
+        log.firstIndex = firstIndex;
+        log.appliedIndex = node.appliedIndex();
+    }
+
+    void require(boolean holds, String what) {
+        if (!holds && isJudging) {
+            throw new Violation(NAME, "a feed " + what, simulation.where());
+        }
+    }
+}
