@@ -78,6 +78,7 @@
             <validValue name="PROBE" sinceVersion="5" description="No payload. The leader answers it after the commands and queries that came before">6</validValue>
             <validValue name="SUBMIT_BATCH" sinceVersion="6" description="Payload of an entry COMMAND_BATCH; the sequence is that of its first command">7</validValue>
             <validValue name="ONCE_BATCH" sinceVersion="6" description="Payload of an entry ONCE_BATCH; the sequence is that of its first command">8</validValue>
+            <validValue name="READ" sinceVersion="8" description="A query that any member answers. `session` is the index and `sequence` the age in ns of its `Freshness`">13</validValue>
         </enum>
         <enum name="ReplyStatus" encodingType="uint8">
             <validValue name="APPLIED">1</validValue>
@@ -120,6 +121,11 @@
         <enum name="SessionChange" encodingType="uint8">
             <validValue name="OPEN" description="The index of the entry is the id of the new session">1</validValue>
             <validValue name="SETTLE" description="What became of a command; one that was not applied never will be">2</validValue>
+            <validValue name="BEGIN" sinceVersion="8" description="OPEN with `SessionTerms`. This and the following changes switch session events on">3</validValue>
+            <validValue name="RESOLVE" sinceVersion="8" description="SETTLE with `SessionTerms`; the session keeps the answer">4</validValue>
+            <validValue name="KEEP_ALIVE" sinceVersion="8">5</validValue>
+            <validValue name="CLOSE" sinceVersion="8">6</validValue>
+            <validValue name="RESUME" sinceVersion="8" description="The index of the entry becomes the id in the commands of the session, if `command` is the present one">7</validValue>
         </enum>
         <enum name="MemberChange" encodingType="uint8">
             <validValue name="PUT">1</validValue>
@@ -436,9 +442,21 @@
 
     <sbe:message name="SessionEntry" id="22" description="Payload of entries and requests of type SESSION">
         <field name="session" id="1" type="int64" description="0 for OPEN"/>
-        <field name="command" id="2" type="int64" description="SETTLE: its number"/>
+        <field name="command" id="2" type="int64" description="SETTLE, RESOLVE: its number. BEGIN, CLOSE: the lowest number without a known outcome"/>
         <field name="timeoutMs" id="3" type="int64" description="OPEN: ends when the cluster's time moved so far without a command of it"/>
         <field name="change" id="4" type="SessionChange"/>
+    </sbe:message>
+
+    <sbe:message name="SessionTerms" id="67" sinceVersion="8" description="Follows `SessionEntry` in the changes from BEGIN on, and in all requests of newer clients">
+        <field name="check" id="1" type="int32" description="Drawn by the client that opened the session; not 0"/>
+        <field name="idleMs" id="2" type="int64" description="BEGIN, RESUME: the client keeps the session alive, which ends after so long without a sign of it; else 0"/>
+        <field name="bound" id="3" type="int64" description="From the leader. BEGIN, RESUME: most sessions, ended ones included. RESOLVE: most bytes of kept answers"/>
+    </sbe:message>
+
+    <sbe:message name="SessionReply" id="68" sinceVersion="8" description="Result of BEGIN, KEEP_ALIVE, CLOSE and RESUME">
+        <field name="holder" id="1" type="int64" description="The id that commands of the session have now; 0: the session has ended"/>
+        <field name="idleMs" id="2" type="int64" description="As granted"/>
+        <field name="messages" id="3" type="int64" description="Number of the newest message to the session"/>
     </sbe:message>
 
     <!-- In the journal: templates from 30 on. A record is RecordHeader, one of the others, and a trailing copy of the checksum. -->

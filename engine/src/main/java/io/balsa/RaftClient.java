@@ -6,6 +6,8 @@ import static io.balsa.internal.client.CallForms.SUBMIT;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.CommandClaim;
 import io.balsa.api.CommandFeed;
+import io.balsa.api.CommandId;
+import io.balsa.api.Freshness;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.MessageListener;
 import io.balsa.api.Outcome;
@@ -21,15 +23,22 @@ import io.balsa.internal.client.ClientHandle;
 import io.balsa.internal.client.ClientSettings;
 import io.balsa.internal.client.ClusterCalls;
 import io.balsa.internal.client.PlainCalls;
+import io.balsa.internal.client.SessionCalls;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.JvmFlags;
 import io.balsa.spi.ClientTransport;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -185,6 +194,59 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
     }
 
     @Override
+    public CompletableFuture<Outcome> query(byte[] query, Freshness freshness, Duration timeout) {
+        return query(new UnsafeBuffer(query), 0, query.length, freshness, timeout);
+    }
+
+    @Override
+    public CompletableFuture<Outcome> query(
+            DirectBuffer query, int offset, int length, Freshness freshness, Duration timeout) {
+        return forms.read(freshness, query, offset, length, timeout.toNanos());
+    }
+
+    @Override
+    public Outcome queryAndWait(DirectBuffer query, int offset, int length, Freshness freshness, Duration timeout) {
+        return forms.readAndWait(freshness, query, offset, length, timeout.toNanos());
+    }
+
+    @Override
+    public boolean query(
+            DirectBuffer query,
+            int offset,
+            int length,
+            Freshness freshness,
+            Duration timeout,
+            long correlationId,
+            OutcomeHandler handler) {
+        return forms.read(freshness, query, offset, length, timeout.toNanos(), correlationId, handler);
+    }
+
+    @Override
+    public CompletableFuture<Outcome> whatBecameOf(CommandId id, Duration timeout) {
+        return forms.session().whatBecameOf(id, timeout.toNanos());
+    }
+
+    @Override
+    public CompletableFuture<CommandId> reserveId(Duration timeout) {
+        return forms.session().reserveId(timeout.toNanos());
+    }
+
+    @Override
+    public CompletableFuture<Outcome> submit(CommandId id, byte[] command, Duration timeout) {
+        return forms.session().submit(id, command, timeout.toNanos());
+    }
+
+    @Override
+    public Outcome submitAndWait(CommandId id, byte[] command, Duration timeout) {
+        return forms.session().submitAndWait(id, command, timeout.toNanos());
+    }
+
+    @Override
+    public boolean submit(CommandId id, byte[] command, Duration timeout, long correlationId, OutcomeHandler handler) {
+        return forms.session().submit(id, command, timeout.toNanos(), correlationId, handler);
+    }
+
+    @Override
     public CompletableFuture<ClusterOutcome> members(Duration timeout) {
         return cluster.members(timeout);
     }
@@ -235,7 +297,7 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
     }
 
     /**
-     * Closes the client. It rejects new calls, gives calls in flight up to the close timeout to finish, and ends the rest with the outcome
+     * Closes the client and its session. It rejects new calls, gives calls in flight up to the close timeout to finish, and ends the rest with the outcome
      * known so far and {@link Reason#CLOSED}. Returns when that is done, or after a few such timeouts if something hangs. Idempotent.
      * Inside an outcome handler it does not wait. A polled client is closed by the polling thread.
      */
@@ -244,10 +306,66 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
         client.close();
     }
 
+    /** As {@link #close}, but leaves the session open, for a later process to {@linkplain Builder#resume resume} within its timeout. */
+    public void closeKeepingSession() {
+        forms.session().stayOpen();
+        client.close();
+    }
+
+    /**
+     * This client's session; opens one if there is none. It changes when a session has expired, and differs from the one given to
+     * {@link Builder#resume} if that could not be resumed.
+     *
+     * @return fails with a {@link java.util.concurrent.TimeoutException} if none opens in time, and with an {@link IllegalStateException}
+     *     if this client is closed or fenced
+     */
+    public CompletableFuture<Session> session(Duration timeout) {
+        return forms.session().name(timeout.toNanos()).thenApply(name -> new Session(name.id(), name.check()));
+    }
+
+    /**
+     * Identifies a session. Store its {@linkplain #toString text} to {@linkplain Builder#resume resume} it. It is no secret: only TLS keeps
+     * other clients from using it.
+     *
+     * @param id as the state machine sees it in {@link io.balsa.api.Command#session()}
+     * @param check a random value, so that it matches no session of another cluster or group
+     */
+    public record Session(long id, int check) {
+        private static final Pattern TEXT = Pattern.compile("([1-9]\\d{0,17})-([0-9a-f]{8})");
+
+        /** @throws IllegalArgumentException if the id is not positive */
+        public Session {
+            if (id < 1) {
+                throw new IllegalArgumentException("the id of a session is positive, not " + id);
+            }
+        }
+
+        /**
+         * Reads the text that {@link #toString} returns.
+         *
+         * @throws IllegalArgumentException if it is not such a text
+         */
+        public static Session parse(String text) {
+            Matcher parts = TEXT.matcher(text.strip());
+            if (!parts.matches()) {
+                throw new IllegalArgumentException(
+                        "\"" + text + "\" is not a session; expected the text of one, such as 1042-9f3a12c4");
+            }
+            return new Session(Long.parseLong(parts.group(1)), HexFormat.fromHexDigits(parts.group(2)));
+        }
+
+        /** The text form, such as {@code 1042-9f3a12c4}. It is the same in all releases. */
+        @Override
+        public String toString() {
+            return id + "-" + HexFormat.of().toHexDigits(check);
+        }
+    }
+
     /** Builds a client. Every setting except cluster and transport has a default. */
     public static final class Builder {
         private static final int MIB = 1 << 20;
         private static final int PENDING_CALLS = 65536;
+        private static final Duration LEAST_SESSION_TIMEOUT = Duration.ofMillis(100);
         private static final Duration PARK_MAX = Duration.ofMillis(1);
         private static final Duration PARK_IDLE = Duration.ofMillis(10);
 
@@ -263,6 +381,10 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
         private ClientSettings.Times times = ClientSettings.Times.DEFAULT;
         private LoopConfig.Profile profile = LoopConfig.Profile.BALANCED;
         private boolean isPolled;
+        private boolean readsFromFollowers;
+        private @Nullable Duration sessionTimeout;
+        private @Nullable Session resumed;
+        private long lastMessage;
         private @Nullable MessageListener messages;
         private int messageQueueBytes = SessionConfig.Messages.DEFAULT.queueBytes();
 
@@ -356,6 +478,47 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
         }
 
         /**
+         * Opens the session at once and keeps it alive, so that it {@linkplain io.balsa.api.StateMachine#onSessionEnded ends} this long after
+         * the client has crashed or lost the cluster. Each keep-alive is a log entry, four in a timeout. Commands wait for the session, and
+         * are never sent without one. Unless set, a session opens with the first command and lasts for {@code balsa.sessions.timeout}.
+         *
+         * @param timeout at least 100 ms, and best several election timeouts; the cluster grants at most {@code balsa.sessions.timeout}
+         */
+        public Builder sessionTimeout(Duration timeout) {
+            if (timeout.compareTo(LEAST_SESSION_TIMEOUT) < 0) {
+                throw new IllegalArgumentException("sessionTimeout is " + timeout + ", and must be at least 100 ms");
+            }
+            sessionTimeout = timeout;
+            return this;
+        }
+
+        /**
+         * Continues the session of an earlier process, whose commands end with {@link Reason#FENCED} from then on. Both need a
+         * {@link #sessionTimeout}, and with TLS the same name. If the session has ended, the client opens a new one and calls
+         * {@link MessageListener#onMissed}; {@link RaftClient#session} says which it has.
+         *
+         * @param lastMessage number of the last message that the earlier process handled, or 0; delivery continues after it
+         */
+        public Builder resume(Session session, long lastMessage) {
+            if (lastMessage < 0) {
+                throw new IllegalArgumentException("lastMessage is " + lastMessage + "; pass 0 for none");
+            }
+            this.resumed = Objects.requireNonNull(session, "session");
+            this.lastMessage = lastMessage;
+            return this;
+        }
+
+        /**
+         * Sends reads to the first of the addresses that answers, even if that member does not lead. Linearizable reads stay linearizable.
+         * The client has one connection, which moves to the leader for any other call and returns a second or two after the last one, so use
+         * another client for frequent commands.
+         */
+        public Builder readFromFollowers() {
+            readsFromFollowers = true;
+            return this;
+        }
+
+        /**
          * Starts no thread: the event loop runs inside {@link RaftClient#poll}. This is fastest for a program with its own event loop,
          * because no call is handed to another thread. The blocking forms, and waiting for a future, then work only on other threads than
          * the polling one, and only once polling has started; otherwise they throw {@link IllegalStateException} at once, since they would
@@ -386,6 +549,11 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
                         "a client of hosts is not polled and has no message listener; leave out .polled() and"
                                 + " .messages(...)");
             }
+            if (sessionTimeout != null || resumed != null || readsFromFollowers) {
+                throw new IllegalArgumentException(
+                        "a client of hosts lets its groups sleep and reads from their leaders;"
+                                + " leave out .sessionTimeout(...), .resume(...) and .readFromFollowers()");
+            }
         }
 
         Supplier<? extends ClientTransport> transports() {
@@ -407,7 +575,27 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
                     .build();
             ClientSettings.Messages heard =
                     messages == null ? null : new ClientSettings.Messages(messages, messageQueueBytes);
-            return new ClientSettings(required(clusterName), groupId, addresses, limits(), loop, times, heard);
+            return new ClientSettings(
+                    required(clusterName),
+                    groupId,
+                    addresses,
+                    limits(),
+                    loop,
+                    times,
+                    heard,
+                    kept(),
+                    readsFromFollowers);
+        }
+
+        private ClientSettings.@Nullable Kept kept() {
+            if (sessionTimeout == null && resumed != null) {
+                throw new IllegalArgumentException(
+                        "only a session with a timeout can be resumed: call .sessionTimeout(...) in both processes");
+            }
+            SessionCalls.Name name = resumed == null ? null : new SessionCalls.Name(resumed.id(), resumed.check());
+            return sessionTimeout == null
+                    ? null
+                    : new ClientSettings.Kept(TimeUnit.MILLISECONDS.convert(sessionTimeout), name, lastMessage);
         }
 
         /** Of a node's limits a client needs only some; it has no clients, results or reads of its own to limit. */

@@ -6,6 +6,7 @@ import static io.balsa.internal.client.CallForms.SUBMIT;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.CommandClaim;
 import io.balsa.api.CommandFeed;
+import io.balsa.api.CommandId;
 import io.balsa.api.Freshness;
 import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
@@ -18,7 +19,6 @@ import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.api.StateMachine;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
-import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.ClusterCalls;
 import io.balsa.internal.client.PlainCalls;
 import io.balsa.internal.eventloop.Clocks;
@@ -41,8 +41,6 @@ import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import io.balsa.spi.Transport;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -174,12 +172,55 @@ public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
 
     @Override
     public CompletableFuture<Outcome> query(byte[] query, Freshness freshness, Duration timeout) {
-        if (freshness.equals(Freshness.LATEST)) {
-            return query(query, timeout);
-        }
-        ByteBuffer call = ByteBuffer.allocate(2 * Long.BYTES + query.length).order(ByteOrder.LITTLE_ENDIAN);
-        call.putLong(freshness.index()).putLong(freshness.ageNs()).put(query);
-        return threads.calls().call(CallForms.READ, new UnsafeBuffer(call), 0, call.capacity(), timeout.toNanos());
+        return query(new UnsafeBuffer(query), 0, query.length, freshness, timeout);
+    }
+
+    @Override
+    public CompletableFuture<Outcome> query(
+            DirectBuffer query, int offset, int length, Freshness freshness, Duration timeout) {
+        return threads.calls().read(freshness, query, offset, length, timeout.toNanos());
+    }
+
+    @Override
+    public Outcome queryAndWait(DirectBuffer query, int offset, int length, Freshness freshness, Duration timeout) {
+        return threads.calls().readAndWait(freshness, query, offset, length, timeout.toNanos());
+    }
+
+    @Override
+    public boolean query(
+            DirectBuffer query,
+            int offset,
+            int length,
+            Freshness freshness,
+            Duration timeout,
+            long correlationId,
+            OutcomeHandler handler) {
+        return threads.calls().read(freshness, query, offset, length, timeout.toNanos(), correlationId, handler);
+    }
+
+    @Override
+    public CompletableFuture<Outcome> whatBecameOf(CommandId id, Duration timeout) {
+        return threads.calls().session().whatBecameOf(id, timeout.toNanos());
+    }
+
+    @Override
+    public CompletableFuture<CommandId> reserveId(Duration timeout) {
+        return threads.calls().session().reserveId(timeout.toNanos());
+    }
+
+    @Override
+    public CompletableFuture<Outcome> submit(CommandId id, byte[] command, Duration timeout) {
+        return threads.calls().session().submit(id, command, timeout.toNanos());
+    }
+
+    @Override
+    public Outcome submitAndWait(CommandId id, byte[] command, Duration timeout) {
+        return threads.calls().session().submitAndWait(id, command, timeout.toNanos());
+    }
+
+    @Override
+    public boolean submit(CommandId id, byte[] command, Duration timeout, long correlationId, OutcomeHandler handler) {
+        return threads.calls().session().submit(id, command, timeout.toNanos(), correlationId, handler);
     }
 
     @Override
@@ -253,6 +294,17 @@ public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
      */
     public void takeSnapshot() {
         threads.takeSnapshot();
+    }
+
+    /**
+     * Takes a snapshot, and reports when it is durable.
+     *
+     * @return the last index that it reflects: at least that of every entry this node had applied before the call. Fails with the cause if
+     *     the snapshot cannot be written, with an {@link UnsupportedOperationException} if the state machine or the journal has no
+     *     snapshots, with an {@link IllegalStateException} if the node stops, and with a {@link java.util.concurrent.TimeoutException}
+     */
+    public CompletableFuture<Long> takeSnapshot(Duration timeout) {
+        return threads.takeSnapshot(timeout.toNanos());
     }
 
     /** Last index that the newest snapshot of this node reflects; 0 for none. */

@@ -18,7 +18,7 @@ public interface Command {
      */
     long clusterTimeMs();
 
-    /** Identity of the client session that submitted the command. */
+    /** Identity of the client session that submitted the command. It stays the same when a restarted client resumes the session. */
     long session();
 
     /**

@@ -4,7 +4,7 @@ import org.agrona.DirectBuffer;
 
 /**
  * The side effects available to a state machine: timers and messages to clients. Every replica must perform them at the same log position,
- * so they may be used only while a command is applied or a timer fires.
+ * so they may be used only while a command is applied, a timer fires, or a session opens or ends.
  *
  * @see StateMachine#attach
  */

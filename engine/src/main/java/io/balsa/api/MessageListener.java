@@ -19,6 +19,15 @@ public interface MessageListener {
     void onMessage(long index, DirectBuffer message, int offset, int length);
 
     /**
+     * Receives the next message with its number. The client always calls this method; by default it calls the one without a number.
+     *
+     * @param number counts the messages of the session, from 1. Store it to resume the session after that message
+     */
+    default void onMessage(long number, long index, DirectBuffer message, int offset, int length) {
+        onMessage(index, message, offset, length);
+    }
+
+    /**
      * Messages were lost after the last one received: the connection or its node failed, this node installed a snapshot, this listener was
      * too slow, or the session ended. Read the state that you need again. If the state machine keeps a list of subscribed sessions,
      * subscribe again, because an ended session is replaced by a new one.

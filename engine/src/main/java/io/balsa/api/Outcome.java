@@ -2,6 +2,7 @@ package io.balsa.api;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The outcome of a command or query: it was applied, it certainly was not and never will be, or that is unknown. The first two are never
@@ -27,7 +28,16 @@ public sealed interface Outcome {
     record NotAppended(Reason reason) implements Outcome {}
 
     /** May have been applied, or may still be. Submitting again may apply it twice; see {@link ReplicatedStateMachine#whatBecameOf}. */
-    record Unknown(Reason reason) implements Outcome {}
+    record Unknown(Reason reason) implements Outcome {
+        /**
+         * The id of the command, to log or store. It takes no part in {@code equals}.
+         *
+         * @return null for a query, for a command without a session, and for a blocking call that was interrupted
+         */
+        public @Nullable CommandId id() {
+            return OutcomeTable.IDS.get(this);
+        }
+    }
 
     /**
      * The result's first eight bytes, little endian.

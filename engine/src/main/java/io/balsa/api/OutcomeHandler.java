@@ -23,4 +23,13 @@ public interface OutcomeHandler {
 
     /** See {@link Outcome.Unknown}. */
     void onUnknown(long correlationId, Reason reason);
+
+    /**
+     * Called in place of {@link #onUnknown(long, Reason)} for a command in a session. By default it calls that method.
+     *
+     * @param id for {@link ReplicatedStateMachine#whatBecameOf(CommandId, java.time.Duration)}; safe to keep
+     */
+    default void onUnknown(long correlationId, Reason reason, CommandId id) {
+        onUnknown(correlationId, reason);
+    }
 }

@@ -40,7 +40,9 @@ public enum Reason {
     /** The client could not connect: a certificate names another cluster or nobody, or the node's is not that of a member. */
     WRONG_ID(17),
     /** The client could not connect: {@code balsa.security.mode} is {@code require} at one end and {@code off} at the other. */
-    PLAIN_TEXT_REFUSED(18);
+    PLAIN_TEXT_REFUSED(18),
+    /** Another process has resumed this client's session. This client submits no more commands; close it. */
+    FENCED(19);
 
     private static final Reason[] BY_CODE = new Reason[values().length + 1];
 

@@ -120,12 +120,53 @@ public interface ReplicatedStateMachine {
      * Resolves an unknown outcome: {@link Outcome.Applied} with the command's result; {@link Outcome.NotAppended} if it was not applied and
      * never will be; or {@link Outcome.Unknown} with {@link Reason#FORGOTTEN} if the cluster no longer has a record of it.
      *
-     * @param outcome the same instance that a call on this object returned; an equal one may belong to another command
+     * @param outcome the same instance that a call returned; an equal one may belong to another command
      * @param timeout after it the future completes with {@code outcome} itself; ask again then
      * @return completed with the outcome, never exceptionally
      */
     default CompletableFuture<Outcome> whatBecameOf(Outcome.Unknown outcome, Duration timeout) {
         return CompletableFuture.completedFuture(new Outcome.Unknown(Reason.FORGOTTEN));
+    }
+
+    /**
+     * As {@link #whatBecameOf(Outcome.Unknown, Duration)}, by the id of the command. Any node or client of the cluster may ask; with TLS
+     * it needs the name of the one that sent the command. The cluster keeps the answer for {@code balsa.sessions.timeout}.
+     *
+     * @param timeout after it the outcome is {@link Outcome.Unknown} with another reason than {@link Reason#FORGOTTEN}; ask again then
+     */
+    default CompletableFuture<Outcome> whatBecameOf(CommandId id, Duration timeout) {
+        return CompletableFuture.completedFuture(id.unknown(Reason.FORGOTTEN));
+    }
+
+    /**
+     * Reserves the id of one command, so that it can be stored before the command is submitted. The cluster keeps the outcome of such a
+     * command, whatever it is, so {@link #whatBecameOf(CommandId, Duration)} finds it after a crash at any moment. That costs one more log
+     * entry, and the command is not batched.
+     *
+     * @param timeout how long to wait for a session, and then how long the id stays reserved
+     * @return fails with a {@link java.util.concurrent.TimeoutException} if no session opens in time, and with an
+     *     {@link IllegalStateException} if this object is closed or fenced
+     */
+    default CompletableFuture<CommandId> reserveId(Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not reserve ids");
+    }
+
+    /**
+     * As {@link #submit(byte[], Duration)}, under an id that this object {@linkplain #reserveId reserved}. If the id was used before or is
+     * not reserved any more, nothing is sent, and the outcome is {@link Outcome.Unknown} with {@link Reason#FAILED}: ask what became of it.
+     */
+    default CompletableFuture<Outcome> submit(CommandId id, byte[] command, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not reserve ids");
+    }
+
+    /** As {@link #submit(CommandId, byte[], Duration)}, and blocks as {@link #submitAndWait(byte[], Duration)} does. */
+    default Outcome submitAndWait(CommandId id, byte[] command, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not reserve ids");
+    }
+
+    /** As {@link #submit(CommandId, byte[], Duration)}, with a handler. */
+    default boolean submit(CommandId id, byte[] command, Duration timeout, long correlationId, OutcomeHandler handler) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not reserve ids");
     }
 
     /**
@@ -161,7 +202,7 @@ public interface ReplicatedStateMachine {
     /**
      * A read that may be stale, within the given bounds.
      *
-     * @param freshness how up to date the state must be; a client always asks the leader, so its answers are never stale
+     * @param freshness how up to date the state must be
      * @return as {@link #query(byte[])}
      */
     default CompletableFuture<Outcome> query(byte[] query, Freshness freshness, Duration timeout) {
@@ -172,6 +213,36 @@ public interface ReplicatedStateMachine {
         return newest.thenApply(outcome -> outcome instanceof Outcome.Applied read && read.index() < freshness.index()
                 ? new Outcome.NotAppended(Reason.FAILED)
                 : outcome);
+    }
+
+    /** As {@link #query(byte[], Freshness, Duration)}. */
+    default CompletableFuture<Outcome> query(
+            DirectBuffer query, int offset, int length, Freshness freshness, Duration timeout) {
+        byte[] bytes = new byte[length];
+        query.getBytes(offset, bytes);
+        return query(bytes, freshness, timeout);
+    }
+
+    /** As {@link #query(byte[], Freshness, Duration)}, and blocks as {@link #submitAndWait(byte[], Duration)} does. */
+    default Outcome queryAndWait(byte[] query, Freshness freshness, Duration timeout) {
+        return queryAndWait(new UnsafeBuffer(query), 0, query.length, freshness, timeout);
+    }
+
+    /** As {@link #queryAndWait(byte[], Freshness, Duration)}. */
+    default Outcome queryAndWait(DirectBuffer query, int offset, int length, Freshness freshness, Duration timeout) {
+        return query(query, offset, length, freshness, timeout).join();
+    }
+
+    /** As {@link #query(byte[], Freshness, Duration)}, with a handler and without allocation. */
+    default boolean query(
+            DirectBuffer query,
+            int offset,
+            int length,
+            Freshness freshness,
+            Duration timeout,
+            long correlationId,
+            OutcomeHandler handler) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not take stale reads with a handler");
     }
 
     /** As {@link #query(byte[])}, and blocks as {@link #submitAndWait(byte[], Duration)} does. */

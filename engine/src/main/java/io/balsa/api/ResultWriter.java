@@ -13,6 +13,41 @@ public interface ResultWriter {
     /** Appends one byte. */
     ResultWriter putByte(byte value);
 
+    /** Appends four bytes, little endian. */
+    default ResultWriter putInt(int value) {
+        return putShort((short) value).putShort((short) (value >> Short.SIZE));
+    }
+
+    /** Appends two bytes, little endian. */
+    default ResultWriter putShort(short value) {
+        return putByte((byte) value).putByte((byte) (value >> Byte.SIZE));
+    }
+
+    /** Appends two bytes, little endian. */
+    default ResultWriter putChar(char value) {
+        return putShort((short) value);
+    }
+
+    /** Appends one byte: 1 for true, 0 for false. */
+    default ResultWriter putBoolean(boolean value) {
+        return putByte((byte) (value ? 1 : 0));
+    }
+
+    /** Appends four bytes, little endian. Every NaN has the same bits, so that all replicas write the same. */
+    default ResultWriter putFloat(float value) {
+        return putInt(Float.floatToIntBits(value));
+    }
+
+    /** Appends eight bytes, little endian. Every NaN has the same bits, so that all replicas write the same. */
+    default ResultWriter putDouble(double value) {
+        return putLong(Double.doubleToLongBits(value));
+    }
+
+    /** Appends a copy of the whole array. */
+    default ResultWriter putBytes(byte[] source) {
+        return putBytes(source, 0, source.length);
+    }
+
     /** Appends a copy of {@code length} bytes. */
     ResultWriter putBytes(DirectBuffer source, int offset, int length);
 

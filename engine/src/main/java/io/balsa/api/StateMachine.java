@@ -72,6 +72,39 @@ public interface StateMachine {
     default void onTimeReset(TimeReset reset) {}
 
     /**
+     * Called when a client's session opens, before any of its commands. Every replica calls this at the same log position. The rules of
+     * {@link #apply} apply here too, and {@link Effects} may be used. A session that a restarted client resumes does not open again.
+     *
+     * <p>A cluster that is upgraded reports sessions only once every member supports it, and then begins with those that are open.
+     *
+     * @param session as {@link Command#session()} returns it
+     * @param owner who opened it, as {@link Command#caller()}
+     * @param index of the entry that is being applied
+     * @param clusterTimeMs of that entry
+     */
+    default void onSessionOpened(long session, @Nullable Identity owner, long index, long clusterTimeMs) {}
+
+    /**
+     * Called once for each session that {@link #onSessionOpened} reported, when it ends: the place to cancel on disconnect. No command of
+     * the session is applied afterwards, and it receives no more messages. Every replica calls this at the same log position. The rules of
+     * {@link #apply} apply here too, and {@link Effects} may be used.
+     *
+     * @param index of the entry that closes the session, or before which it ends
+     * @param clusterTimeMs of that entry
+     */
+    default void onSessionEnded(long session, SessionEnd reason, long index, long clusterTimeMs) {}
+
+    /** Why a session ended. */
+    enum SessionEnd {
+        /** Its client was closed. */
+        CLOSED,
+        /** Its client was silent for the session's timeout. */
+        EXPIRED,
+        /** The cluster dropped it: it was open in the backup from which this cluster was restored. */
+        EVICTED
+    }
+
+    /**
      * A hash of the whole state, equal on replicas that have applied the same commands.
      *
      * @return the hash; 0 when the state machine does not offer one

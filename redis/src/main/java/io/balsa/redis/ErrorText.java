@@ -147,6 +147,7 @@ final class ErrorText {
             case BUSY -> "too much is under way on this node or its leader";
             case TOO_LARGE -> "the command is longer than balsa.limits.max-command-length";
             case NO_LEADER -> "no leader is known at present";
+            case FENCED -> "another process has resumed the session";
             case CERTIFICATE_EXPIRED, UNKNOWN_AUTHORITY, WRONG_ID, PLAIN_TEXT_REFUSED ->
                 "TLS refused the link to the node";
             case OTHER_CLUSTER -> "the node reached belongs to another cluster";

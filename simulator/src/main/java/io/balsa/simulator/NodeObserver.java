@@ -1,9 +1,11 @@
 package io.balsa.simulator;
 
 import io.balsa.api.Command;
+import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Observes the actions of nodes as they happen, within a step; {@link StepObserver} runs afterwards. Must not change anything. Positions
@@ -36,6 +38,13 @@ public interface NodeObserver {
 
     /** A timer of the state machine fires, before the entry of that index is applied. */
     default void onTimer(Node node, long timer, long index) {}
+
+    /**
+     * The state machine is about to hear that a session opens, or why it ends.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default void onSessionEvent(Node node, long session, @Nullable SessionEnd end, long index) {}
 
     /** Term and vote were written to the journal. */
     default void onVote(Node node, long term, int votedFor, long position) {}

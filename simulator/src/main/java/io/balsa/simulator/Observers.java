@@ -1,6 +1,7 @@
 package io.balsa.simulator;
 
 import io.balsa.api.Command;
+import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.simulator.frame.SingleEntries;
 import io.balsa.simulator.machine.JournalObserver;
 import io.balsa.spi.EntryFrame;
@@ -77,6 +78,10 @@ final class Observers {
 
     void onTimer(Node node, long timer, long index) {
         tell(observer -> observer.onTimer(node, timer, index));
+    }
+
+    void onSessionEvent(Node node, long session, @Nullable SessionEnd end, long index) {
+        tell(observer -> observer.onSessionEvent(node, session, end, index));
     }
 
     void onWipe(Node node) {

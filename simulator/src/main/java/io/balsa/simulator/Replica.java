@@ -15,6 +15,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
@@ -81,6 +82,31 @@ final class Replica implements StateMachine {
         appliedStateHash = first.stateHash();
         require(second.stateHash() == appliedStateHash, "two states after the reset of the time at", reset.index());
         lastCommand = 0;
+    }
+
+    @Override
+    public void onSessionOpened(long session, @Nullable Identity owner, long index, long clusterTimeMs) {
+        simulation.observers().onSessionEvent(node, session, null, index);
+        onSessionEvent(index, machine -> machine.onSessionOpened(session, owner, index, clusterTimeMs));
+    }
+
+    @Override
+    public void onSessionEnded(long session, SessionEnd reason, long index, long clusterTimeMs) {
+        simulation.observers().onSessionEvent(node, session, reason, index);
+        onSessionEvent(index, machine -> machine.onSessionEnded(session, reason, index, clusterTimeMs));
+    }
+
+    private void onSessionEvent(long index, Consumer<StateMachine> event) {
+        requireState("a session event");
+        long before = first.stateHash();
+        event.accept(first);
+        event.accept(second);
+        long hash = first.stateHash();
+        require(second.stateHash() == hash, "two states after the session event at", index);
+        if (hash != before) {
+            appliedStateHash = hash;
+            lastCommand = 0;
+        }
     }
 
     @Override

@@ -1,9 +1,12 @@
 package io.balsa.internal.client;
 
+import io.balsa.api.CommandId;
+import io.balsa.api.Freshness;
 import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.config.LimitsConfig;
+import java.nio.ByteOrder;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -11,6 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +40,12 @@ public final class CallForms {
     /** A call for a query that an older state may answer: 8 bytes of an index and 8 of an age are before it. */
     public static final int READ = 32;
 
+    /** A call that asks what became of a command, by its id. Asking twice changes nothing. */
+    public static final int LOOKUP = 1 << 10;
+
+    /** A call for a command with a reserved id: 8 bytes of its session and 8 of its number are before it. */
+    public static final int RESERVED = 1 << 11;
+
     private static final long FIRST_PAUSE_NS = 20_000;
     private static final long LONGEST_PAUSE_NS = 1_000_000;
 
@@ -49,6 +59,7 @@ public final class CallForms {
     private final CommandForms withSession;
     private final CommandForms withoutSession;
     private final FeedCalls feeds;
+    private final SessionCalls session;
     private final int maxLength;
     private final long defaultTimeoutNs;
 
@@ -66,11 +77,90 @@ public final class CallForms {
         this.withSession = new CommandForms(this, queue, SUBMIT);
         this.withoutSession = new CommandForms(this, queue, PLAIN);
         this.feeds = new FeedCalls(this, queue, clock);
+ this.session = new SessionCalls(this, queue);
     }
 
     /** The calls about the feed and its cursors. */
     public FeedCalls feeds() {
         return feeds;
+    }
+
+    /** The calls about the session of this process, and about the ids of commands. */
+    public SessionCalls session() {
+        return session;
+    }
+
+    /** A read with a freshness, as a future. */
+    public CompletableFuture<Outcome> read(
+            Freshness freshness, DirectBuffer query, int offset, int length, long timeoutNs) {
+        if (freshness.equals(Freshness.LATEST)) {
+            return call(QUERY, query, offset, length, timeoutNs);
+        }
+        DirectBuffer call = withArguments(freshness.index(), freshness.ageNs(), query, offset, length);
+        return call(READ, call, 0, call.capacity(), timeoutNs);
+    }
+
+    /** A read with a freshness, as {@link #callAndWait}. */
+    public Outcome readAndWait(Freshness freshness, DirectBuffer query, int offset, int length, long timeoutNs) {
+        if (freshness.equals(Freshness.LATEST)) {
+            return callAndWait(QUERY, query, offset, length, timeoutNs);
+        }
+        DirectBuffer call = withArguments(freshness.index(), freshness.ageNs(), query, offset, length);
+        return callAndWait(READ, call, 0, call.capacity(), timeoutNs);
+    }
+
+    /** A read with a freshness, by a handler. Allocates nothing. */
+    public boolean read(
+            Freshness freshness,
+            DirectBuffer query,
+            int offset,
+            int length,
+            long timeoutNs,
+            long correlationId,
+            OutcomeHandler handler) {
+        if (freshness.index() == 0 && freshness.ageNs() == 0) {
+            return call(QUERY, query, offset, length, timeoutNs, correlationId, handler);
+        }
+        Objects.requireNonNull(handler, "handler");
+        Objects.checkFromIndexSize(offset, length, query.capacity());
+        checkLength(length);
+        Reason refusal = queue.addRead(freshness, query, offset, length, timeoutNs, handler, correlationId);
+        return refusal == null || refuse(refusal, 1, correlationId, handler);
+    }
+
+    static DirectBuffer withArguments(long first, long second, DirectBuffer payload, int offset, int length) {
+        Objects.checkFromIndexSize(offset, length, payload.capacity());
+        UnsafeBuffer call = new UnsafeBuffer(new byte[Request.ARGUMENTS_LENGTH + length]);
+        call.putLong(0, first, ByteOrder.LITTLE_ENDIAN);
+        call.putLong(Long.BYTES, second, ByteOrder.LITTLE_ENDIAN);
+        call.putBytes(Request.ARGUMENTS_LENGTH, payload, offset, length);
+        return call;
+    }
+
+    /** The bytes of a call that count against the longest command. */
+    private static int limitedLength(int kind, int length) {
+        return switch (kind) {
+            case SESSION, LOOKUP -> 0;
+            case READ, RESERVED -> length - Request.ARGUMENTS_LENGTH;
+            default -> length;
+        };
+    }
+
+    /**
+     * Shows callers a future that the loop completes. What they chain to it runs on a virtual thread, which is started from the common
+     * pool: one that a group's loop starts would run on its shard.
+     */
+    public <T> CompletableFuture<T> offLoop(CompletableFuture<T> onLoop, long timeoutNs) {
+        CompletableFuture<T> shown = new OutcomeFuture<>(queue.wakeup());
+        var unused = onLoop.orTimeout(timeoutNs, TimeUnit.NANOSECONDS)
+                .whenCompleteAsync((value, failure) -> Thread.startVirtualThread(() -> {
+                    if (failure == null) {
+                        shown.complete(value);
+                    } else {
+                        shown.completeExceptionally(failure);
+                    }
+                }));
+        return shown;
     }
 
     /** Of a call that names none. */
@@ -87,7 +177,7 @@ public final class CallForms {
     public CompletableFuture<Outcome> call(int kind, DirectBuffer payload, int offset, int length, long timeoutNs) {
         Objects.checkFromIndexSize(offset, length, payload.capacity());
         CompletableFuture<Outcome> future = new OutcomeFuture<>(queue.wakeup());
-        Reason refusal = length > maxLength
+        Reason refusal = limitedLength(kind, length) > maxLength
                 ? Reason.TOO_LARGE
                 : queue.add(kind, payload, offset, length, timeoutNs, new Waiter(future), 0);
         return refusal == null ? future : CompletableFuture.completedFuture(refused(refusal));
@@ -115,9 +205,7 @@ public final class CallForms {
             OutcomeHandler handler) {
         Objects.requireNonNull(handler, "handler");
         Objects.checkFromIndexSize(offset, length, payload.capacity());
-        if (kind != SESSION) {
-            checkLength(length);
-        }
+        checkLength(limitedLength(kind, length));
         Reason refusal = queue.add(kind, payload, offset, length, timeoutNs, handler, correlationId);
         return refusal == null || refuse(refusal, 1, correlationId, handler);
     }
@@ -146,7 +234,7 @@ public final class CallForms {
     public Outcome callAndWait(int kind, DirectBuffer payload, int offset, int length, long timeoutNs) {
         queue.wakeup().checkMayWait();
         Objects.checkFromIndexSize(offset, length, payload.capacity());
-        if (length > maxLength) {
+        if (limitedLength(kind, length) > maxLength) {
             return refused(Reason.TOO_LARGE);
         }
         long deadlineNs = CallQueue.deadlineNs(clock.nanoTime(), timeoutNs);
@@ -158,7 +246,7 @@ public final class CallForms {
                     : queue.add(kind, payload, offset, length, deadlineNs - clock.nanoTime(), waiter, 0);
             if (refusal == null) {
                 Outcome outcome = waiter.await(clock, deadlineNs + GRACE_NS, unknownOutcomes);
-                if (!(outcome instanceof Outcome.NotAppended no && no.reason() == Reason.BUSY)) {
+                if (kind == RESERVED || !(outcome instanceof Outcome.NotAppended no && no.reason() == Reason.BUSY)) {
                     return outcome;
                 }
             } else if (refusal != Reason.BUSY) {
@@ -204,6 +292,12 @@ public final class CallForms {
     /** What became of a command whose outcome was unknown. */
     public CompletableFuture<Outcome> whatBecameOf(Outcome.Unknown outcome, long timeoutNs) {
         CompletableFuture<Outcome> asked = unknownOutcomes.ask(outcome, timeoutNs);
+        if (asked == null) {
+            CommandId id = outcome.id();
+            return id == null
+                    ? CompletableFuture.completedFuture(new Outcome.Unknown(Reason.FORGOTTEN))
+                    : session.whatBecameOf(id, timeoutNs);
+        }
         if (asked.isDone()) {
             return asked;
         }

@@ -2,10 +2,12 @@ package io.balsa.internal.client;
 
 import static io.balsa.spi.CommandBatch.PREFIX_LENGTH;
 
+import io.balsa.api.Freshness;
 import io.balsa.api.Reason;
 import io.balsa.config.LimitsConfig;
 import io.balsa.internal.eventloop.Wakeup;
 import io.balsa.internal.wire.Envelope;
+import java.nio.ByteOrder;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.StampedLock;
@@ -110,6 +112,35 @@ final class CallQueue {
         }
     }
 
+    /** As {@link #add}, for a {@link CallForms#READ} whose freshness is not in its payload. */
+    @Nullable
+    Reason addRead(
+            Freshness freshness,
+            DirectBuffer query,
+            int offset,
+            int length,
+            long timeoutNs,
+            Object caller,
+            long correlationId) {
+        int whole = Request.ARGUMENTS_LENGTH + length;
+        long nowNs = nowNs();
+        long stamp = lock();
+        try {
+            Reason refusal = refusal(CallForms.READ, 1, PREFIX_LENGTH + whole);
+            if (refusal == null) {
+                Request request = requestFor(CallForms.READ, whole, nowNs, timeoutNs);
+                int at = request.reserve(whole);
+                request.bytes().putLong(at, freshness.index(), ByteOrder.LITTLE_ENDIAN);
+                request.bytes().putLong(at + Long.BYTES, freshness.ageNs(), ByteOrder.LITTLE_ENDIAN);
+                request.bytes().putBytes(at + Request.ARGUMENTS_LENGTH, query, offset, length);
+                added(request, whole, caller, correlationId);
+            }
+            return refusal;
+        } finally {
+            unlock(stamp);
+        }
+    }
+
     long nowNs() {
         return clock.nanoTime();
     }
@@ -195,7 +226,7 @@ final class CallQueue {
         // the batch.
         if (request.kind == CallForms.SUBMIT || request.kind == CallForms.PLAIN) {
             open = request;
-        } else if (request.kind == CallForms.CLUSTER) {
+        } else if (request.kind == CallForms.CLUSTER || request.kind == CallForms.RESERVED) {
             open = null;
         }
     }

@@ -36,6 +36,7 @@ public final class Client implements ClientHandle {
         closeTimeoutNs = settings.limits().closeTimeoutNs();
         pendingCalls = new PendingCalls(settings.limits(), clock, (int) session, CallEvents.logged());
         ClientLoop loop = new ClientLoop(settings, transport, pendingCalls, clock, session);
+        loop.closeSessionAtEnd();
         completer = new Completer(
                 pendingCalls.completions(),
                 Thread::startVirtualThread,

@@ -34,10 +34,14 @@ public final class ClientLoop implements Loop {
     private final RemoteFetches fetches;
     private final IncomingFrames incoming;
     private final Consumer<Request> taker;
+    private final @Nullable FollowerReads followerReads;
     private final int maxPayloadLength;
     private final int framesPerTurn;
     /** Rises with each check for losses. A connection that is lost loses what was sent in any epoch. */
     private long epoch = 1;
+
+    /** The kinds of calls that a member takes which does not lead; none until the client has such a call. */
+    private int followerKinds;
 
     private boolean wasCalled;
     private long calledAtNs;
@@ -67,7 +71,12 @@ public final class ClientLoop implements Loop {
                 transport, settings.times(), search, new Greeting(envelope, session, messages), sender);
         fetches = new RemoteFetches(pendingCalls.forms().feeds(), envelope);
         incoming = new IncomingFrames(envelope, connection, addresses, sender, messages, own, pendingCalls, fetches);
-        taker = sender::add;
+        taker = this::take;
+        followerReads = settings.readsFromFollowers() ? new FollowerReads(pendingCalls, own) : null;
+        followerKinds = followerReads == null ? 0 : CallForms.QUERY | CallForms.READ;
+        if (settings.kept() != null) {
+            own.keepAlive(settings.kept());
+        }
         checkFrames();
         connection.start(clock.nanoTime());
     }
@@ -75,6 +84,19 @@ public final class ClientLoop implements Loop {
     /** Who hears the messages of the state machine to the session of this process. Before the first turn. */
     public void deliverTo(MessageTaker listener) {
         messages.deliverTo(listener);
+    }
+
+    /** Once calls are refused, this loop is quiet only after it has closed its session. Before the first turn. */
+    public void closeSessionAtEnd() {
+        own.closeAtEnd();
+    }
+
+    private void take(Request request) {
+        followerKinds |= request.kind & CallForms.READ;
+        if (followerReads != null && !request.isRead()) {
+            followerReads.onLeaderCall(turnedAtNs);
+        }
+        sender.add(request);
     }
 
     @Override
@@ -91,30 +113,42 @@ public final class ClientLoop implements Loop {
         long nowNs = clock.nanoTime();
         int work = transport.poll(incoming.at(nowNs), framesPerTurn);
         // Before any command of a new session leaves, the node hears that its messages are wanted.
-        messages.follow(own.id());
+        if (!own.isClosing()) {
+            messages.follow(own.id(), own.heardBefore());
+        }
+        connection.needsLeader(followerReads == null || followerReads.needsLeader(nowNs));
         work += connection.drive(nowNs);
         own.poll(nowNs, connection.version());
-        int calls = pendingCalls.take(nowNs, taker);
         turnedAtNs = nowNs;
+        int calls = pendingCalls.take(nowNs, taker);
         if (calls > 0) {
             wasCalled = true;
             calledAtNs = nowNs;
         }
         work += calls;
-        if (connection.takesRequests()) {
-            sender.limitBatches(connection.maxBatchLength());
-            probeForLosses(nowNs);
-            work += sender.sendTo(sink, search.nodeId(), epoch, nowNs);
-        }
+        work += send(nowNs);
         work += fetches.send(sink, search.nodeId(), connection.version(), nowNs);
         work += transport.flush();
         Reason refusal = connection.isAtLeader() ? null : transport.refusal();
         if (refusal != null) {
             pendingCalls.withoutLeader(refusal);
         }
-        work += pendingCalls.sweep(nowNs, connection.isAtLeader());
+        work += pendingCalls.sweep(nowNs, connection.isAtLeader() || connection.staysWithFollower());
         pendingCalls.flush(nowNs);
         return work;
+    }
+
+    private int send(long nowNs) {
+        if (connection.takesRequests()) {
+            sender.limitKinds(-1, connection.takesReads() ? CallForms.READ : 0);
+            sender.limitBatches(connection.maxBatchLength());
+            probeForLosses(nowNs);
+        } else if (followerKinds != 0 && connection.takesReads()) {
+            sender.limitKinds(followerKinds, followerKinds);
+        } else {
+            return 0;
+        }
+        return sender.sendTo(sink, search.nodeId(), epoch, nowNs);
     }
 
     private void probeForLosses(long nowNs) {
@@ -134,7 +168,7 @@ public final class ClientLoop implements Loop {
 
     @Override
     public boolean isQuiet() {
-        return pendingCalls.isQuiet();
+        return pendingCalls.isQuiet() && !own.isCloseDue();
     }
 
     @Override

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param loop        where the loop runs and how it idles
  * @param times       of the connection
  * @param messages    who hears what the state machine sends; null for nobody
+ * @param kept        null unless the client keeps its session alive
+ * @param readsFromFollowers whether it looks for the leader only for other calls than reads
  */
 public record ClientSettings(
         String clusterName,
@@ -25,7 +27,9 @@ public record ClientSettings(
         LimitsConfig limits,
         LoopConfig loop,
         Times times,
-        @Nullable Messages messages) {
+        @Nullable Messages messages,
+        @Nullable Kept kept,
+        boolean readsFromFollowers) {
     /** @throws IllegalArgumentException when there is no address, or a malformed one */
     public ClientSettings {
         addresses = List.copyOf(addresses);
@@ -44,8 +48,17 @@ public record ClientSettings(
             LimitsConfig limits,
             LoopConfig loop,
             Times times) {
-        this(clusterName, groupId, addresses, limits, loop, times, null);
+        this(clusterName, groupId, addresses, limits, loop, times, null, null, false);
     }
+
+    /**
+     * A session that the client keeps alive.
+     *
+     * @param timeoutMs it ends after so long without a sign of the client
+     * @param resumed null for a new session
+     * @param lastMessage number of the last message to the resumed session that an earlier process received
+     */
+    public record Kept(long timeoutMs, SessionCalls.@Nullable Name resumed, long lastMessage) {}
 
     /** {@code queueBytes}: of messages that wait for the listener; a power of two. */
     public record Messages(MessageListener listener, int queueBytes) {

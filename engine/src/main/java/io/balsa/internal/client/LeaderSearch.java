@@ -54,9 +54,19 @@ final class LeaderSearch {
     /** The address to try next; not the one before, if there is another. */
     String aim(long nowNs) {
         String leader = isLeaderElsewhere(nowNs) ? addresses.of(leaderId) : null;
-        aimedAt = leader != null ? leader : next(nowNs);
+        return aimAt(leader != null ? leader : next(nowNs));
+    }
+
+    /** As {@link #aim}, for a given address. */
+    String aimAt(String address) {
+        aimedAt = address;
         nodeId = 0;
         leaderId = 0;
+        return aimedAt;
+    }
+
+    /** The address of the present connection. */
+    String aimedAt() {
         return aimedAt;
     }
 

@@ -23,7 +23,7 @@ public final class MessageThread implements MessageTaker {
     private static final System.Logger LOG = System.getLogger("io.balsa.message.MessageThread");
     private static final int MESSAGE = 1;
     private static final int MISSED = 2;
-    private static final int HEADER_LENGTH = Long.BYTES;
+    private static final int HEADER_LENGTH = 2 * Long.BYTES;
 
     private final MessageListener listener;
     private final Consumer<OutOfMemoryError> onOutOfMemory;
@@ -63,6 +63,7 @@ public final class MessageThread implements MessageTaker {
             return false;
         }
         ring.buffer().putLong(at, message.index());
+        ring.buffer().putLong(at + Long.BYTES, message.number());
         ring.buffer().putBytes(at + HEADER_LENGTH, message.buffer(), message.offset(), message.length());
         ring.commit(at);
         wake();
@@ -115,7 +116,8 @@ public final class MessageThread implements MessageTaker {
                 listener.onMissed();
             } else {
                 payload.wrap(buffer, offset + HEADER_LENGTH, length - HEADER_LENGTH);
-                listener.onMessage(buffer.getLong(offset), payload, 0, payload.capacity());
+                listener.onMessage(
+                        buffer.getLong(offset + Long.BYTES), buffer.getLong(offset), payload, 0, payload.capacity());
             }
         } catch (OutOfMemoryError e) {
             onOutOfMemory.accept(e);

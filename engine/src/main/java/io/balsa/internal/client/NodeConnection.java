@@ -4,6 +4,7 @@ import io.balsa.api.Reason;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.spi.ClientTransport;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The way to one node at a time, best the leader: makes it, says hello, keeps it alive, and goes on to another node when this
@@ -64,6 +65,14 @@ final class NodeConnection implements Sender.Listener {
     private boolean isMoving;
     private long movingSinceNs;
 
+    /** False while the client only reads, and may do so from a follower. */
+    private boolean needsLeader = true;
+
+    /** The follower that the client read from until it needed the leader; null for none. */
+    private @Nullable String home;
+
+    private boolean isOfOtherHistory;
+
     NodeConnection(
             ClientTransport transport,
             ClientSettings.Times times,
@@ -112,6 +121,27 @@ final class NodeConnection implements Sender.Listener {
         return isAtLeader() && !isMoving && !isUnsure;
     }
 
+    /** Whether the node at the other end, leader or not, may be sent reads with their freshness now. */
+    boolean takesReads() {
+        return state == State.OPEN && !isMoving && !isUnsure && !isOfOtherHistory && version >= OwnSession.EVENTS_FROM;
+    }
+
+    /** Before {@link #drive}. */
+    void needsLeader(boolean isNeeded) {
+        needsLeader = isNeeded;
+    }
+
+    /** Whether the client is with a follower that serves all its calls. */
+    boolean staysWithFollower() {
+        return !needsLeader
+                && state == State.OPEN
+                && !search.isAtLeader()
+                && search.leaderId() != 0
+                && !isLeaving
+                && !isOfOtherHistory
+                && version >= OwnSession.EVENTS_FROM;
+    }
+
     /** Whether the node answered, and leads as far as it knows. */
     boolean isAtLeader() {
         return state == State.OPEN && search.isAtLeader();
@@ -135,7 +165,7 @@ final class NodeConnection implements Sender.Listener {
 
     /** Whether a leader is not found yet, but may be at any moment. */
     boolean isSearching() {
-        return !takesRequests() && Math.max(failures, detours) <= FAST_DETOURS;
+        return !takesRequests() && !staysWithFollower() && Math.max(failures, detours) <= FAST_DETOURS;
     }
 
     /** Whether a frame from this node can be meant for this connection. */
@@ -166,11 +196,13 @@ final class NodeConnection implements Sender.Listener {
      * @return false for a node of another history without a leader: its term says nothing about the known cluster
      */
     boolean acceptsHistory(long reported, int leaderId) {
+        isOfOtherHistory = false;
         if (!HistoryId.isNamed(reported) || !HistoryId.isSound(reported)) {
             return true;
         }
         boolean isOther = HistoryId.differ(history, reported);
         if (leaderId == 0) {
+            isOfOtherHistory = isOther;
             return !isOther;
         }
         if (isOther) {
@@ -196,6 +228,10 @@ final class NodeConnection implements Sender.Listener {
         search.arrived(nodeId, leaderId, term, electionNs);
         if (search.isAtLeader()) {
             detours = 0;
+        } else if (staysWithFollower()) {
+            detours = 0;
+            uselessTries = 0;
+            home = search.aimedAt();
         } else {
             uselessTries++;
         }
@@ -244,7 +280,11 @@ final class NodeConnection implements Sender.Listener {
     }
 
     private int connect(long nowNs) {
-        transport.connect(search.aim(nowNs));
+        return connect(search.aim(nowNs), nowNs);
+    }
+
+    private int connect(String address, long nowNs) {
+        transport.connect(address);
         greeting.begin();
         state = State.CONNECTING;
         sinceNs = nowNs;
@@ -278,11 +318,31 @@ final class NodeConnection implements Sender.Listener {
         if (!transport.isConnected() || nowNs - heardNs >= answerNs()) {
             return lose(nowNs);
         }
+        if (staysWithFollower()) {
+            isMoving = false;
+            return keepAlive(nowNs);
+        }
+        if (!needsLeader && home != null && isAtLeader() && !home.equals(search.aimedAt())) {
+            return returnTo(home, nowNs);
+        }
         if (isLeaving || isUseless() || search.isLeaderElsewhere(nowNs)) {
             return move(nowNs);
         }
         isMoving = false;
-        long intervalNs = asksAgain || !isAtLeader() ? retryNs() : times.keepAliveNs();
+        return keepAlive(nowNs);
+    }
+
+    /** One try: a follower that is gone is not looked for again. Only reads are in flight, and they are sent again. */
+    private int returnTo(String follower, long nowNs) {
+        home = null;
+        requests.loseSentBefore(Long.MAX_VALUE);
+        greeting.sayGoodbye(transport);
+        transport.flush();
+        return connect(search.aimAt(follower), nowNs);
+    }
+
+    private int keepAlive(long nowNs) {
+        long intervalNs = asksAgain || !(isAtLeader() || staysWithFollower()) ? retryNs() : times.keepAliveNs();
         return greeting.hasNews() || nowNs - helloNs >= intervalNs ? sayHello(nowNs) : 0;
     }
 

@@ -29,13 +29,18 @@ public final class OwnMessages {
 
     /** Once a turn. @param own the session of this process; 0 while it has none */
     public void follow(long own) {
+        follow(own, 0);
+    }
+
+    /** @param heardBefore by an earlier process of that session; negative when the session that this one was to resume is gone */
+    void follow(long own, long heardBefore) {
         if (taker == null) {
             return;
         }
         if (own != session) {
-            isGapOwed |= session != 0;
+            isGapOwed |= session != 0 || heardBefore < 0;
             session = own;
-            heard = 0;
+            heard = Math.max(0, heardBefore);
         }
         tellGap(taker);
     }

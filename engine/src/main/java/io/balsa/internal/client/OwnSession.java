@@ -1,10 +1,12 @@
 package io.balsa.internal.client;
 
+import io.balsa.api.CommandId;
 import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionEntryEncoder;
+import io.balsa.codec.SessionTermsEncoder;
 import io.balsa.internal.client.UnknownOutcomes.Doubt;
 import io.balsa.internal.wire.SettledCommand;
 import io.balsa.spi.CommandNumber;
@@ -24,9 +26,12 @@ public final class OwnSession {
     /** Schema version of the first nodes that know sessions. */
     public static final int KNOWN_FROM = 2;
 
+    /** Schema version of the first nodes that know session events and terms, and reads with a freshness from clients. */
+    public static final int EVENTS_FROM = 8;
+
     private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long PATIENCE_NS = 1_000 * MS;
-    private static final long PAUSE_NS = 10 * MS;
+    static final long PATIENCE_NS = 1_000 * MS;
+    static final long PAUSE_NS = 10 * MS;
     /** After a cluster said that it has no session for this process. */
     private static final long LONG_PAUSE_NS = 1_000 * MS;
 
@@ -34,12 +39,24 @@ public final class OwnSession {
     private static final int MOST_QUESTIONS = 4;
 
     private final PendingCalls calls;
-    private final UnsafeBuffer payload = new UnsafeBuffer(new byte[SessionEntryEncoder.BLOCK_LENGTH]);
-    private final SessionEntryEncoder request = new SessionEntryEncoder();
+
     private final OutcomeHandler opening = new Opening();
     private final OutcomeHandler settling = new Settling();
     private final Map<Long, Doubt> asked = new HashMap<>();
+    private @Nullable KeptSession kept;
+    private @Nullable Closing closing;
+    private @Nullable Reservations reservations;
+
     private long id;
+
+    /** Of the present session, or the last. */
+    private long publicId;
+
+    private int check;
+
+    /** Lower numbers are of a cluster that another has replaced. */
+    private long firstOfCluster;
+
     /** Lower numbers are of an earlier session. */
     private long firstNumber;
 
@@ -57,6 +74,16 @@ public final class OwnSession {
         this.calls = calls;
     }
 
+    /** The session has that timeout, and is kept alive. Before the first turn. */
+    void keepAlive(ClientSettings.Kept wanted) {
+        kept = new KeptSession(this, wanted);
+    }
+
+    /** The session is closed after the last call of this process. Before the first turn. */
+    void closeAtEnd() {
+        closing = new Closing();
+    }
+
     /** Whether that refusal is due to this process's certificate, so that asking again is of no use. */
     static boolean isDenial(Reason reason) {
         return reason == Reason.WRITE_ROLE_NEEDED
@@ -67,7 +94,66 @@ public final class OwnSession {
     /** Whether commands may leave: with a session, or without one where there is none to be had. */
     public boolean isReady() {
         isWanted |= id == 0;
-        return id != 0 || isWithout;
+        return id != 0 || isWithout || refusal() != null;
+    }
+
+    /** Why commands end without being sent; null when they do not. */
+    @Nullable
+    Reason refusal() {
+        return id != 0 || kept == null ? null : kept.refusal();
+    }
+
+    /** As {@link KeptSession#heardBefore}. */
+    long heardBefore() {
+        return kept == null ? 0 : kept.heardBefore();
+    }
+
+    boolean isKeptAlive() {
+        return kept != null;
+    }
+
+    /** Whether this process ends, and closes its session or leaves it to its successor. */
+    boolean isClosing() {
+        return closing != null && calls.isClosed();
+    }
+
+    /** Whether the session is still to be closed. */
+    boolean isCloseDue() {
+        return closing != null
+                && calls.isClosed()
+                && !closing.isOver
+                && id != 0
+                && !calls.forms().session().staysOpen();
+    }
+
+    SessionCalls.Name name() {
+        return new SessionCalls.Name(publicId, check);
+    }
+
+    /** Of the sessions that this process opens. */
+    int ownCheck() {
+        return calls.check();
+    }
+
+    long lowestNumber() {
+        return calls.numbers().lowest();
+    }
+
+    /** Numbers the commands of a request in the present session. */
+    void number(Request request) {
+        request.number = calls.numbers().take(request.count());
+        request.session = id;
+        request.check = check;
+    }
+
+    CommandId reserve(long timeoutNs) {
+        reservations = reservations == null ? new Reservations(calls) : reservations;
+        return reservations.add(id, check, CallQueue.deadlineNs(nowNs, timeoutNs));
+    }
+
+    /** As {@link Reservations#use}. */
+    boolean useReserved(Request request) {
+        return reservations != null && reservations.use(request);
     }
 
     /** Whether the node that would be asked answers requests about sessions, or the cluster. The first release drops them. */
@@ -83,7 +169,9 @@ public final class OwnSession {
     /** Whether it has a request to make, now or after a pause. */
     public boolean hasWork() {
         return (isWanted && id == 0 && !isWithout)
-                || (id != 0 && calls.unknownOutcomes().hasUnsettled());
+                || calls.unknownOutcomes().hasUnsettled()
+                || calls.forms().session().hasQuestions()
+                || (reservations != null && !reservations.isEmpty());
     }
 
     public boolean isOpen() {
@@ -116,8 +204,28 @@ public final class OwnSession {
     public void onEnded(long session) {
         if (id == session) {
             id = 0;
-            isWanted = true;
+            isWanted = kept == null && !isClosing();
+            if (kept != null) {
+                kept.onLost();
+            }
         }
+    }
+
+    /** Another cluster took the place of the known one, and may have given the ids of this process's sessions to others. */
+    void onClusterLost() {
+        firstOfCluster = calls.numbers().next();
+        if (isOpen()) {
+            onEnded(id);
+        }
+    }
+
+    void onOpened(long index, SessionCalls.Name name) {
+        isWithout = false;
+        isWanted = false;
+        id = index;
+        publicId = name.id();
+        check = name.check();
+        firstNumber = calls.numbers().next();
     }
 
     /**
@@ -135,11 +243,19 @@ public final class OwnSession {
         }
         isAnswered = version == 0 || version >= KNOWN_FROM;
         mayProbe = version >= Sender.PROBES_FROM;
-        if (id == 0 && !isAnswered) {
+        if (id == 0 && !isAnswered && kept == null) {
             isWithout = true;
         }
-        if (isWanted && id == 0 && !isOpening && version >= KNOWN_FROM && nowNs - openAtNs >= 0) {
+        answerQuestions();
+        if (closing != null && calls.isClosed() && calls.isQuiet()) {
+            closing.poll(version);
+        } else if (kept != null) {
+            kept.poll(nowNs, version);
+        } else if (isWanted && id == 0 && !isOpening && version >= KNOWN_FROM && nowNs - openAtNs >= 0) {
             open();
+        }
+        if (reservations != null) {
+            reservations.expire(nowNs);
         }
         // Until none is left, or there is no room for a question.
         Doubt doubt = nextDoubt();
@@ -148,28 +264,42 @@ public final class OwnSession {
         }
     }
 
+    private void answerQuestions() {
+        SessionCalls questions = calls.forms().session();
+        if (!questions.hasQuestions()) {
+            return;
+        }
+        if (id != 0) {
+            questions.answer(this);
+        } else if (refusal() == Reason.FENCED) {
+            questions.fail("another process has resumed the session of this client");
+        } else {
+            isWanted = true;
+        }
+    }
+
     private @Nullable Doubt nextDoubt() {
-        boolean isDue = id != 0 && nowNs - settleAtNs >= 0 && asked.size() < MOST_QUESTIONS && !calls.isClosed();
+        boolean isDue = nowNs - settleAtNs >= 0 && asked.size() < MOST_QUESTIONS && !calls.isClosed();
         return isDue ? calls.unknownOutcomes().next() : null;
     }
 
     private void open() {
         isOpening = true;
-        encode(SessionChange.OPEN, 0);
-        if (!ask(0, opening)) {
+        if (!ask(encode(SessionChange.OPEN, 0, lowestNumber(), ownCheck(), 0), PATIENCE_NS, 0, opening)) {
             isOpening = false;
         }
     }
 
     /** @return false when there is no room for a question: it is the next one again, because results are kept from the oldest on */
     private boolean settle(Doubt doubt) {
-        if (!has(doubt.number())) {
+        CommandId command = doubt.id();
+        if (command.number() < firstOfCluster) {
             end(doubt, new Outcome.Unknown(Reason.FORGOTTEN));
             return true;
         }
         asked.put(doubt.number(), doubt);
-        encode(SessionChange.SETTLE, doubt.number());
-        boolean isAsked = ask(doubt.number(), settling);
+        DirectBuffer request = encode(SessionChange.SETTLE, command.session(), command.number(), command.check(), 0);
+        boolean isAsked = ask(request, PATIENCE_NS, command.number(), settling);
         if (!isAsked) {
             asked.remove(doubt.number());
             calls.unknownOutcomes().putBack(doubt);
@@ -187,13 +317,61 @@ public final class OwnSession {
         calls.unknownOutcomes().again(Objects.requireNonNull(asked.remove(number)));
     }
 
-    private void encode(SessionChange change, long number) {
-        request.wrap(payload, 0).session(id).command(number).timeoutMs(0).change(change);
+    /** A request about a session. A leader of an earlier release ignores the terms. */
+    static DirectBuffer encode(SessionChange change, long session, long command, int check, long idleMs) {
+        UnsafeBuffer request =
+                new UnsafeBuffer(new byte[SessionEntryEncoder.BLOCK_LENGTH + SessionTermsEncoder.BLOCK_LENGTH]);
+        new SessionEntryEncoder()
+                .wrap(request, 0)
+                .session(session)
+                .command(command)
+                .change(change);
+        new SessionTermsEncoder()
+                .wrap(request, SessionEntryEncoder.BLOCK_LENGTH)
+                .check(check)
+                .idleMs(idleMs);
+        return request;
     }
 
-    private boolean ask(long correlationId, OutcomeHandler handler) {
-        return calls.forms()
-                .call(CallForms.SESSION, payload, 0, payload.capacity(), PATIENCE_NS, correlationId, handler);
+    boolean ask(DirectBuffer request, long timeoutNs, long correlationId, OutcomeHandler handler) {
+        return calls.forms().call(CallForms.SESSION, request, 0, request.capacity(), timeoutNs, correlationId, handler);
+    }
+
+    /** Closes the session once no call is left. It gives up after a moment: the session then expires. */
+    private final class Closing implements OutcomeHandler {
+        private boolean hasBegun;
+        private boolean isOver;
+        private long endNs;
+        private long askAtNs;
+
+        void poll(int version) {
+            if (!hasBegun) {
+                hasBegun = true;
+                askAtNs = nowNs;
+                endNs = nowNs + PATIENCE_NS;
+            }
+            boolean waitsForLeader = version == 0 && kept != null;
+            isOver |= nowNs - endNs >= 0 || (version < EVENTS_FROM && !waitsForLeader);
+            if (isCloseDue() && version != 0 && nowNs - askAtNs >= 0) {
+                ask(encode(SessionChange.CLOSE, id, lowestNumber(), check, 0), endNs - nowNs, 0, this);
+            }
+        }
+
+        @Override
+        public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
+            isOver = true;
+        }
+
+        @Override
+        public void onNotAppended(long correlationId, Reason reason) {
+            isOver |= reason == Reason.FAILED || isDenial(reason);
+            askAtNs = nowNs + PAUSE_NS;
+        }
+
+        @Override
+        public void onUnknown(long correlationId, Reason reason) {
+            onNotAppended(correlationId, reason);
+        }
     }
 
     /** Hears of the new session. */
@@ -201,10 +379,7 @@ public final class OwnSession {
         @Override
         public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
             isOpening = false;
-            isWithout = false;
-            isWanted = false;
-            id = index;
-            firstNumber = calls.numbers().next();
+            onOpened(index, new SessionCalls.Name(index, ownCheck()));
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.balsa.internal.client;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.balsa.api.CommandId;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.config.LimitsConfig;
@@ -39,6 +40,7 @@ public final class PendingCalls {
     private final CallForms forms;
     private final Completions completions;
     private final CallEvents events;
+    private final int check;
     private final Interrupts interrupts = new Interrupts();
     private final OpenNumbers numbers = new OpenNumbers();
     private final UnknownOutcomes unknownOutcomes = new UnknownOutcomes();
@@ -79,6 +81,7 @@ public final class PendingCalls {
         this.pool = pool;
         this.events = events;
         firstGeneration = chance;
+        check = chance == 0 ? 1 : chance;
         queue = new CallQueue(limits, clock);
         completions = new Completions(queue);
         forms = new CallForms(queue, limits, clock, unknownOutcomes, events);
@@ -239,6 +242,8 @@ public final class PendingCalls {
         batch.moveCalls(position -> {
             Request part = queue.spare().like(batch);
             part.number = batch.number == 0 ? 0 : batch.number + position;
+            part.session = batch.session;
+            part.check = batch.check;
             part.isInDoubt = batch.isInDoubt;
             parts[position - batch.answered()] = part;
             return part;
@@ -312,9 +317,8 @@ public final class PendingCalls {
         release(request, request.unanswered(), !isUnknown);
         while (request.unanswered() > 0) {
             events.onRefused(reason);
-            UnknownOutcomes.Doubt doubt = isUnknown && request.number != 0
-                    ? unknownOutcomes.begin(request.number + request.answered())
-                    : null;
+            UnknownOutcomes.Doubt doubt =
+                    isUnknown && request.number != 0 ? unknownOutcomes.begin(request.nextId()) : null;
             long correlationId = request.nextCorrelationId();
             Object caller = request.takeCaller();
             if (caller instanceof Waiter waiter) {
@@ -325,15 +329,18 @@ public final class PendingCalls {
                 }
                 completions.add(waiter);
             } else {
-                fail((OutcomeHandler) caller, correlationId, reason, isUnknown);
+                fail((OutcomeHandler) caller, correlationId, reason, isUnknown, doubt == null ? null : doubt.id());
             }
         }
         remove(request);
     }
 
-    private void fail(OutcomeHandler handler, long correlationId, Reason reason, boolean isUnknown) {
+    private void fail(
+            OutcomeHandler handler, long correlationId, Reason reason, boolean isUnknown, @Nullable CommandId id) {
         try {
-            if (isUnknown) {
+            if (id != null) {
+                handler.onUnknown(correlationId, reason, id);
+            } else if (isUnknown) {
                 handler.onUnknown(correlationId, reason);
             } else {
                 handler.onNotAppended(correlationId, reason);
@@ -361,7 +368,10 @@ public final class PendingCalls {
         if (calls == request.unanswered()) {
             queue.releaseBytes(request.size());
         }
-        if (closesNumbers && request.number != 0) {
+        if (closesNumbers && request.isReserved) {
+            // The number stays open until the cluster keeps the outcome.
+            unknownOutcomes.begin(request.nextId());
+        } else if (closesNumbers && request.number != 0) {
             numbers.close(request.number + request.answered(), calls);
         }
     }
@@ -422,6 +432,7 @@ public final class PendingCalls {
         ending.step("end the calls in flight", () -> giveUpAll(true));
         ending.step("end the open questions", unknownOutcomes::end);
         ending.step("refuse the queued calls", this::refuseQueued);
+        ending.step("end the questions about the session", () -> forms.session().fail("this node or client is closed"));
         ending.step("wake the callers", () -> completions.flush(nowNs));
     }
 
@@ -467,6 +478,11 @@ public final class PendingCalls {
 
     void limitBatches(int length) {
         queue.limitBatches(length);
+    }
+
+    /** Random and not 0: tells the sessions of this process from those with the same ids in another cluster. */
+    int check() {
+        return check;
     }
 
     /** The numbers of this process's commands. */

@@ -3,6 +3,7 @@ package io.balsa.internal.client;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.CommandClaim;
 import io.balsa.api.CommandFeed;
+import io.balsa.api.CommandId;
 import io.balsa.api.Freshness;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /** The calls of a node or client, with commands that belong to no session. Any thread. */
 public final class PlainCalls implements ReplicatedStateMachine {
@@ -93,7 +95,35 @@ public final class PlainCalls implements ReplicatedStateMachine {
 
     @Override
     public CompletableFuture<Outcome> query(byte[] query, Freshness freshness, Duration timeout) {
-        return others.query(query, freshness, timeout);
+        return query(new UnsafeBuffer(query), 0, query.length, freshness, timeout);
+    }
+
+    @Override
+    public CompletableFuture<Outcome> query(
+            DirectBuffer query, int offset, int length, Freshness freshness, Duration timeout) {
+        return calls.read(freshness, query, offset, length, timeout.toNanos());
+    }
+
+    @Override
+    public Outcome queryAndWait(DirectBuffer query, int offset, int length, Freshness freshness, Duration timeout) {
+        return calls.readAndWait(freshness, query, offset, length, timeout.toNanos());
+    }
+
+    @Override
+    public boolean query(
+            DirectBuffer query,
+            int offset,
+            int length,
+            Freshness freshness,
+            Duration timeout,
+            long correlationId,
+            OutcomeHandler handler) {
+        return calls.read(freshness, query, offset, length, timeout.toNanos(), correlationId, handler);
+    }
+
+    @Override
+    public CompletableFuture<Outcome> whatBecameOf(CommandId id, Duration timeout) {
+        return calls.session().whatBecameOf(id, timeout.toNanos());
     }
 
     @Override

@@ -5,6 +5,7 @@ import static io.balsa.spi.CommandBatch.PREFIX_LENGTH;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.balsa.api.CommandClaim;
+import io.balsa.api.CommandId;
 import io.balsa.codec.RequestKind;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.CommandBatch;
@@ -32,6 +33,9 @@ public final class Request implements CommandClaim.Owner {
 
     /** In place of an epoch: given to this node as leader. No change of leader loses it. */
     static final long HERE = Long.MAX_VALUE;
+
+    /** Before the payload of a {@link CallForms#READ} or a {@link CallForms#RESERVED}: two numbers. */
+    static final int ARGUMENTS_LENGTH = 2 * Long.BYTES;
 
     private static final int INITIAL_BYTES = 64;
     private static final int LONG_STEP = 64 * 1024;
@@ -67,6 +71,14 @@ public final class Request implements CommandClaim.Owner {
 
     /** Of the first command in the session of this process; 0 for none. */
     long number;
+
+    /** The session that {@link #number} belongs to, and its check. */
+    long session;
+
+    int check;
+
+    /** Whether its number was reserved: then the cluster is to keep its outcome. */
+    boolean isReserved;
 
     /** Whether an earlier sending may have had an effect. */
     boolean isInDoubt;
@@ -218,6 +230,7 @@ public final class Request implements CommandClaim.Owner {
         previous = null;
         sentIn = NOT_SENT;
         number = 0;
+        isReserved = false;
         isInDoubt = false;
         isTooLarge = false;
     }
@@ -254,7 +267,31 @@ public final class Request implements CommandClaim.Owner {
 
     /** Whether it may have been applied, or may be later, for all that this process knows. */
     boolean mayApply() {
-        return isInDoubt || (sentIn != NOT_SENT && kind != CallForms.QUERY && kind != CallForms.READ);
+        return isInDoubt || (sentIn != NOT_SENT && !isRead());
+    }
+
+    boolean isRead() {
+        return kind == CallForms.QUERY || kind == CallForms.READ;
+    }
+
+    /** Of the first call without an outcome, which has a number. */
+    CommandId nextId() {
+        return new CommandId(session, number + answered, check);
+    }
+
+    /** One of the two numbers before the payload. */
+    long argument(int position) {
+        return bytes.getLong(HEADER_LENGTH + PREFIX_LENGTH + position * Long.BYTES, LITTLE_ENDIAN);
+    }
+
+    /** Of a read: the index that the state must reflect; 0 for any. */
+    public long leastIndex() {
+        return kind == CallForms.READ ? argument(0) : 0;
+    }
+
+    /** Of a read: how old the state may be; 0 for no bound. */
+    public long ageNs() {
+        return kind == CallForms.READ ? argument(1) : 0;
     }
 
     /** What the calls ask for, as {@link CallForms} names it. */
@@ -265,8 +302,8 @@ public final class Request implements CommandClaim.Owner {
     /** What the calls ask for, as the wire names it. A single command keeps the form that every release knows. */
     public RequestKind wireKind() {
         return switch (kind) {
-            case CallForms.QUERY -> RequestKind.QUERY;
-            case CallForms.SESSION -> RequestKind.SESSION;
+            case CallForms.QUERY, CallForms.READ -> RequestKind.QUERY;
+            case CallForms.SESSION, CallForms.LOOKUP -> RequestKind.SESSION;
             case CallForms.CLUSTER -> RequestKind.CLUSTER;
             case CallForms.SUBMIT, CallForms.PLAIN -> commandKind();
             default -> throw new IllegalStateException("a call of kind " + kind + " is never sent");
@@ -306,7 +343,10 @@ public final class Request implements CommandClaim.Owner {
     }
 
     public int offset() {
-        return count == 1 ? HEADER_LENGTH + PREFIX_LENGTH : 0;
+        if (count != 1) {
+            return 0;
+        }
+        return HEADER_LENGTH + PREFIX_LENGTH + (isReserved || kind == CallForms.READ ? ARGUMENTS_LENGTH : 0);
     }
 
     public int length() {

@@ -24,6 +24,9 @@ final class RequestFrame {
     private @Nullable RequestEncoder group;
     private int usualLength;
 
+    /** The kinds of reads that leave with their freshness, for any member to answer; the others as queries to the leader. */
+    int freshKinds;
+
     RequestFrame(Envelope envelope, BufferPool pool) {
         this.pool = pool;
         this.envelope = envelope;
@@ -50,12 +53,13 @@ final class RequestFrame {
     void add(Request request, long session, long sequence, long nowNs) {
         int needed = encoder.limit() + REQUEST_OVERHEAD + request.length();
         pool.grow(frame, needed, encoder.limit());
+        boolean isFresh = (request.kind & freshKinds) != 0;
         group().next()
                 .correlationId(request.token())
-                .session(session)
-                .sequence(sequence)
+                .session(isFresh ? request.leastIndex() : session)
+                .sequence(isFresh ? request.ageNs() : sequence)
                 .timeoutMs(Math.clamp(Math.ceilDiv(request.deadlineNs() - nowNs, NS_PER_MS), 1, Integer.MAX_VALUE))
-                .kind(request.wireKind())
+                .kind(isFresh ? RequestKind.READ : request.wireKind())
                 .putPayload(request.buffer(), request.offset(), request.length());
     }
 

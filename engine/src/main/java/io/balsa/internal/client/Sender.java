@@ -14,6 +14,7 @@ import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.FrameSink;
 import io.balsa.internal.wire.ResultBlock;
 import io.balsa.spi.Checksum;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,9 @@ public final class Sender {
 
     private boolean waitsForSession;
     private boolean waitsForNewerLeader;
+    /** The kinds of calls that the node at the other end takes. */
+    private int takenKinds = -1;
+
     private int batchLimit;
     private long sequence;
     private long ignoredReplies;
@@ -101,6 +105,10 @@ public final class Sender {
 
     /** Takes over a request, to be sent. */
     public void add(Request request) {
+        if (request.kind == CallForms.RESERVED && !session.useReserved(request)) {
+            calls.unknown(request, Reason.FAILED);
+            return;
+        }
         calls.hold(request, true);
         // While no leader is known, requests expire and their tokens stay.
         isStale |= unsent.size() > 2 * calls.requestCount() + Long.SIZE;
@@ -121,6 +129,13 @@ public final class Sender {
             batchLimit = limit;
             calls.limitBatches(limit);
         }
+    }
+
+    /** The node takes only these kinds of calls, and the reads among {@code freshKinds} with their freshness. */
+    void limitKinds(int kinds, int freshKinds) {
+        isStale |= kinds != takenKinds;
+        takenKinds = kinds;
+        frame.freshKinds = freshKinds;
     }
 
     /** Sends what waits to another node, as far as the sink takes it. {@code epoch}: positive, and never lower than before. @return calls that left */
@@ -183,7 +198,7 @@ public final class Sender {
         if (request.number != 0) {
             return session.sequence(request.number);
         }
-        if (request.kind == CallForms.QUERY) {
+        if (request.isRead()) {
             return 0;
         }
         sequence += request.count();
@@ -212,7 +227,9 @@ public final class Sender {
             if (request == null) {
                 continue;
             }
-            if (request.deadlineNs - nowNs <= 0) {
+            if ((request.kind & takenKinds) == 0) {
+                unsent.setLong(head, PROBE_MARK);
+            } else if (request.deadlineNs - nowNs <= 0) {
                 calls.giveUp(request, Reason.DEADLINE, Reason.DEADLINE);
             } else if (mustSplit(request)) {
                 // Head stays: what lies before it counts as sent.
@@ -250,13 +267,17 @@ public final class Sender {
     /** A request about the cluster waits for a node that knows such requests. Commands wait while the session is opened, and get their numbers here. */
     private boolean mayLeave(Request request) {
         if (request.kind != CallForms.SUBMIT) {
-            boolean waits = request.kind == CallForms.CLUSTER && !session.isAnswered();
+            boolean waits = (request.kind & (CallForms.CLUSTER | CallForms.LOOKUP)) != 0 && !session.isAnswered();
             waitsForNewerLeader |= waits;
             return !waits;
         }
         if (request.number != 0 && !session.has(request.number)) {
             if (request.isInDoubt) {
                 calls.unknown(request, Reason.FORGOTTEN);
+                return false;
+            }
+            if (request.isReserved) {
+                calls.notAppended(request, Objects.requireNonNullElse(session.refusal(), Reason.FORGOTTEN));
                 return false;
             }
             calls.numbers().close(request.number, request.count());
@@ -266,10 +287,13 @@ public final class Sender {
             waitsForSession = true;
             return false;
         }
-        if (request.number == 0 && session.isOpen()) {
-            request.number = calls.numbers().take(request.count());
+        Reason refusal = session.refusal();
+        if (refusal != null) {
+            calls.notAppended(request, refusal);
+        } else if (request.number == 0 && session.isOpen()) {
+            session.number(request);
         }
-        return true;
+        return refusal == null;
     }
 
     /** A frame of replies came, and was found whole. A reply to nothing in flight is late or repeated, and ignored. */
@@ -297,7 +321,13 @@ public final class Sender {
         int status = reply.statusRaw();
         int offset = replies.limit() + ReplyDecoder.payloadHeaderLength();
         int length = reply.payloadLength();
-        if (status == ReplyStatus.APPLIED.value()) {
+        if (status == ReplyStatus.APPLIED.value()
+                && request.kind == CallForms.READ
+                && reply.index() < request.leastIndex()) {
+            // From a leader of an earlier release, which was not told the index.
+            calls.notAppended(request, Reason.FAILED);
+            return true;
+        } else if (status == ReplyStatus.APPLIED.value()) {
             results.single(replies.buffer(), offset, length);
         } else if (status == ReplyStatus.RESULTS.value()) {
             results.prefixed(replies.buffer(), offset, length, ResultBlock.count(replies.buffer(), offset, length));
@@ -391,7 +421,7 @@ public final class Sender {
     }
 
     private void onUnknown(Request request, Reason reason, Listener listener) {
-        if (request.kind == CallForms.QUERY || request.number != 0) {
+        if (request.isRead() || request.kind == CallForms.LOOKUP || request.number != 0) {
             repeatIfHarmless(request);
             listener.onRefused(Reason.NOT_LEADER);
         } else {
@@ -408,7 +438,8 @@ public final class Sender {
 
     /** Reading again changes nothing, and commands of a session nothing more. @return false for a request that might take effect twice */
     private boolean repeatIfHarmless(Request request) {
-        boolean isRead = request.kind == CallForms.QUERY
+        boolean isRead = request.isRead()
+                || request.kind == CallForms.LOOKUP
                 || (request.kind == CallForms.CLUSTER
                         && ClusterCalls.asksForMembers(request.buffer(), request.offset(), request.length()));
         if (!isRead && request.number == 0) {
@@ -458,9 +489,7 @@ public final class Sender {
     /** Another cluster took the place of the one that was asked so far: it may have given the name of this process's session to another. */
     public void loseCluster() {
         loseSentBefore(Long.MAX_VALUE);
-        if (session.isOpen()) {
-            session.onEnded(session.id());
-        }
+        session.onClusterLost();
     }
 
     /** What was sent in an earlier epoch is not answered any more. It is sent again where that is harmless, and else ends as unknown. */

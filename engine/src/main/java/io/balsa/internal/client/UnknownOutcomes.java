@@ -1,14 +1,12 @@
 package io.balsa.internal.client;
 
+import io.balsa.api.CommandId;
 import io.balsa.api.Outcome;
+import io.balsa.api.OutcomeTable;
 import io.balsa.api.Reason;
-import java.lang.ref.Reference;
-import java.lang.ref.ReferenceQueue;
-import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
-import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -18,22 +16,27 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UnknownOutcomes {
     private final ArrayDeque<Doubt> unsettled = new ArrayDeque<>(0);
-    private final Map<Told, Doubt> told = new ConcurrentHashMap<>();
-    private final ReferenceQueue<Outcome.Unknown> forgotten = new ReferenceQueue<>();
+    private final OutcomeTable<Doubt> told = new OutcomeTable<>();
     private volatile boolean isOver;
 
     /** One such command. */
     public final class Doubt {
-        private final long number;
+        /** Null for a caller that gave up before its command had an outcome. */
+        private final @Nullable CommandId id;
+
         private final CompletableFuture<Outcome> answer = new CompletableFuture<>();
 
-        private Doubt(long number) {
-            this.number = number;
+        private Doubt(@Nullable CommandId id) {
+            this.id = id;
+        }
+
+        CommandId id() {
+            return Objects.requireNonNull(id);
         }
 
         /** Number of the command. */
         public long number() {
-            return number;
+            return id().number();
         }
 
         /** What became of it. Loop thread: whoever waits for the answer goes on elsewhere. */
@@ -48,50 +51,22 @@ public final class UnknownOutcomes {
 
         /** The outcome for the caller, by which it can ask later. Any thread. */
         Outcome.Unknown tell(Reason reason) {
-            forget();
-            Outcome.Unknown outcome = new Outcome.Unknown(reason);
-            told.put(new Told(outcome, forgotten), this);
+            Outcome.Unknown outcome = id == null ? new Outcome.Unknown(reason) : id.unknown(reason);
+            told.put(outcome, this);
             return outcome;
         }
     }
 
-    /** An outcome that a caller has; the same one, and not one that says the same. */
-    private static final class Told extends WeakReference<Outcome.Unknown> {
-        private final int hash;
-
-        Told(Outcome.Unknown outcome, @Nullable ReferenceQueue<Outcome.Unknown> queue) {
-            super(outcome, queue);
-            hash = System.identityHashCode(outcome);
-        }
-
-        @Override
-        public int hashCode() {
-            return hash;
-        }
-
-        @Override
-        public boolean equals(@Nullable Object other) {
-            Outcome.Unknown outcome = get();
-            return this == other || other instanceof Told that && outcome != null && that.refersTo(outcome);
-        }
-    }
-
-    private void forget() {
-        for (Reference<?> gone = forgotten.poll(); gone != null; gone = forgotten.poll()) {
-            told.remove(gone);
-        }
-    }
-
     /** A command ended so. Loop thread. */
-    Doubt begin(long number) {
-        Doubt doubt = new Doubt(number);
+    Doubt begin(CommandId id) {
+        Doubt doubt = new Doubt(id);
         unsettled.add(doubt);
         return doubt;
     }
 
     /** A caller gives up before the loop has told it anything. The call's own outcome settles it. Any thread. */
     Doubt late() {
-        return new Doubt(0);
+        return new Doubt(null);
     }
 
     /** Loop thread. */
@@ -122,11 +97,12 @@ public final class UnknownOutcomes {
         }
     }
 
-    /** What became of a command, or the same outcome again when that is not known in time. Any thread. */
+    /** What became of a command, or the same outcome again when that is not known in time; null for one from elsewhere. Any thread. */
+    @Nullable
     CompletableFuture<Outcome> ask(Outcome.Unknown outcome, long timeoutNs) {
-        Doubt doubt = told.get(new Told(outcome, null));
+        Doubt doubt = told.get(outcome);
         if (doubt == null) {
-            return CompletableFuture.completedFuture(new Outcome.Unknown(Reason.FORGOTTEN));
+            return null;
         }
         if (isOver && !doubt.answer.isDone()) {
             return CompletableFuture.completedFuture(outcome);

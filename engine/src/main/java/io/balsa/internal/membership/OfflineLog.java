@@ -1,5 +1,6 @@
 package io.balsa.internal.membership;
 
+import io.balsa.spi.BackupSessions;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.codec.EntryType;
@@ -208,6 +209,10 @@ public final class OfflineLog {
         try (SnapshotStore.Writing writing = snapshots.write(head)) {
             content.state().transferTo(writing.state());
             writing.state().flush();
+            byte[] sessions = BackupSessions.afterRestore(content.sessions());
+            if (sessions.length > 0) {
+                writing.keepSessions(sessions);
+            }
             byte[] timers = content.timers();
             if (timers.length > 0) {
                 writing.keepTimers(timers);

@@ -105,7 +105,7 @@ public final class Authorizer {
     @Nullable
     Reason refusal(Principal client, RequestKind kind, DirectBuffer payload, int offset, int length) {
         Role needed = switch (kind) {
-            case QUERY, PROBE -> Role.READ;
+            case QUERY, READ, PROBE -> Role.READ;
             case SUBMIT, SUBMIT_BATCH, ONCE, ONCE_BATCH, SESSION -> commandRole;
             case CLUSTER -> ClusterCalls.asksForMembers(payload, offset, length) ? Role.READ : Role.OPERATE;
             default -> Role.OPERATE;

@@ -5,9 +5,7 @@ import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.Request;
 import io.balsa.internal.client.Sender;
-import java.nio.ByteOrder;
 import java.util.function.Consumer;
-import org.agrona.DirectBuffer;
 import org.agrona.collections.LongArrayQueue;
 
 /** Takes the requests of this process: the node answers reads itself, and everything else goes to the sender. Loop thread. */
@@ -55,7 +53,7 @@ public final class CallIntake {
         }
         Sender.keepLocal(request);
         if (request.kind() == CallForms.QUERY) {
-            query(request, 0, request.offset());
+            query(request);
         } else if (late.isEmpty() && queries.hasTimeNow()) {
             read(request);
         } else {
@@ -64,21 +62,21 @@ public final class CallIntake {
     }
 
     private void read(Request request) {
-        DirectBuffer call = request.buffer();
-        long index = call.getLong(request.offset(), ByteOrder.LITTLE_ENDIAN);
-        long ageNs = call.getLong(request.offset() + Long.BYTES, ByteOrder.LITTLE_ENDIAN);
-        int query = request.offset() + 2 * Long.BYTES;
-        if (queries.isNewEnough(index, ageNs)) {
-            queries.answerNow(requester.local(request.token()), call, query, request.length() - 2 * Long.BYTES);
+        if (queries.isNewEnough(request.leastIndex(), request.ageNs())) {
+            queries.answerNow(requester.local(request.token()), request.buffer(), request.offset(), request.length());
         } else {
-            query(request, index, query);
+            query(request);
         }
     }
 
-    private void query(Request request, long leastIndex, int offset) {
-        int length = request.offset() + request.length() - offset;
+    private void query(Request request) {
         if (!queries.add(
-                requester.local(request.token()), request.deadlineNs(), leastIndex, request.buffer(), offset, length)) {
+                requester.local(request.token()),
+                request.deadlineNs(),
+                request.leastIndex(),
+                request.buffer(),
+                request.offset(),
+                request.length())) {
             calls.notAppended(request, Reason.BUSY);
         }
     }

@@ -23,6 +23,9 @@ final class MessageBatch {
     @Nullable
     MessageBatch other;
 
+    /** Whether it was given the earlier messages that this node keeps. */
+    boolean isCaughtUp;
+
     private ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
     private final MessagesEncoder messages = new MessagesEncoder();
 

@@ -6,12 +6,8 @@ import io.balsa.codec.EntryType;
 import io.balsa.codec.RequestKind;
 import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.RequestsDecoder.RequestDecoder;
-import io.balsa.codec.SessionChange;
-import io.balsa.codec.SessionEntryDecoder;
-import io.balsa.codec.SessionEntryEncoder;
 import io.balsa.core.Raft;
 import io.balsa.internal.client.CallForms;
-import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.Request;
 import io.balsa.internal.client.Sender;
 import io.balsa.internal.statemachine.Callers;
@@ -25,7 +21,6 @@ import io.balsa.spi.CommandNumber;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,16 +28,12 @@ import org.jspecify.annotations.Nullable;
  * waits for it. Any other node refuses them. Loop thread.
  */
 public final class Proposals implements Sender.LocalLeader {
-    /** For so many election timeouts a session waits for members that were not heard. */
-    private static final int SESSION_ELECTION_TIMEOUTS = 2;
 
     /** The id of a session is an index, and no log gets so long. */
     private static final long BEYOND_SESSIONS = 1L << 48;
 
     private final Int2ObjectHashMap<DuplicateFilter> seenFrom = new Int2ObjectHashMap<>();
-    private final SessionEntryDecoder sessionRequest = new SessionEntryDecoder();
-    private final SessionEntryEncoder sessionEntry = new SessionEntryEncoder();
-    private final UnsafeBuffer sessionPayload = new UnsafeBuffer(new byte[SessionEntryEncoder.BLOCK_LENGTH]);
+
     private final Checksum checksum = new Checksum();
     private final Requester earlier = new Requester();
 
@@ -57,7 +48,7 @@ public final class Proposals implements Sender.LocalLeader {
     private final Queries queries;
     private final ClusterRequests cluster;
     private final ProbeAnswers probes;
-    private final MemberVersions versions;
+    private final SessionRequests sessions;
     private final StageTimes stages;
     private final CallerIds callerIds;
     private final CursorRequests cursors;
@@ -68,11 +59,6 @@ public final class Proposals implements Sender.LocalLeader {
     private int version;
 
     private int commandsInTurn;
-
-    /** In which a member was missed that may know no sessions. */
-    private long missedTerm;
-
-    private long missedSinceNs;
 
     public Proposals(
             LoopContext context,
@@ -92,7 +78,7 @@ public final class Proposals implements Sender.LocalLeader {
         this.queries = queries;
         this.cluster = cluster;
         this.probes = probes;
-        this.versions = versions;
+        this.sessions = new SessionRequests(context, service, versions);
         this.stages = stages;
         this.callerIds = new CallerIds(context, service, versions);
         this.cursors = new CursorRequests(context, service, versions, answers);
@@ -127,7 +113,8 @@ public final class Proposals implements Sender.LocalLeader {
 
     private void onRemote(RequestDecoder request, DuplicateFilter seen, DirectBuffer payload, int offset, int length) {
         int raw = request.kindRaw();
-        if (raw < RequestKind.SUBMIT.value() || raw > RequestKind.ONCE_BATCH.value()) {
+        if (raw != RequestKind.READ.value()
+                && (raw < RequestKind.SUBMIT.value() || raw > RequestKind.ONCE_BATCH.value())) {
             // Of a newer version; no reason on the wire says that, so the sender has to find it lost.
             context.counters().dropped(DropReason.CONTENT);
             return;
@@ -140,6 +127,8 @@ public final class Proposals implements Sender.LocalLeader {
             answers.notAppended(from, Reason.TOO_LARGE);
         } else if (kind == RequestKind.QUERY) {
             query(request.timeoutMs(), payload, offset, length);
+        } else if (kind == RequestKind.READ) {
+            queries.addRemote(from, request, payload, offset, length);
         } else if (kind == RequestKind.PROBE) {
             probes.take(from);
         } else if (isBatch(kind) && !CommandBatch.isValid(payload, offset, length, checksum)) {
@@ -166,7 +155,10 @@ public final class Proposals implements Sender.LocalLeader {
 
     /** A duplicate is not answered: the first copy may have been appended before its sender was removed. */
     private void deny(RequestDecoder request, DuplicateFilter seen, Reason denial) {
-        if (request.kind() == RequestKind.QUERY || request.kind() == RequestKind.PROBE || isNew(request, seen)) {
+        if (request.kind() == RequestKind.QUERY
+                || request.kind() == RequestKind.READ
+                || request.kind() == RequestKind.PROBE
+                || isNew(request, seen)) {
             // Earlier clients take a code that they do not know for a lost leader.
             answers.notAppended(from, version < Callers.KNOWN_FROM ? Reason.FAILED : denial);
         }
@@ -210,7 +202,7 @@ public final class Proposals implements Sender.LocalLeader {
             }
             return true;
         }
-        if (request.kind() == CallForms.SESSION) {
+        if (request.kind() == CallForms.SESSION || request.kind() == CallForms.LOOKUP) {
             changeSession(request.buffer(), request.offset(), request.length());
             return true;
         }
@@ -288,55 +280,15 @@ public final class Proposals implements Sender.LocalLeader {
     }
 
     private void changeSession(DirectBuffer payload, int offset, int length) {
-        boolean isWhole = length >= SessionEntryDecoder.BLOCK_LENGTH;
-        if (isWhole) {
-            sessionRequest.wrap(payload, offset, SessionEntryDecoder.BLOCK_LENGTH, SessionEntryDecoder.SCHEMA_VERSION);
+        Reason refusal = context.isLeader() ? sessions.prepare(payload, offset, length) : Reason.NOT_LEADER;
+        if (refusal != null) {
+            answers.notAppended(from, refusal);
+            return;
         }
-        int change = isWhole ? sessionRequest.changeRaw() : 0;
-        boolean isKnown = change >= SessionChange.OPEN.value() && change <= SessionChange.SETTLE.value();
-        if (!context.isLeader()) {
-            answers.notAppended(from, Reason.NOT_LEADER);
-        } else if (!isKnown || (change == SessionChange.OPEN.value() && !mayOpen())) {
-            answers.notAppended(from, isKnown && mayOpenSoon() ? Reason.BUSY : Reason.FAILED);
-        } else if (change == SessionChange.SETTLE.value()
-                && !service.maySettle(sessionRequest.session(), sessionRequest.command())) {
-            answers.notAppended(from, Reason.BUSY);
-        } else {
-            sessionEntry
-                    .wrap(sessionPayload, 0)
-                    .session(sessionRequest.session())
-                    .command(sessionRequest.command())
-                    .timeoutMs(service.sessionTimeoutMs())
-                    .change(sessionRequest.change());
-            long index = append(EntryType.SESSION, 0, 0, sessionPayload, 0, sessionPayload.capacity());
-            if (index < 0) {
-                answers.notAppended(from, index == Raft.BUSY ? Reason.BUSY : Reason.NOT_LEADER);
-            }
+        long index = append(EntryType.SESSION, 0, 0, sessions.entry(), 0, sessions.entryLength());
+        if (index < 0) {
+            answers.notAppended(from, index == Raft.BUSY ? Reason.BUSY : Reason.NOT_LEADER);
         }
-    }
-
-    /**
-     * A member of an earlier release stops at the first entry about a session. So there is none before all members know sessions, unless the log
-     * began with a leader that knew them.
-     */
-    private boolean mayOpen() {
-        return service.mayOpen()
-                && (service.sessions() > 0
-                        || service.begunWith() >= OwnSession.KNOWN_FROM
-                        || versions.areAllFrom(OwnSession.KNOWN_FROM, raft));
-    }
-
-    /** A new leader has not heard every member yet. One that is away for longer must not keep commands waiting. */
-    private boolean mayOpenSoon() {
-        long nowNs = context.clock().nowNs();
-        if (missedTerm != raft.term()) {
-            missedTerm = raft.term();
-            missedSinceNs = nowNs;
-        }
-        return service.mayOpen()
-                && !versions.isAnyBefore(OwnSession.KNOWN_FROM, raft)
-                && nowNs - missedSinceNs
-                        < SESSION_ELECTION_TIMEOUTS * context.raftConfig().electionTimeoutNs();
     }
 
     /** Between turns: gives up memory that is not in use. */
@@ -351,6 +303,7 @@ public final class Proposals implements Sender.LocalLeader {
     public void endTurn() {
         callerIds.poll();
         cursors.poll();
+        sessions.poll();
         if (commandsInTurn > 0) {
             context.counters().add(Counter.BATCHES, 1);
             context.counters().add(Counter.COMMANDS, commandsInTurn);

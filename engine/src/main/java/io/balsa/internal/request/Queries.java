@@ -2,6 +2,7 @@ package io.balsa.internal.request;
 
 import io.balsa.api.Reason;
 import io.balsa.codec.ReadIndexRequestEncoder;
+import io.balsa.codec.RequestsDecoder.RequestDecoder;
 import io.balsa.config.LimitsConfig;
 import io.balsa.internal.client.RecordQueue;
 import io.balsa.internal.eventloop.TimeBudget;
@@ -11,6 +12,7 @@ import io.balsa.internal.statemachine.ResultBuffer;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.node.Counter;
 import io.balsa.spi.Plausible;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -93,6 +95,20 @@ public final class Queries {
         buffer.putBytes(at + HEADER_LENGTH, query, offset, length);
         waiting++;
         return true;
+    }
+
+    /** A client's read with a freshness, on any member. One that this turn has no time for becomes a linearizable read. */
+    void addRemote(Requester from, RequestDecoder read, DirectBuffer query, int offset, int length) {
+        long index = read.session();
+        long ageNs = read.sequence();
+        long deadlineNs = context.clock().nowNs() + TimeUnit.MILLISECONDS.toNanos(read.timeoutMs());
+        if (index < 0 || ageNs < 0) {
+            answers.notAppended(from, Reason.FAILED);
+        } else if (isNewEnough(index, ageNs) && answers.hasRoomFor(from) && hasTimeNow()) {
+            answerNow(from, query, offset, length);
+        } else if (!add(from, deadlineNs, index, query, offset, length)) {
+            answers.notAppended(from, Reason.BUSY);
+        }
     }
 
     /** Whether the state reflects that index and was the newest so long ago. 0 is no demand; without any, only the newest state will do. */

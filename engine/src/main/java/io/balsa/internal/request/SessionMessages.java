@@ -29,6 +29,9 @@ public final class SessionMessages implements Outbox {
     private final LongSupplier appliedIndex;
     private boolean haveSessionsChanged;
 
+    /** Null until a message is kept. */
+    private @Nullable MessageHistory history;
+
     public SessionMessages(LoopContext context, Service service, OwnSession own, LongSupplier appliedIndex) {
         this.context = context;
         this.service = service;
@@ -46,9 +49,28 @@ public final class SessionMessages implements Outbox {
     public void send(SessionMessage message) {
         ownMessages.onMessage(message);
         for (MessageBatch batch = bySession.get(message.session()); batch != null; batch = batch.other) {
+            catchUp(batch);
             if (mayListen(batch) && batch.add(message)) {
                 list(batch);
             }
+        }
+    }
+
+    @Override
+    public void keep(long session, SessionMessage message) {
+        history = history == null ? new MessageHistory(service.messageQueueBytes()) : history;
+        history.add(session, message);
+    }
+
+    /** Once for each link, when this node knows the session: later hellos lag behind what is on its way. */
+    private void catchUp(MessageBatch batch) {
+        long session = batch.isCaughtUp || !mayListen(batch) ? 0 : service.publicIdOf(batch.session);
+        if (session == 0) {
+            return;
+        }
+        batch.isCaughtUp = true;
+        if (history != null && service.messagesTo(batch.session) > batch.heard()) {
+            history.replay(session, batch.session, batch::add);
         }
     }
 
@@ -116,6 +138,7 @@ public final class SessionMessages implements Outbox {
         if (client != null && !context.authorizer().mayHaveSession(client)) {
             return;
         }
+        catchUp(batch);
         long sent = mayListen(batch) ? messagesTo(batch.session) : ENDED;
         if (sent == ENDED || sent > batch.heard()) {
             batch.tell(sent);
@@ -178,6 +201,12 @@ public final class SessionMessages implements Outbox {
 
     /** Once a turn, before calls are taken. */
     public void followSession() {
+        long before = ownMessages.session();
         ownMessages.follow(own.id());
+        if (history != null && ownMessages.session() != before && own.isOpen()) {
+            // What was sent when the session opened, before this process knew its id.
+            history.replay(own.id(), own.id(), ownMessages::onMessage);
+            compareOwn();
+        }
     }
 }

@@ -8,6 +8,7 @@ import io.balsa.internal.platform.Interrupts;
 import io.balsa.metrics.NodeMetrics;
 import io.balsa.node.Counters;
 import io.balsa.spi.NodeIdentity;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,9 @@ public final class NodeHandle {
     public void onEnded(@Nullable Throwable cause) {
         failure = cause;
         stopped.countDown();
+        if (loop.snapshots != null) {
+            loop.snapshots.requests.end();
+        }
         completer.end();
     }
 
@@ -68,6 +72,20 @@ public final class NodeHandle {
     public void takeSnapshot() {
         loop.wantSnapshot();
         control.wake();
+    }
+
+    /** Has a snapshot taken. @return its index, once it is durable */
+    public CompletableFuture<Long> takeSnapshot(long timeoutNs) {
+        NodeSnapshots snapshots = loop.snapshots;
+        if (snapshots == null) {
+            return CompletableFuture.failedFuture(new UnsupportedOperationException("the journal keeps no snapshots"));
+        }
+        CompletableFuture<Long> done = snapshots.requests.add();
+        control.wake();
+        if (isStopped()) {
+            snapshots.requests.end();
+        }
+        return calls().offLoop(done, timeoutNs);
     }
 
     /** Last index that the newest snapshot reflects; 0 for none. */

@@ -93,7 +93,7 @@ public final class NodeLoop implements Loop, JournalEvents {
     private final CallIntake intake;
     final FrameRouter router;
     private final StatusBoard statusBoard;
-    private final @Nullable NodeSnapshots snapshots;
+    final @Nullable NodeSnapshots snapshots;
     private final Departure departure;
     private final Service service;
     private final ClockMonitor clocks;
@@ -242,13 +242,12 @@ public final class NodeLoop implements Loop, JournalEvents {
         advanceTimeForTimers();
     }
 
-    /** A due timer fires only when an entry carries its time. An entry in flight carries one too, and may cancel the timer. */
+    /** A timer fires, and a session expires, only when an entry carries the time. An entry in flight carries one too, and may cancel the timer. */
     private void advanceTimeForTimers() {
-        long dueMs = service.nextTimerMs();
-        if (dueMs != Long.MAX_VALUE
+        if (service.needsTime()
                 && raft.takesCommands()
                 && applier.appliedIndex() == raft.lastIndex()
-                && clock.nowMs() >= dueMs) {
+                && clock.nowMs() >= service.nextDueMs(clock.nowMs())) {
             raft.origin(0, 0, clock.nowMs());
             raft.append(EntryType.NO_OP, NO_PAYLOAD, 0, 0);
         }
@@ -472,8 +471,9 @@ public final class NodeLoop implements Loop, JournalEvents {
 
     /** On a leader, milliseconds until the state machine's next timer is due; else, and without one, {@link Long#MAX_VALUE}. */
     public long msUntilTimer() {
-        long dueMs = service.nextTimerMs();
-        return dueMs == Long.MAX_VALUE || !context.isLeader() ? Long.MAX_VALUE : dueMs - clock.nowMs();
+        return service.needsTime() && context.isLeader()
+                ? service.nextDueMs(clock.nowMs()) - clock.nowMs()
+                : Long.MAX_VALUE;
     }
 
     /** Before each turn of a loop that is not turned all the time. */

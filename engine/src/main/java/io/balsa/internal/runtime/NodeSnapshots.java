@@ -10,6 +10,7 @@ import io.balsa.internal.feed.FeedSnapshots;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.snapshot.SnapshotFetch;
 import io.balsa.internal.snapshot.SnapshotOffers;
+import io.balsa.internal.snapshot.SnapshotRequests;
 import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.snapshot.SnapshotSource;
 import io.balsa.internal.snapshot.SnapshotTaker;
@@ -32,6 +33,8 @@ final class NodeSnapshots implements SnapshotFetch.Target {
     private static final int LEADER_PERCENT = 130;
     /** Others that take turns. */
     private static final int TURNS = 5;
+
+    final SnapshotRequests requests = new SnapshotRequests();
 
     private final LoopContext context;
     private final SnapshotStore store;
@@ -114,11 +117,14 @@ final class NodeSnapshots implements SnapshotFetch.Target {
             taker.want();
         }
         offers.keepLogFrom(cursors.neededFrom());
+        
+        requests.begin(taker, applier.appliedIndex());
         if (context.raft().isTermDurable()) {
             // A snapshot may be durable before the log that it reflects, but never before the term of its last entry
             // (Rule 1).
             taker.poll(nowNs, turnPercent(), position);
         }
+        requests.complete(taker);
         source.poll(nowNs);
         fetch.poll(nowNs);
         offers.poll(context.raft(), nowNs);

@@ -39,6 +39,7 @@ public final class SnapshotTaker {
     private boolean isWithout;
     private long writtenCount;
     private long failedCount;
+    private @Nullable Throwable lastFailure;
 
     /** What one snapshot became. */
     private record Written(SnapshotHead head, long bytes) {}
@@ -126,7 +127,7 @@ public final class SnapshotTaker {
     }
 
     /** 0 for none. Another of the same index would only drive out the one before. */
-    private long newestIndex() {
+    long newestIndex() {
         SnapshotHead newest = usable.newest();
         return newest == null ? 0 : newest.index();
     }
@@ -163,6 +164,7 @@ public final class SnapshotTaker {
     private void failed(Throwable cause, long nowNs) {
         isWriting = false;
         failedCount++;
+        lastFailure = cause;
         isPaused = true;
         pausedUntilNs = nowNs + PAUSE_NS;
         isWanted = true;
@@ -172,6 +174,16 @@ public final class SnapshotTaker {
     /** Whether a snapshot is being written, and so holds on to the state. */
     public boolean isWriting() {
         return isWriting;
+    }
+
+    /** Whether the state machine has declined to make snapshots. */
+    boolean isWithout() {
+        return isWithout;
+    }
+
+    @Nullable
+    Throwable lastFailure() {
+        return lastFailure;
     }
 
     /** How many snapshots were written. */

@@ -1,5 +1,6 @@
 package io.balsa.internal.statemachine;
 
+import io.balsa.spi.BackupSessions;
 import io.balsa.api.Identity;
 import io.balsa.internal.wire.CallerCodec;
 import io.balsa.spi.EntryFrame;
@@ -26,7 +27,7 @@ public final class FeedState {
      * Before the sessions in a snapshot: a zero, this mark, a length, and the state. Earlier releases take it for the messages of a session that
      * does not exist, and refuse the snapshot.
      */
-    private static final long MARK = -12;
+    private static final long MARK = BackupSessions.FEED;
 
     private static final int HEADER_LENGTH = 2 * Long.BYTES + Integer.BYTES;
 

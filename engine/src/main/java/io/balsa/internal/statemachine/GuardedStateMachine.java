@@ -3,6 +3,7 @@ package io.balsa.internal.statemachine;
 import io.balsa.api.Command;
 import io.balsa.api.Identity;
 import io.balsa.api.Reason;
+import io.balsa.codec.EntryType;
 import io.balsa.internal.eventloop.TimeBudget;
 import io.balsa.internal.platform.BoundedBuffer;
 import io.balsa.internal.platform.BufferPool;
@@ -139,11 +140,25 @@ public final class GuardedStateMachine {
                 session.results.keep(number, block);
             }
         } else {
-            service.applyOther(entry, results.reset());
+            applyOther(entry);
             block.single(results.bytes(), 0, results.end()).at(entry.index(), entry.term(), false);
         }
         service.remaining(service.remaining() - block.count());
         return block;
+    }
+
+    /** An entry about a session may call the state machine. */
+    private void applyOther(EntryFrame entry) {
+        try {
+            service.applyOther(entry, results.reset());
+        } catch (Exception | StackOverflowError | LinkageError e) {
+            if (entry.typeRaw() != EntryType.SESSION.value()) {
+                throw e;
+            }
+            throw new StateMachineException(entry.index(), entry.term(), e);
+        } finally {
+            interrupts.putAside();
+        }
     }
 
     /** The only loop that a replica runs for each command. @return how many it applied */
@@ -223,7 +238,7 @@ public final class GuardedStateMachine {
 
         @Override
         public long session() {
-            return commands.session();
+            return session == null ? commands.session() : session.publicId;
         }
 
         @Override

@@ -13,6 +13,9 @@ public interface Outbox {
     /** To whoever is here of that session. */
     void send(SessionMessage message);
 
+    /** After {@link #send}: the client may ask for this message later. {@code session}: its id for the state machine. */
+    default void keep(long session, SessionMessage message) {}
+
     /** Sessions ended, or are those of a snapshot: what was sent to them may have passed by. */
     default void onSessionsChanged() {}
 }

@@ -87,6 +87,18 @@ public final class ResultBuffer implements ResultWriter {
     }
 
     @Override
+    public ResultWriter putInt(int value) {
+        bytes.putInt(reserve(Integer.BYTES), value, ByteOrder.LITTLE_ENDIAN);
+        return this;
+    }
+
+    @Override
+    public ResultWriter putShort(short value) {
+        bytes.putShort(reserve(Short.BYTES), value, ByteOrder.LITTLE_ENDIAN);
+        return this;
+    }
+
+    @Override
     public ResultWriter putByte(byte value) {
         bytes.putByte(reserve(1), value);
         return this;

@@ -5,10 +5,10 @@ import io.balsa.api.Effects;
 import io.balsa.api.Identity;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
+import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.api.StateSnapshot;
 import io.balsa.api.TimeReset;
 import io.balsa.codec.EntryType;
-import io.balsa.codec.SessionEntryDecoder;
 import io.balsa.config.SessionConfig;
 import io.balsa.internal.client.SessionMessage;
 import io.balsa.internal.wire.CallerCodec;
@@ -20,7 +20,9 @@ import io.balsa.spi.SnapshotStore;
 import io.balsa.spi.TimeStamps;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +37,8 @@ public final class Service implements Effects {
 
     private final StateMachine stateMachine;
     private final SessionConfig config;
-    private final SessionEntryDecoder change = new SessionEntryDecoder();
+    private final Consumer<Session> onExpired = session -> reportEnded(session, SessionEnd.EXPIRED);
+    private final boolean wantsSessionEvents;
     private final SessionMessage message = new SessionMessage();
     private Timers timers = new Timers();
     private Sessions sessions = new Sessions();
@@ -44,17 +47,25 @@ public final class Service implements Effects {
     /** First index of the last entry that has begun. */
     private long reachedIndex;
 
+    /** Highest time stamp of the entries that have begun. */
+    private long reachedStamp;
+
     private int remaining;
     private long nowMs;
     private long era;
     private boolean isApplying;
     private boolean isDiscarded;
+    private boolean isOpeningSession;
     private long begunWith;
     private Outbox outbox = Outbox.NOWHERE;
 
     private Service(StateMachine stateMachine, SessionConfig config) {
         this.stateMachine = stateMachine;
         this.config = config;
+        this.wantsSessionEvents = Arrays.stream(stateMachine.getClass().getMethods())
+                .anyMatch(method -> method.getDeclaringClass() != StateMachine.class
+                        && (method.getName().equals("onSessionOpened")
+                                || method.getName().equals("onSessionEnded")));
     }
 
     /** As {@link #of(StateMachine, SessionConfig)}, with the defaults. */
@@ -81,6 +92,7 @@ public final class Service implements Effects {
 
     /** The state is that of a snapshot, whose head has this {@linkplain TimeStamps time stamp}. */
     public void onRestored(long stamp) {
+        reachedStamp = stamp;
         nowMs = TimeStamps.millis(stamp);
         era = TimeStamps.era(stamp);
     }
@@ -156,10 +168,16 @@ public final class Service implements Effects {
             enterEra(entry.index(), stamp);
         }
         nowMs = Math.max(nowMs, TimeStamps.millis(stamp));
-        if (sessions.reach(sessionTimeMs())) {
-            outbox.onSessionsChanged();
-        }
         reachedIndex = entry.index();
+        if (stamp > reachedStamp) {
+            // Not at the entry that opens a term, which still has the time of the term before.
+            reachedStamp = stamp;
+            sessions.onTerm(entry.term(), sessionTimeMs());
+        }
+        if (sessions.hasEvicted()) {
+            sessions.takeEvicted().forEach(session -> reportEnded(session, SessionEnd.EVICTED));
+        }
+        sessions.reach(sessionTimeMs(), onExpired);
         if (entry.isBatch()) {
             sessions.onBatch();
         }
@@ -173,6 +191,44 @@ public final class Service implements Effects {
     /** The cursors, and the record of what was applied. A restore replaces it. */
     public FeedState feed() {
         return feed;
+    }
+
+    void reportOpened(Session session) {
+        isOpeningSession = true;
+        report(() -> stateMachine.onSessionOpened(session.publicId, session.owner, reachedIndex, nowMs));
+        isOpeningSession = false;
+    }
+
+    void reportEnded(Session session, SessionEnd reason) {
+        outbox.onSessionsChanged();
+        report(() -> stateMachine.onSessionEnded(session.publicId, reason, reachedIndex, nowMs));
+    }
+
+    private void report(Runnable event) {
+        if (!sessions.hasEvents()) {
+            return;
+        }
+        message.at(reachedIndex);
+        isApplying = true;
+        try {
+            event.run();
+        } finally {
+            isApplying = false;
+        }
+    }
+
+    void onResumed() {
+        outbox.onSessionsChanged();
+    }
+
+    /** Whether an entry has switched session events on (Rule 51). */
+    public boolean hasSessionEvents() {
+        return sessions.hasEvents();
+    }
+
+    /** Whether the state machine overrides a method for session events. Only a leader may ask: nothing replicated depends on it. */
+    public boolean wantsSessionEvents() {
+        return wantsSessionEvents;
     }
 
     /** Whether an entry that defines a caller was ever applied to this state. */
@@ -192,26 +248,21 @@ public final class Service implements Effects {
         return known == null || known.isOpenTo(caller);
     }
 
-    /** Rule 40: to a caller, the session of another identity does not exist. */
-    private @Nullable Session claim(long id, @Nullable Identity caller) {
-        Session session = sessions.find(id);
-        return session != null && session.claim(caller) ? session : null;
-    }
-
-    /** The client of a session sent something. @return null when the session has ended, or is not that caller's */
+    /** The client of a session sent something. @return null when the session has ended, or is not that caller's (Rule 40) */
     @Nullable
     Session touch(long id, @Nullable Identity caller) {
-        Session session = claim(id, caller);
-        if (session != null) {
-            session.touch(sessionTimeMs());
+        Session session = sessions.find(id);
+        if (session == null || !session.isOpen() || !session.claim(caller)) {
+            return null;
         }
+        session.touch(sessionTimeMs());
         return session;
     }
 
     /** Applies an entry that holds no command. {@code result} receives what its requester is told. */
     void applyOther(EntryFrame entry, ResultBuffer result) {
         if (entry.typeRaw() == EntryType.SESSION.value()) {
-            change(entry, result);
+            new SessionChanges(this, sessions, entry, sessionTimeMs()).apply(result);
         } else if (entry.typeRaw() == EntryType.CALLER.value()) {
             sessions.callers.define(entry);
             feed.define(entry.index(), entry.callerId(), CallerCodec.decode(entry));
@@ -258,37 +309,6 @@ public final class Service implements Effects {
         }
     }
 
-    private void change(EntryFrame entry, ResultBuffer result) {
-        if (entry.length() < SessionEntryDecoder.BLOCK_LENGTH) {
-            return;
-        }
-        change.wrap(
-                entry.buffer(), entry.offset(), SessionEntryDecoder.BLOCK_LENGTH, SessionEntryDecoder.SCHEMA_VERSION);
-        switch (change.change()) {
-            case OPEN -> sessions.open(entry.index(), change.timeoutMs(), sessionTimeMs()).owner = callerOf(entry);
-            case SETTLE -> settle(entry, change.command(), claim(change.session(), callerOf(entry)), result);
-            default -> {}
-        }
-    }
-
-    private static void settle(EntryFrame entry, long number, @Nullable Session session, ResultBuffer answer) {
-        ResultBuffer result = answer.withoutLimit();
-        if (session == null || session.results.isReleased(number)) {
-            SettledCommand.forgotten(result);
-            return;
-        }
-        if (session.results.areNew(number, 1)) {
-            session.results.refuse(number, entry.index(), entry.term());
-        }
-        if (session.results.areKept(number, 1)) {
-            ResultBlock kept = new ResultBlock().firstOf(session.results.recall(number, new ResultBlock()), 1, 0);
-            SettledCommand.applied(result, kept.index(), kept.term());
-            result.putBytes(kept.buffer(), kept.offset(), kept.length());
-        } else {
-            SettledCommand.never(result);
-        }
-    }
-
     /** Version of the schema that the cluster's first leader spoke; 0 when an early release began the log, or it no longer says so. */
     public long begunWith() {
         return begunWith;
@@ -307,7 +327,13 @@ public final class Service implements Effects {
     /** How many messages were sent to a session; {@link Outbox#ENDED} when it is not open. */
     public long messagesTo(long session) {
         Session known = sessions.find(session);
-        return known == null ? Outbox.ENDED : known.messages();
+        return known == null || !known.isOpen() ? Outbox.ENDED : known.messages();
+    }
+
+    /** The id by which the state machine knows an open session; 0 when it is not open. */
+    public long publicIdOf(long session) {
+        Session known = sessions.find(session);
+        return known == null || !known.isOpen() ? 0 : known.publicId;
     }
 
     /** Whether an open session's client has said that it is done with this command and all before it. None of them is applied from now on. */
@@ -319,6 +345,11 @@ public final class Service implements Effects {
     /** Of messages that wait for one client. */
     public int messageQueueBytes() {
         return config.messages().queueBytes();
+    }
+
+    /** The limits that a leader writes into the entries about sessions. */
+    public SessionConfig sessionConfig() {
+        return config;
     }
 
     /** Leader: whether another session may be opened. */
@@ -354,11 +385,11 @@ public final class Service implements Effects {
      * Leader: whether it can be asked what became of that command. Every replica remembers the answer, so there is none for one that nobody can
      * have sent.
      */
-    public boolean maySettle(long session, long number) {
+    public boolean maySettle(long session, long number, boolean isCheckedByReplicas) {
         Session known = sessions.find(session);
         // One that is not there has ended, or its first entry is still to be applied.
         return known == null
-                ? session <= reachedIndex
+                ? isCheckedByReplicas || session <= reachedIndex
                 : known.results.isAmong(Math.max(config.maxCommands(), USUAL_CALLS), number);
     }
 
@@ -370,6 +401,23 @@ public final class Service implements Effects {
     /** When the next timer is due, in the cluster's time; {@link Long#MAX_VALUE} for never. */
     public long nextTimerMs() {
         return timers.nextAtMs();
+    }
+
+    /** When the state machine next needs an entry, for a timer or for the end of a session; exact if not after {@code clockMs}. */
+    public long nextDueMs(long clockMs) {
+        if (!needsTimeForSessions()) {
+            return nextTimerMs();
+        }
+        return Math.min(nextTimerMs(), sessions.nextEndMs(clockMs + timers.setBackMs()) - timers.setBackMs());
+    }
+
+    /** Whether {@link #nextDueMs} is ever. */
+    public boolean needsTime() {
+        return nextTimerMs() != Timers.NEVER || needsTimeForSessions();
+    }
+
+    private boolean needsTimeForSessions() {
+        return wantsSessionEvents && sessions.hasEvents() && sessions.size() > 0;
     }
 
     @Override
@@ -393,12 +441,15 @@ public final class Service implements Effects {
                     + " bytes is longer than balsa.sessions.max-message-length = "
                     + config.messages().maxLength());
         }
-        Session to = sessions.find(session);
+        Session to = sessions.findPublic(session);
         if (to == null) {
             return false;
         }
         to.messages(to.messages() + 1);
-        outbox.send(message.to(session, to.messages()).payload(buffer, offset, length));
+        outbox.send(message.to(to.id, to.messages()).payload(buffer, offset, length));
+        if (to.isKeptAlive() || isOpeningSession) {
+            outbox.keep(session, message);
+        }
         return true;
     }
 
@@ -406,7 +457,8 @@ public final class Service implements Effects {
     private void requireApplying() {
         if (!isApplying) {
             throw new IllegalStateException(
-                    "timers are set and messages sent only while a command is applied or a timer fires");
+                    "timers are set and messages sent only while a command is applied or a timer fires,"
+                            + " or a session opens or ends");
         }
     }
 

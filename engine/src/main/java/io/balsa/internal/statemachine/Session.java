@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** What is remembered of one client. A part of the replicated state. Loop thread. */
 final class Session {
     private static final int HEADER_LENGTH = 3 * Long.BYTES;
+    private static final int TERMS_LENGTH = 3 * Long.BYTES + 2 * Integer.BYTES;
 
     final long id;
     final RetainedResults results;
@@ -17,15 +18,48 @@ final class Session {
     @Nullable
     Identity owner;
 
-    private final long timeoutMs;
+    /** The id that the state machine knows: that of the first in a chain of resumed sessions. */
+    long publicId;
+
+    /** Tells it from a session with the same id in another cluster; 0 for one that an entry {@code OPEN} began. */
+    int check;
+
+    /** The timeout of a session that its client keeps alive; 0 for any other. At most {@link #timeoutMs}. */
+    long idleMs;
+
+    /** The id in the commands of its present client: its own while it is open, that of its successor, or 0 once it has ended. */
+    long holder;
+
+    /** Null until an outcome is kept. */
+    @Nullable
+    KeptOutcomes kept;
+
+    /** How long it is remembered after its last command, or after its end. */
+    final long timeoutMs;
+
     private long activeMs;
     private long messages;
 
     Session(long id, long timeoutMs, long nowMs, BlockPool pool) {
         this.results = new RetainedResults(pool);
         this.id = id;
+        this.publicId = id;
+        this.holder = id;
         this.timeoutMs = timeoutMs;
         this.activeMs = nowMs;
+    }
+
+    /** Whether it takes commands. One that does not only answers what became of them. */
+    boolean isOpen() {
+        return holder == id;
+    }
+
+    boolean isKeptAlive() {
+        return idleMs > 0 && isOpen();
+    }
+
+    boolean matches(int otherCheck) {
+        return check == 0 || otherCheck == 0 || check == otherCheck;
     }
 
     /** Whether that caller may use it. Where plain text is accepted at all, it may do everything. */
@@ -55,14 +89,14 @@ final class Session {
         messages = sent;
     }
 
-    /** When it ends unless the client sends something. */
+    /** When it ends unless the client sends something, or is forgotten if it has ended. Never decreases. */
     long endsAtMs() {
-        return activeMs + timeoutMs;
+        return activeMs + (isKeptAlive() ? idleMs : timeoutMs);
     }
 
     /** Most bytes that {@link #write} takes. */
     long maxLength() {
-        return HEADER_LENGTH + results.maxLength();
+        return HEADER_LENGTH + results.maxLength() + TERMS_LENGTH + (kept == null ? 0 : kept.maxLength());
     }
 
     void write(ByteBuffer into) {
@@ -79,6 +113,20 @@ final class Session {
         Session session = new Session(id, from.getLong(), from.getLong(), pool);
         session.results.read(from);
         return session;
+    }
+
+    /** Follows {@link #write} once session events are on. */
+    void writeTerms(ByteBuffer into) {
+        into.putLong(publicId).putLong(holder).putLong(idleMs).putInt(check);
+        KeptOutcomes.write(kept, into);
+    }
+
+    void readTerms(ByteBuffer from) {
+        publicId = from.getLong();
+        holder = from.getLong();
+        idleMs = from.getLong();
+        check = from.getInt();
+        kept = KeptOutcomes.read(from);
     }
 
     /** Only for the cache of the last session. */

@@ -1,6 +1,7 @@
 package io.balsa.internal.statemachine;
 
 import io.balsa.api.Identity;
+import io.balsa.spi.BackupSessions;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -8,12 +9,17 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The open sessions, by the index of the entry that opened each. A part of the replicated state. Loop thread. */
+/**
+ * The sessions, by the index of the entry that opened or resumed each. One that was closed, was resumed or missed its keep-alives stays for
+ * its timeout, to answer what became of its commands. A part of the replicated state. Loop thread.
+ */
 final class Sessions {
     /** Behind the sessions, in the place of an id: for each session that was sent messages, its id and how many. */
     private static final long MESSAGES = 0;
@@ -34,13 +40,30 @@ final class Sessions {
 
     private static final int MAX_TRIMMED_ON_RELEASE = 64;
 
+    /** With the id as well, so that all replicas end sessions in the same order. */
+    private static final Comparator<Session> BY_END =
+            Comparator.<Session>comparingLong(session -> session.queuedEndMs).thenComparingLong(session -> session.id);
+
     private final Long2ObjectHashMap<Session> byId = new Long2ObjectHashMap<>();
     /**
-     * Every open session, by the time at which it would have ended when it was queued. A command only moves that time on, so it does not touch
+     * Every session, by the time at which it would have ended when it was queued. A command only moves that time on, so it does not touch
      * the queue: a session that reaches the head and is still alive is queued again.
      */
-    private final PriorityQueue<Session> byEnd =
-            new PriorityQueue<>(1, Comparator.comparingLong(session -> session.queuedEndMs));
+    private final PriorityQueue<Session> byEnd = new PriorityQueue<>(1, BY_END);
+
+    /** The open sessions that were resumed, by their public ids; null until there is one. */
+    private @Nullable Long2ObjectHashMap<Session> resumed;
+
+    /** Those that are not open, by id; null until there is one. */
+    private @Nullable TreeMap<Long, Session> ended;
+
+    /** The sessions of a backup, from the restore until {@link #takeEvicted}. */
+    private byte @Nullable [] backup;
+
+    private boolean hasEvents;
+
+    /** Of the last entry, once events are on. */
+    private long term;
 
     private final BlockPool pool = new BlockPool();
     final Callers callers = new Callers();
@@ -62,8 +85,40 @@ final class Sessions {
         hasBatches = true;
     }
 
+    /** Whether the state machine is told of sessions (Rule 51). */
+    boolean hasEvents() {
+        return hasEvents;
+    }
+
+    void switchEventsOn(long entryTerm) {
+        hasEvents = true;
+        term = entryTerm;
+    }
+
+    /** How many are open. */
     int size() {
-        return byId.size();
+        return byId.size() - (ended == null ? 0 : ended.size());
+    }
+
+    /** By their ids. */
+    List<Session> allOpen() {
+        return inOrder().stream().filter(Session::isOpen).toList();
+    }
+
+    private List<Session> inOrder() {
+        return byId.values().stream()
+                .sorted(Comparator.comparingLong(session -> session.id))
+                .toList();
+    }
+
+    /** The open session that the state machine knows by this id. */
+    @Nullable
+    Session findPublic(long publicId) {
+        Session session = find(publicId);
+        if (session != null && session.isOpen() && session.publicId == publicId) {
+            return session;
+        }
+        return resumed == null ? null : resumed.get(publicId);
     }
 
     @Nullable
@@ -75,7 +130,15 @@ final class Sessions {
     }
 
     Session open(long id, long timeoutMs, long nowMs) {
-        Session session = new Session(id, timeoutMs, nowMs, pool);
+        return open(create(id, timeoutMs, nowMs), nowMs);
+    }
+
+    /** A session that is not open yet. */
+    Session create(long id, long timeoutMs, long nowMs) {
+        return new Session(id, timeoutMs, nowMs, pool);
+    }
+
+    Session open(Session session, long nowMs) {
         add(session);
         nextLookMs = Math.min(nextLookMs, nowMs + TRIM_INTERVAL_MS);
         return session;
@@ -83,8 +146,65 @@ final class Sessions {
 
     private void add(Session session) {
         byId.put(session.id, session);
+        if (!session.isOpen()) {
+            listEnded(session);
+        } else if (session.publicId != session.id) {
+            resumed = resumed == null ? new Long2ObjectHashMap<>() : resumed;
+            resumed.put(session.publicId, session);
+        }
         enqueue(session);
         nextLookMs = Math.min(nextLookMs, session.endsAtMs());
+    }
+
+    /** An open session takes no more commands. {@code successor}: the id of the session that resumes it, or 0. */
+    void end(Session session, long successor, long nowMs) {
+        session.holder = successor;
+        session.touch(nowMs);
+        listEnded(session);
+        if (resumed != null) {
+            resumed.remove(session.publicId);
+        }
+    }
+
+    private void listEnded(Session session) {
+        ended = ended == null ? new TreeMap<>() : ended;
+        ended.put(session.id, session);
+    }
+
+    /** Forgets the oldest of the ended sessions, until there are fewer than {@code most} in all. */
+    void makeRoom(long most) {
+        while (byId.size() >= most && ended != null && !ended.isEmpty()) {
+            Session oldest = Objects.requireNonNull(ended.firstEntry()).getValue();
+            byEnd.remove(oldest);
+            forget(oldest);
+        }
+    }
+
+    private void forget(Session session) {
+        byId.remove(session.id);
+        recent = null;
+        if (ended != null) {
+            ended.remove(session.id);
+        }
+    }
+
+    /** No client could keep its session alive while there was no leader, so a new term gives each a whole timeout. */
+    void onTerm(long entryTerm, long nowMs) {
+        if (hasEvents && entryTerm != term) {
+            term = entryTerm;
+            byEnd.stream().filter(Session::isKeptAlive).forEach(session -> session.touch(nowMs));
+        }
+    }
+
+    /** The sessions that were open in the backup from which this state was restored; once. */
+    List<Session> takeEvicted() {
+        Sessions before = backup == null ? null : of(BackupSessions.withoutMark(backup));
+        backup = null;
+        return before == null ? List.of() : before.allOpen();
+    }
+
+    boolean hasEvicted() {
+        return backup != null;
     }
 
     private void enqueue(Session session) {
@@ -94,18 +214,27 @@ final class Sessions {
 
     /** Ends the sessions whose time is over. @return whether there were any */
     boolean reach(long nowMs) {
+        return reach(nowMs, session -> {});
+    }
+
+    /** As {@link #reach(long)}, and reports each one after it has ended, in the order of their times. */
+    boolean reach(long nowMs, Consumer<Session> onExpired) {
         if (nowMs < nextLookMs) {
             return false;
         }
-        recent = null;
-        int before = byId.size();
-        while (nextEndMs() <= nowMs && !byEnd.isEmpty()) {
+        int before = size();
+        while (nextEndMs(nowMs) <= nowMs && !byEnd.isEmpty()) {
             Session first = byEnd.remove();
             visits++;
-            if (first.endsAtMs() <= nowMs) {
-                byId.remove(first.id);
-            } else {
+            boolean wasOpen = first.isOpen();
+            if (first.isKeptAlive()) {
+                end(first, 0, nowMs);
                 enqueue(first);
+            } else {
+                forget(first);
+            }
+            if (wasOpen) {
+                onExpired.accept(first);
             }
         }
         if (nowMs - trimmedAtMs >= TRIM_INTERVAL_MS) {
@@ -114,7 +243,7 @@ final class Sessions {
             byEnd.forEach(session -> session.results.trim());
         }
         nextLookMs = Math.min(nextEndMs(), trimmedAtMs + TRIM_INTERVAL_MS);
-        return byId.size() < before;
+        return size() < before;
     }
 
     /** Gives up the blocks that are kept for future results, and spare slots. Of very many sessions only {@link #reach} trims, now and then. */
@@ -126,9 +255,20 @@ final class Sessions {
     }
 
     /** No session ends before this time. */
-    private long nextEndMs() {
+    long nextEndMs() {
         Session first = byEnd.peek();
         return first == null ? Long.MAX_VALUE : first.queuedEndMs;
+    }
+
+    /** As {@link #nextEndMs()}, and exact if it is not after {@code nowMs}. Changes nothing that is replicated. */
+    long nextEndMs(long nowMs) {
+        for (Session first = byEnd.peek();
+                first != null && first.queuedEndMs <= nowMs && first.queuedEndMs < first.endsAtMs();
+                first = byEnd.peek()) {
+            enqueue(byEnd.remove());
+            visits++;
+        }
+        return nextEndMs();
     }
 
     /** How often {@link #reach} has looked at a session: the measure of its work. */
@@ -138,16 +278,28 @@ final class Sessions {
 
     /** All of them as bytes, in the order of their ids; none for none. */
     byte[] toBytes() {
-        List<Session> open = byId.values().stream()
-                .sorted(Comparator.comparingLong(session -> session.id))
-                .toList();
+        if (backup != null) {
+            return backup;
+        }
+        List<Session> open = inOrder();
         List<Session> sent =
                 open.stream().filter(session -> session.messages() > 0).toList();
-        long length = open.stream().mapToLong(Session::maxLength).sum();
+        long length = BackupSessions.MARK_LENGTH
+                + Long.BYTES
+                + open.stream().mapToLong(Session::maxLength).sum();
         long messagesLength = Long.BYTES + (long) sent.size() * MESSAGES_LENGTH;
         byte[] identities = callers.isEmpty() ? new byte[0] : callersToBytes(open);
         ByteBuffer bytes = buffer(new byte[Math.toIntExact(length + messagesLength + identities.length + Long.BYTES)]);
-        open.forEach(session -> session.write(bytes));
+        if (hasEvents) {
+            BackupSessions.mark(bytes, BackupSessions.EVENTS);
+            bytes.putLong(term);
+        }
+        for (Session session : open) {
+            session.write(bytes);
+            if (hasEvents) {
+                session.writeTerms(bytes);
+            }
+        }
         if (!sent.isEmpty() || identities.length > 0) {
             bytes.putLong(MESSAGES);
             sent.forEach(session -> bytes.putLong(session.id).putLong(session.messages()));
@@ -180,8 +332,17 @@ final class Sessions {
     /** @return null when these bytes are no sessions */
     static @Nullable Sessions of(byte[] content) {
         Sessions sessions = new Sessions();
+        if (BackupSessions.hasMark(content, BackupSessions.EVICTED)) {
+            sessions.hasEvents = true;
+            sessions.backup = content;
+            return of(BackupSessions.withoutMark(content)) == null ? null : sessions;
+        }
         ByteBuffer bytes = buffer(content);
         try {
+            if (BackupSessions.hasMark(content, BackupSessions.EVENTS)) {
+                sessions.switchEventsOn(
+                        bytes.position(BackupSessions.MARK_LENGTH).getLong());
+            }
             boolean areMessages = false;
             while (bytes.hasRemaining()) {
                 long id = bytes.getLong();
@@ -194,13 +355,21 @@ final class Sessions {
                 } else if (id == MESSAGES) {
                     areMessages = true;
                 } else {
-                    sessions.add(Session.read(id, bytes, sessions.pool));
+                    sessions.readSession(id, bytes);
                 }
             }
         } catch (BufferUnderflowException | IllegalArgumentException damaged) {
             return null;
         }
         return sessions;
+    }
+
+    private void readSession(long id, ByteBuffer from) {
+        Session session = Session.read(id, from, pool);
+        if (hasEvents) {
+            session.readTerms(from);
+        }
+        add(session);
     }
 
     private void readCallers(ByteBuffer from) {

@@ -3,6 +3,7 @@ package io.balsa.internal.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.api.CommandId;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.config.LimitsConfig;
@@ -89,7 +90,8 @@ class LastOutcomesTest {
     @Test
     void whoAsksOnTheLoopWhatBecameOfACommandMustNotWait() {
         pendingCalls.connect(ON_THE_LOOP, new Completions.Consumer() {});
-        Outcome.Unknown unknown = pendingCalls.unknownOutcomes().begin(1).tell(Reason.DEADLINE);
+        Outcome.Unknown unknown =
+                pendingCalls.unknownOutcomes().begin(new CommandId(2, 1, 3)).tell(Reason.DEADLINE);
 
         CompletableFuture<Outcome> answer = pendingCalls.forms().whatBecameOf(unknown, PATIENCE_NS);
 
@@ -98,7 +100,8 @@ class LastOutcomesTest {
 
     @Test
     void whatIsChainedToAnAnswerThatNobodyGivesRunsOnAVirtualThread() throws Exception {
-        Outcome.Unknown unknown = pendingCalls.unknownOutcomes().begin(1).tell(Reason.DEADLINE);
+        Outcome.Unknown unknown =
+                pendingCalls.unknownOutcomes().begin(new CommandId(2, 1, 3)).tell(Reason.DEADLINE);
 
         CompletableFuture<Boolean> isVirtual = pendingCalls
                 .forms()

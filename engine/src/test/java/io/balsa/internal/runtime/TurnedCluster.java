@@ -68,6 +68,9 @@ final class TurnedCluster {
         }
     };
 
+    /** Whether the state machines of nodes that start from now on hear session events. */
+    boolean hearsSessions;
+
     /** By how much the wall clocks of single nodes are ahead, by id. */
     final Map<Integer, Long> skewMs = new TreeMap<>();
 
@@ -86,6 +89,7 @@ final class TurnedCluster {
     final class Node {
         final int id;
         final Adder adder = new Adder();
+        final SessionRecorder sessions = new SessionRecorder(adder);
         final MemoryJournal journal;
         final Transport transport;
         final NodeLoop loop;
@@ -101,7 +105,7 @@ final class TurnedCluster {
             this.id = id;
             this.journal = new MemoryJournal(disks.computeIfAbsent(id, unused -> new MemoryDisk()));
             this.transport = aroundTransports.apply(network.transport(id));
-            Service service = Service.of(adder);
+            Service service = Service.of(hearsSessions ? sessions : adder);
             this.loop = new NodeLoop(new LoopSetup(
                             new NodeIdentity("test", 0, id),
                             initial,

@@ -136,9 +136,9 @@ class ServiceTest {
         SessionConfig few = new SessionConfig(1_000_000_000L, 1, 1024, 1 << 16);
         Service strict = Service.of(new Alarms(), few);
         long session = new LogFixture(strict).openSession();
-        assertThat(strict.maySettle(session, 100_000)).isTrue();
-        assertThat(strict.maySettle(session, 1L << 40)).isFalse();
-        assertThat(strict.maySettle(session - 1, 1L << 40)).isTrue();
+        assertThat(strict.maySettle(session, 100_000, false)).isTrue();
+        assertThat(strict.maySettle(session, 1L << 40, false)).isFalse();
+        assertThat(strict.maySettle(session - 1, 1L << 40, false)).isTrue();
     }
 
     /** Were it split and sent again instead, a later batch could overtake it. */
@@ -155,7 +155,7 @@ class ServiceTest {
     @Test
     void nobodyCanAskAboutASessionThatIsStillToBeOpened() {
         log.openSession();
-        assertThat(service.maySettle(3, 1L << 40)).isFalse();
+        assertThat(service.maySettle(3, 1L << 40, false)).isFalse();
     }
 
     /** Only a command releases results: one that is refused for them would be refused for ever. */

@@ -165,7 +165,8 @@ public final class SentFrame {
                         entry.offset(),
                         SessionEntryDecoder.BLOCK_LENGTH,
                         SessionEntryDecoder.SCHEMA_VERSION);
-        return change.change() == SessionChange.SETTLE ? new CommandName(change.session(), change.command()) : null;
+        boolean settles = change.change() == SessionChange.SETTLE || change.change() == SessionChange.RESOLVE;
+        return settles ? new CommandName(change.session(), change.command()) : null;
     }
 
     /** Whether it requests a vote. Its sender has then voted for itself. */

@@ -2,6 +2,7 @@ package io.balsa.simulator.nemesis;
 
 import io.balsa.api.Command;
 import io.balsa.api.Effects;
+import io.balsa.api.Identity;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
@@ -41,6 +42,16 @@ record OneStateOnly(StateMachine machine) implements StateMachine {
     @Override
     public void onTimeReset(TimeReset reset) {
         machine.onTimeReset(reset);
+    }
+
+    @Override
+    public void onSessionOpened(long session, @Nullable Identity owner, long index, long clusterTimeMs) {
+        machine.onSessionOpened(session, owner, index, clusterTimeMs);
+    }
+
+    @Override
+    public void onSessionEnded(long session, SessionEnd reason, long index, long clusterTimeMs) {
+        machine.onSessionEnded(session, reason, index, clusterTimeMs);
     }
 
     @Override

@@ -1,0 +1,144 @@
+package io.balsa.internal.client;
+
+import io.balsa.api.CommandId;
+import io.balsa.api.Outcome;
+import io.balsa.api.OutcomeHandler;
+import io.balsa.codec.SessionChange;
+import io.balsa.internal.wire.SettledCommand;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Calls about the session of this process and the ids of commands. Rare, so they allocate. Any thread, where nothing else is said. */
+public final class SessionCalls {
+    private final CallForms forms;
+    private final CallQueue queue;
+
+    /** Questions that wait for an open session; null until there is one. Made under the lock of the queue. */
+    private volatile @Nullable Queue<Question<?>> waiting;
+
+    private volatile boolean staysOpen;
+
+    /** An open session, by the id that the state machine knows. */
+    public record Name(long id, int check) {}
+
+    private record Question<T>(CompletableFuture<T> answer, Function<OwnSession, T> source) {
+        void answerFrom(OwnSession session) {
+            answer.complete(source.apply(session));
+        }
+    }
+
+    SessionCalls(CallForms forms, CallQueue queue) {
+        this.forms = forms;
+        this.queue = queue;
+    }
+
+    /** Asks the cluster, whichever process sent the command. */
+    public CompletableFuture<Outcome> whatBecameOf(CommandId id, long timeoutNs) {
+        DirectBuffer request = OwnSession.encode(SessionChange.SETTLE, id.session(), id.number(), id.check(), 0);
+        return forms.call(CallForms.LOOKUP, request, 0, request.capacity(), timeoutNs)
+                .thenApply(answer -> outcomeOf(id, answer));
+    }
+
+    /** A question that was not appended says nothing about the command. */
+    private static Outcome outcomeOf(CommandId id, Outcome answer) {
+        Outcome outcome = answer instanceof Outcome.Applied applied
+                ? SettledCommand.read(new UnsafeBuffer(applied.result()), 0, applied.result().length)
+                : answer instanceof Outcome.NotAppended refused ? new Outcome.Unknown(refused.reason()) : answer;
+        return outcome instanceof Outcome.Unknown unknown ? id.unknown(unknown.reason()) : outcome;
+    }
+
+    /** The present session; opens one if there is none. */
+    public CompletableFuture<Name> name(long timeoutNs) {
+        return whenOpen(OwnSession::name, timeoutNs);
+    }
+
+    public CompletableFuture<CommandId> reserveId(long timeoutNs) {
+        return whenOpen(session -> session.reserve(timeoutNs), timeoutNs);
+    }
+
+    public CompletableFuture<Outcome> submit(CommandId id, byte[] command, long timeoutNs) {
+        DirectBuffer call = withId(id, command);
+        return forms.call(CallForms.RESERVED, call, 0, call.capacity(), timeoutNs);
+    }
+
+    public Outcome submitAndWait(CommandId id, byte[] command, long timeoutNs) {
+        DirectBuffer call = withId(id, command);
+        return forms.callAndWait(CallForms.RESERVED, call, 0, call.capacity(), timeoutNs);
+    }
+
+    public boolean submit(CommandId id, byte[] command, long timeoutNs, long correlationId, OutcomeHandler handler) {
+        DirectBuffer call = withId(id, command);
+        return forms.call(CallForms.RESERVED, call, 0, call.capacity(), timeoutNs, correlationId, handler);
+    }
+
+    private static DirectBuffer withId(CommandId id, byte[] command) {
+        return CallForms.withArguments(
+                Reservations.keyOf(id.session(), id.check()),
+                id.number(),
+                new UnsafeBuffer(command),
+                0,
+                command.length);
+    }
+
+    /** Closing this process does not end its session. */
+    public void stayOpen() {
+        staysOpen = true;
+    }
+
+    boolean staysOpen() {
+        return staysOpen;
+    }
+
+    private <T> CompletableFuture<T> whenOpen(Function<OwnSession, T> source, long timeoutNs) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        long stamp = queue.lock();
+        try {
+            if (queue.isClosed()) {
+                return CompletableFuture.failedFuture(new IllegalStateException("this node or client is closed"));
+            }
+            Queue<Question<?>> questions = waiting;
+            questions = questions == null ? new ConcurrentLinkedQueue<>() : questions;
+            questions.add(new Question<>(answer, source));
+            waiting = questions;
+        } finally {
+            queue.unlock(stamp);
+        }
+        return forms.offLoop(answer, timeoutNs);
+    }
+
+    /** Whether a caller waits for the session to open. Loop thread. */
+    public boolean hasQuestions() {
+        Queue<Question<?>> questions = waiting;
+        if (questions == null) {
+            return false;
+        }
+        while (!questions.isEmpty() && questions.element().answer().isDone()) {
+            questions.remove();
+        }
+        return !questions.isEmpty();
+    }
+
+    /** Loop thread. */
+    void answer(OwnSession open) {
+        for (Question<?> question = next(); question != null; question = next()) {
+            question.answerFrom(open);
+        }
+    }
+
+    /** No session will open any more. Loop thread. */
+    void fail(String why) {
+        for (Question<?> question = next(); question != null; question = next()) {
+            question.answer().completeExceptionally(new IllegalStateException(why));
+        }
+    }
+
+    private @Nullable Question<?> next() {
+        Queue<Question<?>> questions = waiting;
+        return questions != null && hasQuestions() ? questions.poll() : null;
+    }
+}

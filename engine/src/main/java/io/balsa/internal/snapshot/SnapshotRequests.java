@@ -1,0 +1,69 @@
+package io.balsa.internal.snapshot;
+
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** Callers that wait until a snapshot is durable. Loop thread, where nothing else is said. */
+public final class SnapshotRequests {
+    private static final long UNSEEN = -1;
+
+    private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
+
+    private static final class Waiting {
+        final CompletableFuture<Long> done = new CompletableFuture<>();
+
+        /** What the snapshot must reflect. */
+        long index = UNSEEN;
+
+        long failedBefore;
+    }
+
+    /** Any thread. @return the index of the snapshot; completed on the loop */
+    public CompletableFuture<Long> add() {
+        Waiting request = new Waiting();
+        waiting.add(request);
+        return request.done;
+    }
+
+    /** Once a turn, before the taker's own poll: has it take a snapshot for new requests. */
+    public void begin(SnapshotTaker taker, long appliedIndex) {
+        if (waiting.isEmpty()) {
+            return;
+        }
+        for (Waiting request : waiting) {
+            if (request.index == UNSEEN) {
+                request.index = appliedIndex;
+                request.failedBefore = taker.failedCount();
+                taker.want();
+            }
+        }
+    }
+
+    /** Once a turn, after the taker's own poll. */
+    public void complete(SnapshotTaker taker) {
+        if (!waiting.isEmpty()) {
+            waiting.removeIf(request -> request.index != UNSEEN && isComplete(request, taker));
+        }
+    }
+
+    private static boolean isComplete(Waiting request, SnapshotTaker taker) {
+        Throwable failure = taker.lastFailure();
+        if (taker.isWithout()) {
+            request.done.completeExceptionally(new UnsupportedOperationException(
+                    "the state machine has no snapshots: implement snapshot() and restore()"));
+        } else if (!taker.isWriting() && taker.newestIndex() >= request.index) {
+            request.done.complete(taker.newestIndex());
+        } else if (failure != null && taker.failedCount() > request.failedBefore) {
+            request.done.completeExceptionally(failure);
+        }
+        return request.done.isDone();
+    }
+
+    /** The loop has ended. Any thread. */
+    public void end() {
+        for (Waiting request = waiting.poll(); request != null; request = waiting.poll()) {
+            request.done.completeExceptionally(new IllegalStateException("the node has stopped"));
+        }
+    }
+}

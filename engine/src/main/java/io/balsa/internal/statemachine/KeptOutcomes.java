@@ -1,0 +1,81 @@
+package io.balsa.internal.statemachine;
+
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answers that one session gave about commands with an unknown outcome, oldest first. They outlast the client's release of its
+ * results, so that another process gets the same answer later (Rule 52). A part of the replicated state. Loop thread.
+ */
+final class KeptOutcomes {
+    /** Counted for each answer beside its bytes: about what it takes in memory, and more than in a snapshot. */
+    private static final int OVERHEAD = 128;
+
+    private final LinkedHashMap<Long, Answer> byNumber = new LinkedHashMap<>();
+    private long bytes;
+
+    /** The encoding is that of {@link io.balsa.internal.wire.SettledCommand}. */
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Answer(long untilMs, byte[] encoded) {}
+
+    byte @Nullable [] find(long number) {
+        Answer answer = byNumber.get(number);
+        return answer == null ? null : answer.encoded();
+    }
+
+    /** Keeps the answer about a command that has none yet. */
+    void add(long number, byte[] encoded, long untilMs) {
+        byNumber.put(number, new Answer(untilMs, encoded));
+        bytes += OVERHEAD + encoded.length;
+    }
+
+    /** Drops the answers whose time is over, and the oldest of too many. The newest stays. */
+    void trim(long nowMs, long maxBytes) {
+        while (byNumber.size() > 1 && (bytes > maxBytes || oldest().untilMs() <= nowMs)) {
+            bytes -= OVERHEAD + oldest().encoded().length;
+            byNumber.pollFirstEntry();
+        }
+    }
+
+    private Answer oldest() {
+        return Objects.requireNonNull(byNumber.firstEntry()).getValue();
+    }
+
+    /** Most bytes that {@link #write} takes after the count. */
+    long maxLength() {
+        return bytes;
+    }
+
+    static void write(@Nullable KeptOutcomes kept, ByteBuffer into) {
+        into.putInt(kept == null ? 0 : kept.byNumber.size());
+        if (kept != null) {
+            kept.byNumber.forEach((number, answer) -> into.putLong(number)
+                    .putLong(answer.untilMs())
+                    .putInt(answer.encoded().length)
+                    .put(answer.encoded()));
+        }
+    }
+
+    /** @return null for none */
+    static @Nullable KeptOutcomes read(ByteBuffer from) {
+        int count = from.getInt();
+        if (count == 0) {
+            return null;
+        }
+        KeptOutcomes kept = new KeptOutcomes();
+        for (int i = 0; i < count; i++) {
+            long number = from.getLong();
+            long untilMs = from.getLong();
+            int length = from.getInt();
+            if (length < 0 || length > from.remaining()) {
+                throw new IllegalArgumentException("command " + number + " with an answer of " + length + " bytes");
+            }
+            byte[] encoded = new byte[length];
+            from.get(encoded);
+            kept.add(number, encoded, untilMs);
+        }
+        return kept;
+    }
+}

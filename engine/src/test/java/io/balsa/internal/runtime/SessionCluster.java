@@ -1,0 +1,153 @@
+package io.balsa.internal.runtime;
+
+import io.balsa.api.Freshness;
+import io.balsa.api.Outcome;
+import io.balsa.config.LoopConfig;
+import io.balsa.config.SnapshotConfig;
+import io.balsa.internal.client.CallEvents;
+import io.balsa.internal.client.CallForms;
+import io.balsa.internal.client.ClientLoop;
+import io.balsa.internal.client.ClientSettings;
+import io.balsa.internal.client.Heard;
+import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.client.SessionCalls;
+import io.balsa.internal.runtime.TurnedCluster.Node;
+import io.balsa.testing.MemoryClientTransport;
+import io.balsa.testing.MemoryNetwork;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Three nodes that keep snapshots and hear session events, and client processes that come and go. */
+final class SessionCluster {
+    static final long TIMEOUT_NS = 60_000_000_000L;
+    static final long SESSION_MS = 1_000;
+
+    final TurnedCluster nodes = new TurnedCluster(3);
+    private final List<Remote> running = new ArrayList<>();
+    private int processes;
+
+    /** A client process. */
+    final class Remote {
+        final MemoryClientTransport transport = nodes.network.client();
+        final Heard heard = new Heard();
+        final CallForms calls;
+        private final PendingCalls pending;
+        private final ClientLoop loop;
+
+        private Remote(ClientSettings.@Nullable Kept kept, int firstNode, boolean readsFromFollowers) {
+            ClientSettings settings = new ClientSettings(
+                    "test",
+                    0,
+                    IntStream.range(0, 3)
+                            .mapToObj(i -> MemoryNetwork.address(1 + (firstNode - 1 + i) % 3))
+                            .toList(),
+                    TestConfigs.limits(),
+                    LoopConfig.builder().build(),
+                    new ClientSettings.Times(100_000_000, 50_000_000, 200_000_000),
+                    null,
+                    kept,
+                    readsFromFollowers);
+            pending = new PendingCalls(settings.limits(), nodes.clock::nowNs, ++processes, CallEvents.logged());
+            loop = new ClientLoop(settings, transport, pending, nodes.clock::nowNs, Long.MAX_VALUE - processes);
+            loop.deliverTo(heard);
+            loop.closeSessionAtEnd();
+            calls = pending.forms();
+            running.add(this);
+        }
+
+        Outcome submit(byte[] command) {
+            return await(calls.call(CallForms.SUBMIT, new UnsafeBuffer(command), 0, command.length));
+        }
+
+        Outcome read(Freshness freshness) {
+            return await(calls.read(freshness, new UnsafeBuffer(new byte[0]), 0, 0, 1_000_000_000));
+        }
+
+        SessionCalls.Name session() {
+            return answer(calls.session().name(TIMEOUT_NS));
+        }
+
+        /** A future that another thread completes: the cluster's time stands still meanwhile. */
+        <T> T answer(CompletableFuture<T> question) {
+            until("an open session", () -> !calls.session().hasQuestions());
+            return question.join();
+        }
+
+        void crash() {
+            running.remove(this);
+            transport.close();
+        }
+
+        void close() {
+            loop.refuseCalls();
+            until("the end of the client", loop::isQuiet);
+            running.remove(this);
+            loop.finish(true);
+        }
+    }
+
+    SessionCluster() {
+        nodes.keepSnapshots(new SnapshotConfig(1 << 20, 0, 0, 1 << 30));
+        nodes.hearsSessions = true;
+        restartAll();
+    }
+
+    void restartAll() {
+        List<Node> all = List.copyOf(nodes.nodes.values());
+        all.forEach(nodes::kill);
+        all.forEach(node -> nodes.start(node.id));
+    }
+
+    void snapshotAll() {
+        pass(200);
+        nodes.nodes.values().forEach(node -> node.loop.wantSnapshot());
+        pass(10);
+    }
+
+    Remote client() {
+        return new Remote(null, 1, false);
+    }
+
+    Remote keptAlive() {
+        return new Remote(new ClientSettings.Kept(SESSION_MS, null, 0), 1, false);
+    }
+
+    Remote resume(SessionCalls.Name session, long lastMessage) {
+        return new Remote(new ClientSettings.Kept(SESSION_MS, session, lastMessage), 1, false);
+    }
+
+    Remote reader(Node first) {
+        return new Remote(null, first.id, true);
+    }
+
+    <T> T await(CompletableFuture<T> future) {
+        until("an outcome", future::isDone);
+        return future.join();
+    }
+
+    void until(String what, BooleanSupplier condition) {
+        nodes.until(what, () -> {
+            turnClients();
+            return condition.getAsBoolean();
+        });
+    }
+
+    void pass(long ms) {
+        for (int i = 0; i < ms; i++) {
+            turnClients();
+            nodes.turn();
+        }
+    }
+
+    private void turnClients() {
+        for (Remote client : running) {
+            client.loop.turn();
+            client.pending.completions().drain();
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.balsa.internal.runtime;
+
+import io.balsa.api.Command;
+import io.balsa.api.Effects;
+import io.balsa.api.Identity;
+import io.balsa.api.ResultWriter;
+import io.balsa.api.StateMachine;
+import io.balsa.api.StateSnapshot;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** An {@link Adder} that records session events, and greets each new session with a message. */
+final class SessionRecorder implements StateMachine {
+    static final long GREETING = 4711;
+    static final String OPENED = "OPENED";
+
+    final List<Event> events = new ArrayList<>();
+    private final Adder adder;
+    private @Nullable Effects effects;
+
+    record Event(long session, String what, long index) {}
+
+    SessionRecorder(Adder adder) {
+        this.adder = adder;
+    }
+
+    List<String> of(long session) {
+        return events.stream()
+                .filter(event -> event.session() == session)
+                .map(Event::what)
+                .toList();
+    }
+
+    @Override
+    public void attach(Effects given) {
+        effects = given;
+        adder.attach(given);
+    }
+
+    @Override
+    public void onSessionOpened(long session, @Nullable Identity owner, long index, long clusterTimeMs) {
+        events.add(new Event(session, OPENED, index));
+        Objects.requireNonNull(effects).send(session, new UnsafeBuffer(Adder.add(GREETING)), 0, Long.BYTES);
+    }
+
+    @Override
+    public void onSessionEnded(long session, SessionEnd reason, long index, long clusterTimeMs) {
+        events.add(new Event(session, reason.name(), index));
+    }
+
+    @Override
+    public void apply(Command command, ResultWriter result) {
+        adder.apply(command, result);
+    }
+
+    @Override
+    public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
+        adder.query(query, offset, length, result);
+    }
+
+    @Override
+    public StateSnapshot snapshot() {
+        return adder.snapshot();
+    }
+
+    @Override
+    public Runnable restore(InputStream state) throws IOException {
+        return adder.restore(state);
+    }
+}
