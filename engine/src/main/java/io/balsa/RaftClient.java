@@ -28,15 +28,10 @@ import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.JvmFlags;
 import io.balsa.spi.ClientTransport;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -331,7 +326,6 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
      * @param check a random value, so that it matches no session of another cluster or group
      */
     public record Session(long id, int check) {
-        private static final Pattern TEXT = Pattern.compile("([1-9]\\d{0,17})-([0-9a-f]{8})");
 
         /** @throws IllegalArgumentException if the id is not positive */
         public Session {
@@ -346,18 +340,14 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
          * @throws IllegalArgumentException if it is not such a text
          */
         public static Session parse(String text) {
-            Matcher parts = TEXT.matcher(text.strip());
-            if (!parts.matches()) {
-                throw new IllegalArgumentException(
-                        "\"" + text + "\" is not a session; expected the text of one, such as 1042-9f3a12c4");
-            }
-            return new Session(Long.parseLong(parts.group(1)), HexFormat.fromHexDigits(parts.group(2)));
+            SessionCalls.Name name = SessionCalls.Name.parse(text);
+            return new Session(name.id(), name.check());
         }
 
         /** The text form, such as {@code 1042-9f3a12c4}. It is the same in all releases. */
         @Override
         public String toString() {
-            return id + "-" + HexFormat.of().toHexDigits(check);
+            return new SessionCalls.Name(id, check).toString();
         }
     }
 
@@ -383,7 +373,7 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
         private boolean isPolled;
         private boolean readsFromFollowers;
         private @Nullable Duration sessionTimeout;
-        private @Nullable Session resumed;
+        private SessionCalls.@Nullable Name resumed;
         private long lastMessage;
         private @Nullable MessageListener messages;
         private int messageQueueBytes = SessionConfig.Messages.DEFAULT.queueBytes();
@@ -503,7 +493,7 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
             if (lastMessage < 0) {
                 throw new IllegalArgumentException("lastMessage is " + lastMessage + "; pass 0 for none");
             }
-            this.resumed = Objects.requireNonNull(session, "session");
+            this.resumed = new SessionCalls.Name(session.id(), session.check());
             this.lastMessage = lastMessage;
             return this;
         }
@@ -575,27 +565,9 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
                     .build();
             ClientSettings.Messages heard =
                     messages == null ? null : new ClientSettings.Messages(messages, messageQueueBytes);
+            ClientSettings.Kept kept = ClientSettings.Kept.of(sessionTimeout, resumed, lastMessage);
             return new ClientSettings(
-                    required(clusterName),
-                    groupId,
-                    addresses,
-                    limits(),
-                    loop,
-                    times,
-                    heard,
-                    kept(),
-                    readsFromFollowers);
-        }
-
-        private ClientSettings.@Nullable Kept kept() {
-            if (sessionTimeout == null && resumed != null) {
-                throw new IllegalArgumentException(
-                        "only a session with a timeout can be resumed: call .sessionTimeout(...) in both processes");
-            }
-            SessionCalls.Name name = resumed == null ? null : new SessionCalls.Name(resumed.id(), resumed.check());
-            return sessionTimeout == null
-                    ? null
-                    : new ClientSettings.Kept(TimeUnit.MILLISECONDS.convert(sessionTimeout), name, lastMessage);
+                    required(clusterName), groupId, addresses, limits(), loop, times, heard, kept, readsFromFollowers);
         }
 
         /** Of a node's limits a client needs only some; it has no clients, results or reads of its own to limit. */

@@ -40,7 +40,8 @@ public final class BackupSessions {
     /** What a restored cluster keeps of the sessions in a backup; empty for nothing. */
     public static byte[] afterRestore(byte[] sessions) {
         if (hasMark(sessions, FEED)) {
-            int length = ByteBuffer.wrap(sessions).order(ByteOrder.LITTLE_ENDIAN).getInt(MARK_LENGTH);
+            int length =
+                    ByteBuffer.wrap(sessions).order(ByteOrder.LITTLE_ENDIAN).getInt(MARK_LENGTH);
             return afterRestore(Arrays.copyOfRange(sessions, MARK_LENGTH + Integer.BYTES + length, sessions.length));
         }
         if (!hasMark(sessions, EVENTS)) {

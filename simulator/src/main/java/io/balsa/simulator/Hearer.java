@@ -34,6 +34,12 @@ public final class Hearer implements MessageTaker {
         this.chance = chance;
     }
 
+    /** Its process resumes a session after that message. */
+    void resume(long resumed, long lastNumber) {
+        session = resumed;
+        number = lastNumber;
+    }
+
     /** Writes a message. */
     public static void write(MutableDirectBuffer into, long session, long number) {
         into.putLong(0, session, ByteOrder.LITTLE_ENDIAN);

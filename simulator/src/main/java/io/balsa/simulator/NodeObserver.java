@@ -1,6 +1,8 @@
 package io.balsa.simulator;
 
 import io.balsa.api.Command;
+import io.balsa.api.CommandId;
+import io.balsa.api.Outcome;
 import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
@@ -45,6 +47,13 @@ public interface NodeObserver {
      * @hidden Internal, not part of the API.
      */
     default void onSessionEvent(Node node, long session, @Nullable SessionEnd end, long index) {}
+
+    /**
+     * A client learns what became of a command, at a time when the cluster must know it.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default void onLookup(CommandId id, Outcome outcome) {}
 
     /** Term and vote were written to the journal. */
     default void onVote(Node node, long term, int votedFor, long position) {}

@@ -1,6 +1,8 @@
 package io.balsa.simulator;
 
 import io.balsa.api.Command;
+import io.balsa.api.CommandId;
+import io.balsa.api.Outcome;
 import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.simulator.frame.SingleEntries;
 import io.balsa.simulator.machine.JournalObserver;
@@ -82,6 +84,10 @@ final class Observers {
 
     void onSessionEvent(Node node, long session, @Nullable SessionEnd end, long index) {
         tell(observer -> observer.onSessionEvent(node, session, end, index));
+    }
+
+    void onLookup(CommandId id, Outcome outcome) {
+        ofNodes.forEach(observer -> observer.onLookup(id, outcome));
     }
 
     void onWipe(Node node) {

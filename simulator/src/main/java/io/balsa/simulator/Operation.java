@@ -1,5 +1,6 @@
 package io.balsa.simulator;
 
+import io.balsa.api.Freshness;
 import io.balsa.api.Outcome;
 import io.balsa.internal.client.CallForms;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -14,7 +15,7 @@ public final class Operation {
     public enum Kind {
         /** A command, through the log. */
         COMMAND,
-        /** A linearizable read. */
+        /** A read: linearizable, unless it has a {@link Operation#freshness}. */
         QUERY
     }
 
@@ -24,6 +25,7 @@ public final class Operation {
     private final Kind kind;
     private final byte[] payload;
     private final long timeoutNs;
+    private final Freshness freshness;
     private final int nodeId;
     private final long invokedNs;
     private long endedNs = Long.MAX_VALUE;
@@ -37,12 +39,22 @@ public final class Operation {
         this.kind = request.kind();
         this.payload = request.payload();
         this.timeoutNs = request.timeoutNs();
+        this.freshness = request.freshness();
         this.nodeId = nodeId;
         this.invokedNs = invokedNs;
     }
 
     /** What a client asks for. {@code timeoutNs}: 0 for the configured timeout. */
-    record Request(Kind kind, long sequence, byte[] payload, long timeoutNs) {}
+    record Request(Kind kind, long sequence, byte[] payload, long timeoutNs, Freshness freshness) {
+        Request(Kind kind, long sequence, byte[] payload, long timeoutNs) {
+            this(kind, sequence, payload, timeoutNs, Freshness.LATEST);
+        }
+    }
+
+    /** Of a query; {@link Freshness#LATEST} for any other call. */
+    public Freshness freshness() {
+        return freshness;
+    }
 
     long timeoutNs() {
         return timeoutNs;
@@ -51,6 +63,9 @@ public final class Operation {
     /** Hands it to the engine as a call of that kind. @return false when there is no room */
     boolean placeIn(CallForms calls, int callKind) {
         UnsafeBuffer bytes = new UnsafeBuffer(payload);
+        if (!freshness.equals(Freshness.LATEST)) {
+            return calls.read(freshness, bytes, 0, payload.length, calls.defaultTimeoutNs(), id, client);
+        }
         return timeoutNs == 0
                 ? calls.call(callKind, bytes, 0, payload.length, id, client)
                 : calls.call(callKind, bytes, 0, payload.length, timeoutNs, id, client);

@@ -1,12 +1,16 @@
 package io.balsa.simulator;
 
+import io.balsa.api.CommandId;
 import io.balsa.api.Member;
+import io.balsa.api.OutcomeHandler;
 import io.balsa.config.LoopConfig;
 import io.balsa.internal.client.CallEvents;
+import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.ClientLoop;
 import io.balsa.internal.client.ClientSettings;
 import io.balsa.internal.client.Completions;
 import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.client.SessionCalls;
 import io.balsa.internal.eventloop.PolledLoop;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.Event;
@@ -14,6 +18,7 @@ import io.balsa.simulator.machine.EventQueue;
 import io.balsa.simulator.machine.SimClientTransport;
 import io.balsa.simulator.machine.VirtualClock;
 import java.util.function.IntSupplier;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,27 +34,32 @@ final class RemoteProcess implements Caller {
     private final SimClientTransport transport;
     private final PendingCalls pendingCalls;
     private final IntSupplier loop;
+    private final ClientSettings.@Nullable Kept kept;
     private final Turn turn = new Turn();
     private final ClientLoop own;
     private final String name;
     private final Chance hearing;
     private final Inbox inbox;
     private @Nullable Hearer hearer;
+    private boolean isUp = true;
 
     /** {@code id}: negative, how links name it. */
     RemoteProcess(Simulation simulation, int id, EventQueue time, Chance chance) {
+        this(simulation, id, time, chance, null, false);
+    }
+
+    RemoteProcess(
+            Simulation simulation,
+            int id,
+            EventQueue time,
+            Chance chance,
+            ClientSettings.@Nullable Kept kept,
+            boolean readsFromFollowers) {
+        this.kept = kept;
         this.simulation = simulation;
         this.time = time;
         VirtualClock clock = new VirtualClock(time, chance.nextLong() >>> 14);
-        ClientSettings settings = new ClientSettings(
-                simulation.options().cluster(),
-                0,
-                simulation.options().members().all().stream()
-                        .map(Member::address)
-                        .toList(),
-                simulation.options().node().limits(),
-                UNUSED,
-                ClientSettings.Times.DEFAULT);
+        ClientSettings settings = settings(readsFromFollowers);
         transport = new SimClientTransport(simulation.wires(), id, this::wake);
         simulation.certificates.onRemoteClient(-id, transport);
         pendingCalls = new PendingCalls(
@@ -59,12 +69,54 @@ final class RemoteProcess implements Caller {
                 CallEvents.logged(),
                 simulation.lender.pool());
         own = new ClientLoop(settings, transport, pendingCalls, clock::monotonicNs, chance.nextLong() >>> 1);
+        own.closeSessionAtEnd();
         name = "client " + -id;
         hearing = chance.branch(HEARING);
         inbox = new Inbox(simulation, name);
         hearMessages();
         loop = chance.below(2) == 0 ? own::turn : polled(clock, settings)::poll;
         time.schedule(turn, time.nowNs());
+    }
+
+    private ClientSettings settings(boolean readsFromFollowers) {
+        return new ClientSettings(
+                simulation.options().cluster(),
+                0,
+                simulation.options().members().all().stream()
+                        .map(Member::address)
+                        .toList(),
+                simulation.options().node().limits(),
+                UNUSED,
+                ClientSettings.Times.DEFAULT,
+                null,
+                kept,
+                readsFromFollowers);
+    }
+
+    /** The session that it keeps alive; null for none. */
+    SessionCalls.@Nullable Name keptSession() {
+        return kept == null ? null : own.session();
+    }
+
+    /** Takes no more calls, and closes its session after the last. */
+    void close() {
+        own.refuseCalls();
+        wake();
+    }
+
+    /** Sends nothing more. Its open calls end with what is known of them. */
+    void kill() {
+        if (isUp) {
+            isUp = false;
+            own.finish(false);
+        }
+    }
+
+    /** Asks what became of a command. */
+    void lookUp(CommandId id, OutcomeHandler handler) {
+        DirectBuffer question = SessionCalls.question(id);
+        wake();
+        pendingCalls.forms().call(CallForms.LOOKUP, question, 0, question.capacity(), 0, handler);
     }
 
     private PolledLoop polled(VirtualClock clock, ClientSettings settings) {
@@ -88,7 +140,7 @@ final class RemoteProcess implements Caller {
 
     @Override
     public boolean isUp() {
-        return true;
+        return isUp;
     }
 
     @Override
@@ -127,6 +179,9 @@ final class RemoteProcess implements Caller {
     private final class Turn extends Event {
         @Override
         public void happen() {
+            if (!isUp) {
+                return;
+            }
             time.schedule(this, time.nowNs() + simulation.tickNs());
             // A turn takes only so many calls and frames, and a real loop does not rest before the others.
             if (loop.getAsInt() > 0 && (pendingCalls.hasWaiting() || transport.hasWaiting())) {

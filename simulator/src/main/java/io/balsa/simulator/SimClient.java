@@ -1,5 +1,7 @@
 package io.balsa.simulator;
 
+import io.balsa.api.CommandId;
+import io.balsa.api.Freshness;
 import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
@@ -54,6 +56,10 @@ public final class SimClient implements OutcomeHandler {
         return caller.hearer();
     }
 
+    void moveTo(RemoteProcess process) {
+        caller = process;
+    }
+
     /** Submits in a node's process from now on; what is open stays where it is. */
     public SimClient moveTo(Node node) {
         caller = node.caller();
@@ -87,12 +93,18 @@ public final class SimClient implements OutcomeHandler {
      * engine it is another command: both may be applied.
      */
     public Operation retry(Operation earlier) {
-        return call(new Operation.Request(earlier.kind(), earlier.sequence(), earlier.payload(), earlier.timeoutNs()));
+        return call(new Operation.Request(
+                earlier.kind(), earlier.sequence(), earlier.payload(), earlier.timeoutNs(), earlier.freshness()));
     }
 
     /** Asks for a linearizable read. */
     public Operation query(byte[] query) {
         return call(new Operation.Request(Operation.Kind.QUERY, ++lastSequence, query, 0));
+    }
+
+    /** Asks for a read that may be stale. With a bound on the age, the checkers assume that no clock runs slow. */
+    public Operation query(byte[] query, Freshness freshness) {
+        return call(new Operation.Request(Operation.Kind.QUERY, ++lastSequence, query, 0, freshness));
     }
 
     /** Stops waiting. What was asked for may happen all the same. */
@@ -183,6 +195,16 @@ public final class SimClient implements OutcomeHandler {
         Operation operation = take(correlationId);
         if (operation != null) {
             end(operation, new Outcome.Unknown(reason));
+        }
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public void onUnknown(long correlationId, Reason reason, CommandId command) {
+        simulation.restarts.onUnknown(command);
+        Operation operation = take(correlationId);
+        if (operation != null) {
+            end(operation, command.unknown(reason));
         }
     }
 

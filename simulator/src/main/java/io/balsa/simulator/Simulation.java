@@ -73,6 +73,13 @@ public final class Simulation implements AutoCloseable {
      */
     public final Certificates certificates = new Certificates(this);
 
+    /**
+     * Restarts of remote clients.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public final ClientRestarts restarts = new ClientRestarts(this, time);
+
     private long lastOperationId;
     private boolean hasSessions;
     private boolean isClosed;

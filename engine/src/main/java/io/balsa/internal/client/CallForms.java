@@ -77,7 +77,7 @@ public final class CallForms {
         this.withSession = new CommandForms(this, queue, SUBMIT);
         this.withoutSession = new CommandForms(this, queue, PLAIN);
         this.feeds = new FeedCalls(this, queue, clock);
- this.session = new SessionCalls(this, queue);
+        this.session = new SessionCalls(this, queue);
     }
 
     /** The calls about the feed and its cursors. */

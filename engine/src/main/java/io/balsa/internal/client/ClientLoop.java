@@ -185,6 +185,11 @@ public final class ClientLoop implements Loop {
                 && !calledWithin(LIVELY_NS);
     }
 
+    /** The open session; null for none. */
+    public SessionCalls.@Nullable Name session() {
+        return own.isOpen() ? own.name() : null;
+    }
+
     /** The members that nodes have reported. */
     public List<Integer> memberIds() {
         return addresses.ids();

@@ -4,7 +4,9 @@ import io.balsa.api.MessageListener;
 import io.balsa.config.Address;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.LoopConfig;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +60,17 @@ public record ClientSettings(
      * @param resumed null for a new session
      * @param lastMessage number of the last message to the resumed session that an earlier process received
      */
-    public record Kept(long timeoutMs, SessionCalls.@Nullable Name resumed, long lastMessage) {}
+    public record Kept(long timeoutMs, SessionCalls.@Nullable Name resumed, long lastMessage) {
+        /** @return null without a timeout */
+        public static @Nullable Kept of(
+                @Nullable Duration timeout, SessionCalls.@Nullable Name resumed, long lastMessage) {
+            if (timeout == null && resumed != null) {
+                throw new IllegalArgumentException(
+                        "only a session with a timeout can be resumed: call .sessionTimeout(...) in both processes");
+            }
+            return timeout == null ? null : new Kept(TimeUnit.MILLISECONDS.convert(timeout), resumed, lastMessage);
+        }
+    }
 
     /** {@code queueBytes}: of messages that wait for the listener; a power of two. */
     public record Messages(MessageListener listener, int queueBytes) {

@@ -5,10 +5,13 @@ import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.codec.SessionChange;
 import io.balsa.internal.wire.SettledCommand;
+import java.util.HexFormat;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +27,23 @@ public final class SessionCalls {
     private volatile boolean staysOpen;
 
     /** An open session, by the id that the state machine knows. */
-    public record Name(long id, int check) {}
+    public record Name(long id, int check) {
+        private static final Pattern TEXT = Pattern.compile("([1-9]\\d{0,17})-([0-9a-f]{8})");
+
+        public static Name parse(String text) {
+            Matcher parts = TEXT.matcher(text.strip());
+            if (!parts.matches()) {
+                throw new IllegalArgumentException(
+                        "\"" + text + "\" is not a session; expected the text of one, such as 1042-9f3a12c4");
+            }
+            return new Name(Long.parseLong(parts.group(1)), HexFormat.fromHexDigits(parts.group(2)));
+        }
+
+        @Override
+        public String toString() {
+            return id + "-" + HexFormat.of().toHexDigits(check);
+        }
+    }
 
     private record Question<T>(CompletableFuture<T> answer, Function<OwnSession, T> source) {
         void answerFrom(OwnSession session) {
@@ -39,9 +58,14 @@ public final class SessionCalls {
 
     /** Asks the cluster, whichever process sent the command. */
     public CompletableFuture<Outcome> whatBecameOf(CommandId id, long timeoutNs) {
-        DirectBuffer request = OwnSession.encode(SessionChange.SETTLE, id.session(), id.number(), id.check(), 0);
+        DirectBuffer request = question(id);
         return forms.call(CallForms.LOOKUP, request, 0, request.capacity(), timeoutNs)
                 .thenApply(answer -> outcomeOf(id, answer));
+    }
+
+    /** The payload of a {@link CallForms#LOOKUP}. */
+    public static DirectBuffer question(CommandId id) {
+        return OwnSession.encode(SessionChange.SETTLE, id.session(), id.number(), id.check(), 0);
     }
 
     /** A question that was not appended says nothing about the command. */

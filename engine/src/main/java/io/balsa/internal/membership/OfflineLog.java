@@ -1,9 +1,9 @@
 package io.balsa.internal.membership;
 
-import io.balsa.spi.BackupSessions;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.codec.EntryType;
+import io.balsa.spi.BackupSessions;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;

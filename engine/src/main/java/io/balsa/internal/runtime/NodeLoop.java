@@ -99,6 +99,8 @@ public final class NodeLoop implements Loop, JournalEvents {
     private final ClockMonitor clocks;
     private final SessionMessages messages;
     private final Resignation resignation;
+
+    @SuppressWarnings("NullAway.Init") // set by connect
     private Feed feed;
 
     private final Admission admission;

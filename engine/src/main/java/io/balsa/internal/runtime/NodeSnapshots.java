@@ -117,7 +117,7 @@ final class NodeSnapshots implements SnapshotFetch.Target {
             taker.want();
         }
         offers.keepLogFrom(cursors.neededFrom());
-        
+
         requests.begin(taker, applier.appliedIndex());
         if (context.raft().isTermDurable()) {
             // A snapshot may be durable before the log that it reflects, but never before the term of its last entry

@@ -1,8 +1,8 @@
 package io.balsa.internal.statemachine;
 
-import io.balsa.spi.BackupSessions;
 import io.balsa.api.Identity;
 import io.balsa.internal.wire.CallerCodec;
+import io.balsa.spi.BackupSessions;
 import io.balsa.spi.EntryFrame;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

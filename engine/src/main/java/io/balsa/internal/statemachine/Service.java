@@ -12,8 +12,6 @@ import io.balsa.codec.EntryType;
 import io.balsa.config.SessionConfig;
 import io.balsa.internal.client.SessionMessage;
 import io.balsa.internal.wire.CallerCodec;
-import io.balsa.internal.wire.ResultBlock;
-import io.balsa.internal.wire.SettledCommand;
 import io.balsa.spi.CommandNumber;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotStore;

@@ -1,10 +1,5 @@
 package io.balsa.internal.runtime;
 
-import io.balsa.internal.client.CallForms;
-import io.balsa.codec.CursorChange;
-import io.balsa.internal.wire.CursorRequest;
-import org.agrona.DirectBuffer;
-import java.util.Objects;
 import static io.balsa.internal.client.Heard.MISSED;
 import static io.balsa.internal.runtime.SessionCluster.SESSION_MS;
 import static io.balsa.internal.runtime.SessionRecorder.GREETING;
@@ -14,15 +9,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.Identity.Role;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
+import io.balsa.codec.CursorChange;
 import io.balsa.config.SecurityConfig.Mode;
+import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.Heard;
 import io.balsa.internal.client.SessionCalls.Name;
 import io.balsa.internal.runtime.SessionCluster.Remote;
 import io.balsa.internal.runtime.TurnedCluster.Node;
+import io.balsa.internal.wire.CursorRequest;
 import io.balsa.testing.CertifiedClient;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
+import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 
 /** Rule 51: the state machine hears when sessions open and end, and a restarted client resumes its session. */
@@ -211,7 +211,8 @@ class SessionEventsTest {
         Remote client = cluster.keptAlive();
         Name session = client.session();
         DirectBuffer cursor = new CursorRequest(CursorChange.OPEN, "before-the-sessions", 1).encode();
-        cluster.await(client.calls.call(CallForms.CLUSTER, cursor, 0, cursor.capacity())).asBytes();
+        cluster.await(client.calls.call(CallForms.CLUSTER, cursor, 0, cursor.capacity()))
+                .asBytes();
         cluster.snapshotAll();
         client.crash();
 

@@ -1,6 +1,9 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Command;
+import io.balsa.api.CommandId;
+import io.balsa.api.Outcome;
+import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.simulator.Hearer;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.frame.SentFrame;
@@ -8,6 +11,7 @@ import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One invariant of {@code docs/invariants.md}, or a part of one; its comment begins with the number. Told of everything as it happens;
@@ -57,6 +61,12 @@ abstract class Checker {
 
     /** Somebody hears a message of the state machine, and still shows the one before it. */
     void onMessage(Hearer hearer, long session, long number) {}
+
+    /** The state machine hears that a session opens, or why it ends. */
+    void onSessionEvent(NodeView node, long session, @Nullable SessionEnd end, long index) {}
+
+    /** A client learns what became of a command. */
+    void onLookup(CommandId id, Outcome outcome) {}
 
     // After a turn, in this order.
 

@@ -1,6 +1,9 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Command;
+import io.balsa.api.CommandId;
+import io.balsa.api.Outcome;
+import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.simulator.Hearer;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the invariants of {@code docs/invariants.md} in a simulation, one per checker. A broken one throws a {@link Violation} from the call
@@ -59,7 +63,8 @@ public final class Checkers implements StepObserver, NodeObserver {
             LivesApart::new,
             WholeBatches::new,
             BatchesAgreed::new,
-            TrueCallers::new);
+            TrueCallers::new,
+            SessionEvents::new);
 
     private final ClusterView cluster;
     private final List<Checker> checkers;
@@ -238,6 +243,18 @@ public final class Checkers implements StepObserver, NodeObserver {
         for (int i = 0; i < checkers.size(); i++) {
             checkers.get(i).onMessage(hearer, session, number);
         }
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public void onSessionEvent(Node node, long session, @Nullable SessionEnd end, long index) {
+        checkers.forEach(checker -> checker.onSessionEvent(cluster.node(node.id()), session, end, index));
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public void onLookup(CommandId id, Outcome outcome) {
+        checkers.forEach(checker -> checker.onLookup(id, outcome));
     }
 
     @Override

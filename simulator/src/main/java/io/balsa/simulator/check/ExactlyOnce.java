@@ -1,6 +1,8 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Command;
+import io.balsa.api.CommandId;
+import io.balsa.api.Outcome;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.spi.CommandNumber;
 import org.agrona.collections.Hashing;
@@ -8,7 +10,7 @@ import org.agrona.collections.Long2LongHashMap;
 
 /**
  * 20: a command that is sent once is committed at most once. A command that may be sent again is applied at one index only, and never after the
- * entry that settled its outcome.
+ * entry that settled its outcome. Its id tells which.
  */
 final class ExactlyOnce extends Checker {
     private static final int EXPECTED = 1 << 12;
@@ -52,6 +54,16 @@ final class ExactlyOnce extends Checker {
                 // A node applies in the turn in which it commits, before this is told.
                 require(applied.get(key) < looked, node, TOO_LATE, applied.get(key), looked);
             }
+        }
+    }
+
+    @Override
+    void onLookup(CommandId id, Outcome outcome) {
+        long index = applied.get(keyOf(id.session(), id.number()));
+        long answered = outcome instanceof Outcome.Applied known ? known.index() : 0;
+        if (outcome instanceof Outcome.Unknown || answered != index) {
+            String truth = index == 0 ? "was not applied" : "was applied at " + index;
+            throw cluster.violation(name(), "command " + id + " " + truth + ", and its id gives " + outcome);
         }
     }
 

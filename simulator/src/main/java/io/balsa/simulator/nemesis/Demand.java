@@ -21,6 +21,8 @@ public enum Demand {
     A_LOST_CALL_RECOVERED,
     /** Whoever did not hear the newest message to its session was told that it missed some. */
     EVERY_GAP_TOLD,
+    /** The state machine hears the end of each session whose client kept it alive and is gone. */
+    EVERY_SESSION_ENDS,
     /** Of written plans: {@link DemandAction.ElectWithin}. */
     A_LEADER_ELECTED,
     /** Although something stays wrong, as all that follow. */

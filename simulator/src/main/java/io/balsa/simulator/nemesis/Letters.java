@@ -2,6 +2,7 @@ package io.balsa.simulator.nemesis;
 
 import io.balsa.api.Command;
 import io.balsa.api.Effects;
+import io.balsa.api.Identity;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
@@ -27,12 +28,14 @@ final class Letters implements StateMachine {
     private static final int SHARE = 4;
 
     private final Alarms alarms;
+    private final boolean reportsSessions;
     private final TreeMap<Long, Long> sent = new TreeMap<>();
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[Hearer.LENGTH]);
     private @Nullable Effects effects;
 
-    /** {@code filling}: so many bytes more are in each snapshot. */
-    Letters(int filling) {
+    /** {@code filling}: so many bytes more are in each snapshot. {@code reportsSessions}: session events send messages too. */
+    Letters(int filling, boolean reportsSessions) {
+        this.reportsSessions = reportsSessions;
         alarms = new Alarms(filling);
     }
 
@@ -60,6 +63,21 @@ final class Letters implements StateMachine {
     @Override
     public void onTimeReset(TimeReset reset) {
         alarms.onTimeReset(reset);
+    }
+
+    @Override
+    public void onSessionOpened(long session, @Nullable Identity owner, long index, long clusterTimeMs) {
+        if (reportsSessions) {
+            send(session);
+        }
+    }
+
+    @Override
+    public void onSessionEnded(long session, SessionEnd reason, long index, long clusterTimeMs) {
+        if (reportsSessions) {
+            sent.remove(session);
+            sendToAnother(session);
+        }
     }
 
     private void sendToAnother(long than) {

@@ -29,6 +29,8 @@ public final class Nemesis {
     private static final int CLOCKS = 1 << 27;
     private static final int BATCHES = 1 << 28;
     private static final int FEED = 5_201;
+
+    private static final int CLIENT_RESTARTS = 1 << 22;
     private static final long MIN_GAP_MS = 100;
     private static final long MAX_GAP_MS = 6_000;
     /** Of the plans with a minority, those in which something stays wrong before all is healed. */
@@ -70,7 +72,23 @@ public final class Nemesis {
         plan = hasSessions ? withShortSessions(plan, new Chance(seed).branch(EXPIRY)) : plan;
         plan = new BatchTrouble(new Chance(seed).branch(BATCHES), plan).draw();
         plan = plan.and(NarrowLinks.draw(new Chance(seed).branch(NARROW_LINKS), plan));
-        return new ClockTrouble(new Chance(seed).branch(CLOCKS), plan).draw();
+        plan = new ClockTrouble(new Chance(seed).branch(CLOCKS), plan).draw();
+        return withClientRestarts(plan, new Chance(seed).branch(CLIENT_RESTARTS));
+    }
+
+    /** In one of three plans that have sessions and remote clients. */
+    private static Plan withClientRestarts(Plan plan, Chance chance) {
+        Parameters parameters = plan.parameters();
+        boolean restarts = parameters.get(Parameter.SESSIONS) != 0
+                && parameters.get(Parameter.REMOTE_PERCENT) > 0
+                && chance.below(3) == 0;
+        return restarts
+                ? plan.with(parameters
+                        .with(Parameter.CLIENT_RESTARTS, 1)
+                        .with(
+                                Parameter.REMOTE_PERCENT,
+                                Math.max(LEAST_REMOTE_PERCENT, parameters.get(Parameter.REMOTE_PERCENT))))
+                : plan;
     }
 
     /** The plan of a seed with TLS, which most runs switch on under load. */
@@ -79,6 +97,7 @@ public final class Nemesis {
         int remotePercent = Math.max(LEAST_REMOTE_PERCENT, plan.parameters().get(Parameter.REMOTE_PERCENT));
         return plan.with(plan.parameters()
                 .with(Parameter.IDENTITIES, seed % 3 == 0 ? 2 : 1)
+                .with(Parameter.CLIENT_RESTARTS, 0)
                 .with(Parameter.REMOTE_PERCENT, remotePercent));
     }
 

@@ -93,6 +93,8 @@ public enum Parameter {
     OLD_NODES(0, 0, 7),
     /** 1: readers follow the feed, one with a cursor; 2: and that holds only as much log as lies between two snapshots. */
     FEED(0, 0, 2),
+    /** 1: remote clients restart, keep and resume sessions, ask by command ids, and read stale state. */
+    CLIENT_RESTARTS(0, 0, 1),
     /** 1: the cluster goes from plain text to required TLS; 2: it requires TLS from the start. Clients change certificates. Never drawn. */
     IDENTITIES(0, 0, 2),
     /** Of the turns: the node or client releases its buffers afterwards. 0: loops are not elastic. Never drawn. */
@@ -116,6 +118,7 @@ public enum Parameter {
         APART.add(DISCARDS_STATE);
         APART.add(OLD_NODES);
         APART.add(FEED);
+        APART.add(CLIENT_RESTARTS);
         APART.add(IDENTITIES);
         APART.add(RELEASE_PERCENT);
     }

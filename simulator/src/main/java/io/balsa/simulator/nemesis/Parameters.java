@@ -157,7 +157,7 @@ public final class Parameters {
     private StateMachine plainStateMachine() {
         int filling = get(Parameter.SNAPSHOT_FILL_BYTES);
         if (get(Parameter.MESSAGES) != 0) {
-            return new Letters(filling);
+            return new Letters(filling, get(Parameter.CLIENT_RESTARTS) != 0);
         }
         return get(Parameter.SESSIONS) == 0 ? new Registers(filling) : new Alarms(filling);
     }

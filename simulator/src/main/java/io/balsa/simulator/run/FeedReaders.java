@@ -48,9 +48,11 @@ final class FeedReaders {
         this.parameters = parameters;
         this.chance = chance;
         this.truth = new FeedTruth(simulation, jury);
-        // With certificates, the remote clients lack the role.
+        // With certificates, the remote clients lack the role. With restarts, their processes do not last.
         this.remote = simulation.clients().stream()
-                .filter(client -> client.isRemote() && parameters.get(Parameter.IDENTITIES) == 0)
+                .filter(client -> client.isRemote()
+                        && parameters.get(Parameter.IDENTITIES) == 0
+                        && parameters.get(Parameter.CLIENT_RESTARTS) == 0)
                 .toList();
         if (parameters.get(Parameter.FEED) != 0) {
             truth.watch();

@@ -24,6 +24,7 @@ public final class Run {
     private static final int BURSTS = 4;
     private static final int FEED = 5_202;
     private static final int CERTIFICATES = 4_001;
+    private static final int CHURN = 4_002;
 
     private final Plan plan;
     private final Jury jury;
@@ -128,6 +129,7 @@ public final class Run {
         load.include(bursts.clients());
         CertificateChanges.schedule(simulation, parameters, new Chance(plan.seed()).branch(CERTIFICATES));
         FeedReaders readers = new FeedReaders(simulation, parameters, jury, new Chance(plan.seed()).branch(FEED));
+        ClientChurn churn = new ClientChurn(simulation, plan, new Chance(plan.seed()).branch(CHURN));
         Stage stage = new Stage(simulation, parameters);
         stage.onBurst(burst -> bursts.perform(burst, stage));
         stage.restartNodes();
@@ -136,6 +138,7 @@ public final class Run {
             simulation.at(timed.atMs() * Stage.MS, () -> perform(stage, timed.action()));
         }
         simulation.advance(Duration.ofMillis(parameters.get(Parameter.SAFETY_MS)));
+        churn.end();
         if (stage.isStanding()) {
             new Standing(stage, load, judge).check();
         }
@@ -145,6 +148,7 @@ public final class Run {
         stage.heal();
         new Liveness(stage, load, judge, stage.slowest()).check();
         readers.check(stage);
+        churn.awaitEndOfSessions();
         if (!judge.atEnd()) {
             tally.notDecided();
         }

@@ -1,0 +1,180 @@
+package io.balsa.simulator;
+
+import io.balsa.api.CommandId;
+import io.balsa.api.Outcome;
+import io.balsa.api.OutcomeHandler;
+import io.balsa.api.Reason;
+import io.balsa.api.StateMachine.SessionEnd;
+import io.balsa.internal.client.ClientSettings;
+import io.balsa.internal.client.SessionCalls;
+import io.balsa.internal.wire.SettledCommand;
+import io.balsa.simulator.machine.Chance;
+import io.balsa.simulator.machine.EventQueue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.LongHashSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces the processes of remote clients. The earlier process crashes, closes, or goes on for a while beside its successor, which may
+ * resume its session. Later processes ask what became of commands by their ids.
+ *
+ * @hidden Internal, not part of the API.
+ */
+public final class ClientRestarts {
+    private final Simulation simulation;
+    private final EventQueue time;
+    private final List<RemoteProcess> replaced = new ArrayList<>();
+    private final List<CommandId> unknown = new ArrayList<>();
+    private final LongHashSet keptAlive = new LongHashSet();
+    private final LongHashSet resumed = new LongHashSet();
+    private final LongHashSet ended = new LongHashSet();
+    private boolean hasEvents;
+    private boolean keepsAnswers;
+    private long timeoutMs;
+
+    ClientRestarts(Simulation simulation, EventQueue time) {
+        this.simulation = simulation;
+        this.time = time;
+    }
+
+    /**
+     * Before the first step.
+     *
+     * @param sessionTimeoutMs of the sessions that clients keep alive
+     * @param isNothingForgotten whether the run is too short for any session to be forgotten
+     */
+    public void begin(long sessionTimeoutMs, boolean isNothingForgotten) {
+        timeoutMs = sessionTimeoutMs;
+        keepsAnswers = isNothingForgotten;
+        simulation.observe(new NodeObserver() {
+            @Override
+            public void onSessionEvent(Node node, long session, @Nullable SessionEnd end, long index) {
+                hasEvents = true;
+                if (end != null) {
+                    ended.add(session);
+                }
+            }
+        });
+    }
+
+    void onUnknown(CommandId id) {
+        if (hasEvents) {
+            unknown.add(id);
+        }
+    }
+
+    /** Gives a remote client another process, of a kind that is drawn. */
+    public void restart(SimClient client, Chance chance) {
+        RemoteProcess earlier = (RemoteProcess) client.caller();
+        SessionCalls.Name session = earlier.keptSession();
+        boolean resumes = session != null && chance.below(4) > 0;
+        boolean isKeptAlive = resumes || chance.below(3) > 0;
+        if (resumes && session != null) {
+            resumed.add(session.id());
+        }
+        Hearer before = earlier.hearer();
+        long lastMessage =
+                resumes && session != null && before != null && before.session() == session.id() ? before.number() : 0;
+        simulation.note("client %d restarts%s", client.id(), resumes ? " and resumes its session" : "");
+        ClientSettings.Kept kept =
+                isKeptAlive ? new ClientSettings.Kept(timeoutMs, resumes ? session : null, lastMessage) : null;
+        RemoteProcess next = replace(client, chance, kept, !isKeptAlive);
+        Hearer hearer = next.hearer();
+        if (hearer != null && session != null && lastMessage > 0) {
+            hearer.resume(session.id(), lastMessage);
+        }
+        switch (chance.below(3)) {
+            case 0 -> earlier.kill();
+            case 1 -> earlier.close();
+            default -> useAgain(client, earlier, chance);
+        }
+        simulation.in(Duration.ofMillis(2 * timeoutMs), earlier::kill);
+    }
+
+    /** For a moment the client's calls go to its earlier process, after its successor has begun to work. */
+    private void useAgain(SimClient client, RemoteProcess earlier, Chance chance) {
+        RemoteProcess next = (RemoteProcess) client.caller();
+        long fromMs = chance.between(1, timeoutMs / 2);
+        simulation.in(Duration.ofMillis(fromMs), () -> switchOver(client, next, earlier));
+        simulation.in(Duration.ofMillis(fromMs + timeoutMs / 2), () -> switchOver(client, earlier, next));
+    }
+
+    private static void switchOver(SimClient client, RemoteProcess from, RemoteProcess to) {
+        if (from.equals(client.caller()) && to.isUp()) {
+            client.moveTo(to);
+        }
+    }
+
+    private RemoteProcess replace(
+            SimClient client, Chance chance, ClientSettings.@Nullable Kept kept, boolean readsFromFollowers) {
+        RemoteProcess earlier = (RemoteProcess) client.caller();
+        SessionCalls.Name session = earlier.keptSession();
+        if (session != null) {
+            keptAlive.add(session.id());
+        }
+        RemoteProcess next = new RemoteProcess(
+                simulation, (int) -client.id(), time, chance.branch(chance.nextLong()), kept, readsFromFollowers);
+        replaced.add(next);
+        replaced.add(earlier);
+        client.moveTo(next);
+        return next;
+    }
+
+    /** Every process so far crashes, and each of these clients gets an ordinary one. */
+    public void end(List<SimClient> clients, Chance chance) {
+        List<RemoteProcess> all = new ArrayList<>(replaced);
+        for (SimClient client : clients) {
+            all.add((RemoteProcess) client.caller());
+            replace(client, chance, null, false);
+        }
+        all.forEach(RemoteProcess::kill);
+    }
+
+    /** Whether a process has tried to resume that session. */
+    public boolean isResumed(long session) {
+        return resumed.contains(session);
+    }
+
+    /** Whether every session that a replaced process kept alive has ended. */
+    public boolean haveSessionsEnded() {
+        return ended.containsAll(keptAlive);
+    }
+
+    /** A remote client asks about a command of any process whose outcome was unknown. */
+    public void lookUp(SimClient client, Chance chance) {
+        if (!unknown.isEmpty()) {
+            CommandId id = unknown.get(chance.below(unknown.size()));
+            ((RemoteProcess) client.caller()).lookUp(id, new Answer(id));
+        }
+    }
+
+    private final class Answer implements OutcomeHandler {
+        private final CommandId id;
+
+        Answer(CommandId id) {
+            this.id = id;
+        }
+
+        @Override
+        public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
+            Outcome outcome = SettledCommand.read(result, offset, length);
+            simulation.note("command %s turns out as %s", id, outcome);
+            if (keepsAnswers || !(outcome instanceof Outcome.Unknown)) {
+                simulation.observers().onLookup(id, outcome);
+            }
+        }
+
+        @Override
+        public void onNotAppended(long correlationId, Reason reason) {
+            // The question failed, which says nothing about the command.
+        }
+
+        @Override
+        public void onUnknown(long correlationId, Reason reason) {
+            onNotAppended(correlationId, reason);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.balsa.simulator.check;
+
+import io.balsa.api.Command;
+import io.balsa.api.StateMachine.SessionEnd;
+import java.util.Map;
+import java.util.TreeMap;
+import org.agrona.collections.Long2LongHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * 38: every replica sees a session open and end at the same indexes. No command of a session is applied after its end, nor one of its
+ * earlier process after one of a later process.
+ */
+final class SessionEvents extends Checker {
+    private final Long2LongHashMap opened = new Long2LongHashMap(0);
+    private final Map<Long, End> ended = new TreeMap<>();
+
+    /** By session: the internal id in its last command. */
+    private final Long2LongHashMap holders = new Long2LongHashMap(0);
+
+    private long lastCommand;
+
+    private record End(SessionEnd reason, long index) {}
+
+    SessionEvents(ClusterView cluster) {
+        super(cluster);
+    }
+
+    @Override
+    void onSessionEvent(NodeView node, long session, @Nullable SessionEnd reason, long index) {
+        if (reason == null) {
+            long before = opened.put(session, index);
+            require(before == 0 || before == index, node, "sees a session open at %d, and not at %d", index, before);
+            return;
+        }
+        End end = new End(reason, index);
+        End before = ended.putIfAbsent(session, end);
+        require(before == null || before.equals(end), node, "sees " + end + " of a session, and not " + before);
+        require(opened.containsKey(session), node, "sees session %d end at %d, which never opened", session, index);
+    }
+
+    @Override
+    void onApply(NodeView node, Command command) {
+        long index = command.index();
+        Ledger.Entry entry = cluster.ledger().find(index, command.term());
+        if (entry == null || !entry.isOnce) {
+            return;
+        }
+        End end = ended.get(command.session());
+        long endIndex = end == null ? Long.MAX_VALUE : end.index();
+        require(index < endIndex, node, "applies at %d a command of a session that ended at %d", index, endIndex);
+        if (index > lastCommand) {
+            lastCommand = index;
+            long before = holders.put(command.session(), entry.session);
+            require(entry.session >= before, node, "applies at %d a command that was fenced at %d", index, before);
+        }
+    }
+}
