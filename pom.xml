@@ -1,24 +1,38 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.balsa</groupId>
   <artifactId>balsa</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
 
   <name>Balsa</name>
   <description>A Raft engine for the JVM that a Java service embeds.</description>
+  <url>${balsa.url}</url>
   <licenses>
     <license>
       <name>Apache-2.0</name>
       <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
+  <developers>
+    <developer>
+      <name>The Balsa maintainers</name>
+    </developer>
+  </developers>
+  <scm child.scm.connection.inherit.append.path="false" child.scm.developerConnection.inherit.append.path="false"
+       child.scm.url.inherit.append.path="false">
+    <connection>scm:git:${balsa.git.url}</connection>
+    <developerConnection>scm:git:${balsa.git.url}</developerConnection>
+    <url>${balsa.url}</url>
+  </scm>
 
   <modules>
+    <module>bom</module>
     <module>engine</module>
     <module>journal</module>
     <module>transport-aeron</module>
@@ -29,9 +43,14 @@
     <module>server</module>
     <module>examples</module>
     <module>benchmarks</module>
+    <module>distribution</module>
   </modules>
 
   <properties>
+    <!-- The project has no public address yet. Maven Central needs both, here and in bom/pom.xml: see docs/installing.md. -->
+    <balsa.url/>
+    <balsa.git.url/>
+
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -613,6 +632,37 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- mvn -Prelease install: adds a Javadoc jar to each module that has an API. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <!-- Else Automatic-Module-Name makes it treat the jar as a module that reads nothing. This mode does not find the
+                       module's own internal classes without a source path. -->
+                  <legacyMode>true</legacyMode>
+                  <additionalOptions>
+                    <option>-sourcepath '${project.build.sourceDirectory}${path.separator}${project.build.directory}/generated-sources/sbe'</option>
+                  </additionalOptions>
+                  <additionalJOptions>
+                    <option>-J-XX:TieredStopAtLevel=1</option>
+                  </additionalJOptions>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- mvn -Pthorough verify: adds ten times as many hand-overs between threads, calls, crashes, kills and seeds, every peer,
            mode and row of the benchmarks, and whatever else is tagged as thorough. -->

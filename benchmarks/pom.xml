@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.balsa</groupId>
     <artifactId>balsa</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>balsa-benchmarks</artifactId>
@@ -16,6 +16,7 @@
 
   <properties>
     <balsa.module.name>io.balsa.benchmarks</balsa.module.name>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Ratis and SOFAJRaft reserve for each of their three nodes as if it were alone. -->
     <balsa.test.heap>2g</balsa.test.heap>
     <jraft.version>1.3.15</jraft.version>

@@ -8,7 +8,7 @@
   <parent>
     <groupId>io.balsa</groupId>
     <artifactId>balsa</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>balsa-examples</artifactId>
@@ -17,6 +17,7 @@
 
   <properties>
     <balsa.module.name>io.balsa.examples</balsa.module.name>
+    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <dependencies>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.balsa</groupId>
     <artifactId>balsa</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>balsa-redis</artifactId>
@@ -16,6 +16,7 @@
 
   <properties>
     <balsa.module.name>io.balsa.redis</balsa.module.name>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <balsa.unchecked>KeyValueStoreTest</balsa.unchecked>
     <hash4j.version>0.31.0</hash4j.version>
   </properties>

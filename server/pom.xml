@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.balsa</groupId>
     <artifactId>balsa</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>balsa-server</artifactId>
@@ -16,6 +16,7 @@
 
   <properties>
     <balsa.module.name>io.balsa.server</balsa.module.name>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <balsa.main.class>io.balsa.server.Main</balsa.main.class>
   </properties>
 

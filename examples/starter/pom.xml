@@ -8,20 +8,26 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
-    <balsa.version>0.1.0-SNAPSHOT</balsa.version>
+    <balsa.version>0.2.0</balsa.version>
   </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <dependency><groupId>io.balsa</groupId><artifactId>balsa-bom</artifactId><version>${balsa.version}</version><type>pom</type><scope>import</scope></dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <!-- A client-only application does not need the journal. -->
-    <dependency><groupId>io.balsa</groupId><artifactId>balsa-journal</artifactId><version>${balsa.version}</version></dependency>
-    <dependency><groupId>io.balsa</groupId><artifactId>balsa-transport-aeron</artifactId><version>${balsa.version}</version></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>balsa-journal</artifactId></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>balsa-transport-aeron</artifactId></dependency>
 
     <!-- The typed layer, and the library that its default codec uses. The byte API needs neither. -->
-    <dependency><groupId>io.balsa</groupId><artifactId>balsa-typed</artifactId><version>${balsa.version}</version></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>balsa-typed</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>3.2.4</version></dependency>
 
     <!-- For testing your state machine under simulated faults. -->
-    <dependency><groupId>io.balsa</groupId><artifactId>balsa-simulator</artifactId><version>${balsa.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>balsa-simulator</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>6.1.3</version><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>3.27.7</version><scope>test</scope></dependency>
   </dependencies>

@@ -66,7 +66,8 @@ class ReadmeTest {
     /** A project that copies them gets what Balsa itself is built and tested with. */
     @Test
     void theStarterPomHasTheVersionsOfThisBuild() throws IOException {
-        String build = withProperties(Files.readString(ROOT.resolve("pom.xml")));
+        String build = withProperties(Files.readString(ROOT.resolve("pom.xml")))
+                + Files.readString(ROOT.resolve("bom/pom.xml"));
         String pom = withProperties(Files.readString(ROOT.resolve("examples/starter/pom.xml")));
         List<String> versioned = VERSIONED
                 .matcher(pom)
@@ -74,7 +75,7 @@ class ReadmeTest {
                 .map(match -> match.group().replace("junit-jupiter", "junit-bom"))
                 .toList();
         assertThat(versioned)
-                .hasSize(11)
+                .hasSize(8)
                 .allSatisfy(artifact -> assertThat(build).containsIgnoringWhitespaces(artifact));
     }
 
