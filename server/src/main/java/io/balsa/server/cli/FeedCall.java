@@ -4,11 +4,12 @@ import io.balsa.RaftClient;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.ClusterRefusal;
 import io.balsa.api.CommandFeed.FeedException;
-import io.balsa.api.Member;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
 import io.balsa.server.cli.HostConnection.Failure;
+import io.balsa.server.cluster.NodeInfo;
 import io.balsa.server.console.StillBusy;
+import io.balsa.server.survey.RaftPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,10 +28,12 @@ final class FeedCall {
 
     @Option(
             names = "--config",
-            required = true,
             paramLabel = "FILE",
             description = "Configuration of any node or host of the cluster (HOCON).")
-    private Path file = Path.of("");
+    private @Nullable Path file;
+
+    @Mixin
+    private AddressOption address = new AddressOption();
 
     @Option(names = "--group", paramLabel = "NAME", description = "The group, in a cluster of hosts.")
     private @Nullable String group;
@@ -54,16 +57,28 @@ final class FeedCall {
         return Duration.ofSeconds(timeoutSeconds);
     }
 
-    BalsaConfig config() {
+    BalsaConfig config() throws Failure {
         Given.requirePositive("--timeout", timeoutSeconds);
-        BalsaConfig config = NodeFile.load(file);
-        if (NodeFile.isOfHost(config) != (group != null)) {
-            throw new UserError(
-                    group == null
-                            ? file + " is the file of a host; name a group with --group"
-                            : file + " is the file of a node, which has no groups; leave out --group");
+        BalsaConfig config =
+                address.load(file == null ? List.of() : List.of(file)).getFirst();
+        if (file != null) {
+            checkGroup(NodeFile.isOfHost(config));
+            return config;
         }
-        return config;
+        try (RaftPorts ports = new RaftPorts(tls.transport(config), "", 0)) {
+            NodeInfo node = AddressOption.identify(ports, AddressOption.addressesOf(List.of(config)));
+            checkGroup(RaftPorts.isHost(node));
+            return AddressOption.named(config, node);
+        }
+    }
+
+    private void checkGroup(boolean isOfHosts) {
+        if (isOfHosts != (group != null)) {
+            throw new UserError(
+                    isOfHosts
+                            ? "this is a cluster of hosts; name a group with --group"
+                            : "this is a cluster of nodes, which has no groups; leave out --group");
+        }
     }
 
     void run(BalsaConfig config, Use use) throws IOException, Failure {
@@ -85,8 +100,7 @@ final class FeedCall {
 
     private void onNodes(BalsaConfig config, Use use) throws IOException, Failure {
         ClusterConfig cluster = config.cluster();
-        List<String> addresses =
-                cluster.initialMembers().all().stream().map(Member::address).toList();
+        List<String> addresses = AddressOption.addressesOf(List.of(config));
         try (RaftClient client = RaftClient.builder(addresses)
                 .cluster(cluster.name())
                 .group(cluster.groupId())

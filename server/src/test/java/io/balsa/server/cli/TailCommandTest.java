@@ -6,12 +6,15 @@ import static io.balsa.server.cli.Operator.run;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.RaftClient;
+import io.balsa.RaftHostClient;
 import io.balsa.server.Main;
 import io.balsa.server.client.RedisClient;
 import io.balsa.server.cluster.JavaCommand;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;
+import io.balsa.transport.aeron.AeronClientTransport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,7 +70,12 @@ class TailCommandTest {
             assertThat(seen).containsExactly(1, 2);
             assertThat(tail(file, "--from", Long.toString(lastIndex), "--output", "json"))
                     .matches("\\{\"index\":" + lastIndex + ",.*,\"caller\":null,\"command\":\"[\\w+/=]+\"}\n");
-            assertThat(run("cursor", "list", "--config", file)).containsPattern((lastIndex + 1) + " +c\n");
+            assertThat(run(
+                            "cursor",
+                            "list",
+                            "--address",
+                            cluster.peerAddresses().getFirst()))
+                    .containsPattern((lastIndex + 1) + " +c\n");
             assertThat(run("cursor", "delete", "--config", file, "c")).contains("deleted");
             assertThat(run("cursor", "delete", "--config", file, "c")).contains("there is no cursor c");
             assertThat(tail(file, "--from", "0")).contains("--from is an index from 1 on");
@@ -75,6 +83,29 @@ class TailCommandTest {
             assertThat(tail(file, "--group", "g")).contains("leave out --group");
             assertThat(tail(file, "--queue", cluster.directory(node).toString()))
                     .contains("data directory");
+        }
+    }
+
+    @Tag("thorough")
+    @Test
+    void readsOneGroupOfHosts() throws Exception {
+        try (LocalCluster cluster = LocalCluster.ofHosts("balsa-tail-hosts", 3, "", TestNodes.FLAGS)) {
+            cluster.startAll();
+            String file = file(cluster, 1);
+            try (RaftHostClient hosts = RaftHostClient.start(RaftClient.builder(cluster.peerAddresses())
+                    .cluster(cluster.name())
+                    .submitTimeout(PATIENCE)
+                    .transport(AeronClientTransport::open))) {
+                hosts.createGroup("g", "kv").join();
+                RaftClient group = hosts.group("g").join();
+                assertThat(group.submitAndWait("value<1>".getBytes(ISO_8859_1), PATIENCE)
+                                .isApplied())
+                        .isTrue();
+            }
+
+            assertThat(tail(file, "--group", "g", "--cursor", "c")).contains("value<1>");
+            assertThat(tail(file, "--group", "g", "--cursor", "c")).isEmpty();
+            assertThat(tail(file)).contains("name a group with --group");
         }
     }
 
