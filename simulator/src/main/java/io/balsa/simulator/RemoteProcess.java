@@ -133,9 +133,9 @@ final class RemoteProcess implements Caller {
     }
 
     @Override
-    public PendingCalls wakeForCalls() {
+    public @Nullable PendingCalls wakeForCalls() {
         wake();
-        return pendingCalls;
+        return isUp ? pendingCalls : null;
     }
 
     @Override

@@ -23,6 +23,10 @@ final class FeedCommands implements Command {
     private int end;
     private boolean isInEntry;
     private @Nullable Identity caller;
+    /** Of the entry at {@link #resumedIndex}, in place of the session that it names. */
+    private long resumedSession;
+
+    private long resumedIndex;
 
     /** Whether the bytes are whole entries with the right checksums. If so, this stands before their first command. */
     boolean wrap(DirectBuffer frames, int length) {
@@ -42,6 +46,7 @@ final class FeedCommands implements Command {
         end = 0;
         isInEntry = false;
         caller = null;
+        resumedIndex = 0;
     }
 
     /** Moves to the next command. @return false when there is none */
@@ -56,6 +61,9 @@ final class FeedCommands implements Command {
             batch.wrap(entry);
             if (entry.typeRaw() == EntryType.CALLER.value()) {
                 caller = CallerCodec.decode(entry);
+            } else if (entry.typeRaw() == EntryType.SESSION.value()) {
+                resumedSession = entry.session();
+                resumedIndex = entry.index();
             }
         }
         payload.wrap(page, batch.offset(), batch.length());
@@ -79,7 +87,7 @@ final class FeedCommands implements Command {
 
     @Override
     public long session() {
-        return batch.session();
+        return entry.index() == resumedIndex ? resumedSession : batch.session();
     }
 
     @Override

@@ -15,7 +15,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * owns it until {@link #complete}. A node also keeps one for each remote reader.
  *
  * <p>A page of commands holds the entries from {@link #from} to before {@link #next} that were applied, as they are in the log, and an entry of
- * the type {@code CALLER} wherever the caller changes. Every member builds the same bytes for the same range, so a late or repeated answer
+ * the type {@code CALLER} wherever the caller changes. An empty entry of the type {@code SESSION} comes before each of a resumed
+ * session, with the id that the state machine saw. Every member builds the same bytes for the same range, so a late or repeated answer
  * does no harm, and needs no request id.
  */
 public final class FeedFetch {

@@ -52,17 +52,26 @@ final class PageWriter {
             if (entry.callerId() != 0) {
                 addCaller(page, state.callerOf(entry));
             }
+            addSession(page, state.sessionOf(entry));
             page.append(entry.buffer(), entry.frameOffset(), entry.frameLength());
         }
         page.next = entry.lastIndex() + 1;
         page.term = entry.term();
     }
 
+    private void addSession(FeedFetch page, long session) {
+        if (session != entry.session()) {
+            int at = page.reserve(EntryFrame.frameLength(0));
+            writer.origin(session, 0, 0)
+                    .write(page.page(), at, EntryType.SESSION, entry.index(), entry.term(), NOTHING);
+        }
+    }
+
     private void addCaller(FeedFetch page, DirectBuffer payload) {
         if (!payload.equals(caller)) {
             caller = payload;
             int at = page.reserve(EntryFrame.frameLength(payload.capacity()));
-            writer.write(page.page(), at, EntryType.CALLER, entry.index(), entry.term(), payload);
+            writer.origin(0, 0, 0).write(page.page(), at, EntryType.CALLER, entry.index(), entry.term(), payload);
         }
     }
 }

@@ -11,12 +11,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a feed needs besides the log (Rule 50). An entry does not show whether it was applied, or who its caller id stood for: that depended on
- * the sessions and callers of its time. So both are recorded as entries are applied, for as long as the log has them. The record is exact from
+ * What a feed needs besides the log (Rule 50). An entry does not show whether it was applied, who its caller id stood for, or which session it
+ * resumed: that depended on the state of its time. So this is recorded as entries are applied, for as long as the log has them. The record is exact from
  * {@link #firstIndex} on, and no feed is served from before that.
  *
  * <p>Snapshots hold all this once the cluster has used a cursor, because earlier releases cannot read it. Only the cursors are equal on all
@@ -46,6 +47,9 @@ public final class FeedState {
 
     private List<Definition> definitions = List.of();
 
+    /** By the session that entries name; null until a resumed one has a command. */
+    private @Nullable Long2ObjectHashMap<Resumed> resumed;
+
     /** Last index and bytes of each stretch from {@link #holdableFrom} on. */
     private final Pairs stretches = new Pairs();
 
@@ -55,6 +59,13 @@ public final class FeedState {
 
     /** @param payload of the entry that defined the id */
     private record Definition(long index, int id, DirectBuffer payload) {}
+
+    /** A session that continues an earlier one, by whose id the state machine knows it. */
+    private static final class Resumed {
+        long publicId;
+        /** Of its last entry. */
+        long lastIndex;
+    }
 
     /** The lowest index that the record covers. */
     public long firstIndex() {
@@ -102,6 +113,20 @@ public final class FeedState {
             }
         }
         return low < skipped.size() && skipped.first(low) <= index;
+    }
+
+    /** The state machine sees the commands of an entry under another session than the entry names. */
+    void onResumed(long session, long publicId, long index) {
+        resumed = resumed == null ? new Long2ObjectHashMap<>() : resumed;
+        Resumed known = resumed.computeIfAbsent(session, (long unused) -> new Resumed());
+        known.publicId = publicId;
+        known.lastIndex = index;
+    }
+
+    /** The session under which the state machine saw the commands of an applied entry. */
+    public long sessionOf(EntryFrame entry) {
+        Resumed known = resumed == null || !entry.isOnce() ? null : resumed.get(entry.session());
+        return known == null ? entry.session() : known.publicId;
     }
 
     void define(long index, int id, Identity caller) {
@@ -170,6 +195,9 @@ public final class FeedState {
             runs++;
         }
         skipped.removeFirst(runs);
+        if (resumed != null) {
+            resumed.values().removeIf(session -> session.lastIndex < firstIndex);
+        }
         int last = definitionsBefore(firstIndex) - 1;
         int superseded = last < 0 ? 0 : last - (definitions.get(last).id() - 1);
         if (superseded > 0) {
@@ -184,6 +212,8 @@ public final class FeedState {
         }
         byte[] named = cursors.toBytes();
         int length = 4 * Long.BYTES + skipped.length() + stretches.length() + Integer.BYTES + named.length;
+        int resumedCount = resumed == null ? 0 : resumed.size();
+        length += Integer.BYTES + resumedCount * 3 * Long.BYTES;
         for (Definition definition : definitions) {
             length += Long.BYTES + 2 * Integer.BYTES + definition.payload().capacity();
         }
@@ -192,6 +222,11 @@ public final class FeedState {
         bytes.putLong(firstIndex).putLong(holdableFrom).putLong(holdableBytes).putLong(openStretchBytes);
         skipped.write(bytes);
         stretches.write(bytes);
+        bytes.putInt(resumedCount);
+        if (resumed != null) {
+            resumed.forEach(
+                    (id, session) -> bytes.putLong(id).putLong(session.publicId).putLong(session.lastIndex));
+        }
         bytes.putInt(definitions.size());
         for (Definition definition : definitions) {
             int payloadLength = definition.payload().capacity();
@@ -243,6 +278,9 @@ public final class FeedState {
         openStretchBytes = from.getLong();
         skipped.read(from);
         stretches.read(from);
+        for (int left = from.getInt(); left > 0; left--) {
+            onResumed(from.getLong(), from.getLong(), from.getLong());
+        }
         for (int left = from.getInt(); left > 0; left--) {
             long index = from.getLong();
             int id = from.getInt();

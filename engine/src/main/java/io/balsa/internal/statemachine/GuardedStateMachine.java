@@ -111,6 +111,9 @@ public final class GuardedStateMachine {
                 return Reason.DEADLINE;
             }
             session = known;
+            if (known.publicId != entry.session()) {
+                service.feed().onResumed(entry.session(), known.publicId, entry.index());
+            }
         }
         service.remaining(entry.indexCount());
         return null;
