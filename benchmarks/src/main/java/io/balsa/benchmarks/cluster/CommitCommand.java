@@ -132,6 +132,8 @@ public final class CommitCommand implements Callable<Integer> {
                 .param("profile", profile(cluster))
                 .param("payload", Integer.toString(payload))
                 .forks(rough ? 0 : 1)
+                // The nodes' logs would tear the table apart. BALSA_LOG_LEVEL turns them on.
+                .jvmArgsAppend("-Dlogback.configurationFile=logback-benchmarks.xml")
                 .warmupIterations(rough ? 0 : ITERATIONS)
                 .warmupTime(TimeValue.seconds(2))
                 .measurementIterations(rough ? 1 : ITERATIONS)
