@@ -1,5 +1,7 @@
 package io.balsa.typed;
 
+import io.balsa.api.Command;
+import io.balsa.api.CommandFeed;
 import io.balsa.api.MessageListener;
 import io.balsa.api.Outcome;
 import io.balsa.api.ReplicatedStateMachine;
@@ -7,6 +9,7 @@ import io.balsa.api.ResultWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 
@@ -92,6 +95,33 @@ public final class Protocol<C, Q, R> {
                 onMissed.run();
             }
         };
+    }
+
+    /**
+     * A handler for {@link CommandFeed#poll} that decodes each command. The feed also holds commands that the state machine did not
+     * {@linkplain TypedStateMachine#accepts accept}. Both callbacks receive the command's entry, which is valid only during the call.
+     *
+     * @param onUndecodable called for a command that is malformed, and was rejected, or that only a later release of the protocol knows.
+     *     Throw from it to stop at that command
+     */
+    public CommandFeed.Handler feedHandler(
+            BiConsumer<? super C, Command> onCommand, BiConsumer<RuntimeException, Command> onUndecodable) {
+        return entry -> {
+            C command;
+            try {
+                command = decodeCommand(entry.buffer(), entry.offset(), entry.length());
+            } catch (RuntimeException e) {
+                onUndecodable.accept(e, entry);
+                return;
+            }
+            onCommand.accept(command, entry);
+        };
+    }
+
+    /** A reader for {@link CommandFeed#restore} that decodes the state of a {@link TypedStateMachine}. */
+    public <S> CommandFeed.SnapshotReader snapshotReader(Class<S> stateType, Consumer<? super S> onState) {
+        Codec<S> codec = stateCodec(stateType);
+        return snapshot -> onState.accept(codec.read(snapshot));
     }
 
     /** The bytes of a command, for the byte API or the simulator. */

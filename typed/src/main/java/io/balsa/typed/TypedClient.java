@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import io.balsa.api.CommandId;
 import io.balsa.api.Freshness;
 import io.balsa.api.ReplicatedStateMachine;
 import java.time.Duration;
@@ -40,7 +41,17 @@ public final class TypedClient<C, Q, R> {
         return protocol.decode(cluster.submitAndWait(protocol.encodeCommand(command), timeout));
     }
 
-    /** Resolves an unknown outcome of a command that was submitted through the same node or client. */
+    /** As {@link #submit(Object, Duration)}, under an id from {@link ReplicatedStateMachine#reserveId}. */
+    public CompletableFuture<TypedOutcome<R>> submit(CommandId id, C command, Duration timeout) {
+        return cluster.submit(id, protocol.encodeCommand(command), timeout).thenApply(protocol::decode);
+    }
+
+    /** Finds the outcome of a command by its id, on any node or client. */
+    public CompletableFuture<TypedOutcome<R>> whatBecameOf(CommandId id, Duration timeout) {
+        return cluster.whatBecameOf(id, timeout).thenApply(protocol::decode);
+    }
+
+    /** Resolves an unknown outcome. */
     public CompletableFuture<TypedOutcome<R>> whatBecameOf(TypedOutcome.Unknown<R> unknown, Duration timeout) {
         return cluster.whatBecameOf(unknown.outcome(), timeout).thenApply(protocol::decode);
     }
@@ -63,5 +74,10 @@ public final class TypedClient<C, Q, R> {
     /** As {@link #query(Object)}, but blocks until the answer arrives. */
     public TypedOutcome<R> queryAndWait(Q query, Duration timeout) {
         return protocol.decode(cluster.queryAndWait(protocol.encodeQuery(query), timeout));
+    }
+
+    /** As {@link #query(Object, Freshness, Duration)}, but blocks until the answer arrives. */
+    public TypedOutcome<R> queryAndWait(Q query, Freshness freshness, Duration timeout) {
+        return protocol.decode(cluster.queryAndWait(protocol.encodeQuery(query), freshness, timeout));
     }
 }

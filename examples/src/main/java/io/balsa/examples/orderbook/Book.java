@@ -1,82 +1,108 @@
 package io.balsa.examples.orderbook;
 
-import io.balsa.examples.orderbook.Report.Status;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
+import io.balsa.examples.orderbook.Reply.Depth;
+import io.balsa.examples.orderbook.Reply.Placed;
+import io.balsa.examples.orderbook.Reply.Quote;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
-/** Open orders and price-time matching. This is plain single-threaded code that knows nothing about replication. */
-final class Book {
-    private static final Comparator<Order> BY_PRICE = Comparator.comparingInt(Order::price);
+/**
+ * Open orders and price-time matching. This is the replicated state: plain single-threaded code that knows nothing about replication.
+ *
+ * @param bids the best price first, and the earliest order first within a price; likewise the asks
+ * @param bySession the orders that end with their session
+ */
+record Book(TreeMap<Long, Order> orders, TreeSet<Key> bids, TreeSet<Key> asks, TreeSet<Key> bySession) {
+    /** An entry of an index. */
+    record Key(long rank, long orderId) implements Comparable<Key> {
+        @Override
+        public int compareTo(Key other) {
+            return rank != other.rank ? Long.compare(rank, other.rank) : Long.compare(orderId, other.orderId);
+        }
+    }
 
-    // Best price first, and the earliest order first within a price.
-    private final NavigableSet<Order> bids = new TreeSet<>(BY_PRICE.reversed().thenComparingLong(Order::id));
-    private final NavigableSet<Order> asks = new TreeSet<>(BY_PRICE.thenComparingLong(Order::id));
+    interface TradeListener {
+        /** @param resting the order in the book, with the quantity that is open after the trade */
+        void onTrade(Order resting, int quantity);
+    }
 
-    // For lookups only. The iteration order of a HashMap is not guaranteed to be the same on all replicas.
-    private final Map<Long, Order> byId = new HashMap<>();
+    static Book empty() {
+        return new Book(new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
+    }
 
     /** Trades the order against the other side, at the prices of the resting orders, and adds any remainder to the book. */
-    Report place(Order order) {
-        NavigableSet<Order> opposite = orders(order.side().opposite());
+    Placed place(Order order, TradeListener trades) {
+        TreeSet<Key> opposite = order.side() == Side.BUY ? asks : bids;
         int filled = 0;
         long value = 0;
         while (filled < order.quantity()
                 && !opposite.isEmpty()
-                && order.accepts(opposite.first().price())) {
-            Order resting = opposite.first();
+                && order.accepts(orderAt(opposite.first()).price())) {
+            Order resting = orderAt(opposite.first());
             int traded = Math.min(order.quantity() - filled, resting.quantity());
             filled += traded;
             value += (long) traded * resting.price();
-            remove(resting);
-            if (traded < resting.quantity()) {
-                add(resting.reducedBy(traded)); // same id, so it keeps its priority
+            remove(resting.id());
+            Order rest = resting.reducedBy(traded); // same id, so it keeps its priority
+            addIfOpen(rest);
+            trades.onTrade(rest, traded);
+        }
+        addIfOpen(order.reducedBy(filled));
+        return new Placed(order.id(), filled, value, order.quantity() - filled);
+    }
+
+    /** @return the order, or null if it is not in the book */
+    @Nullable
+    Order remove(long orderId) {
+        Order order = orders.remove(orderId);
+        if (order != null) {
+            sideOf(order).remove(priorityOf(order));
+            bySession.remove(new Key(order.session(), orderId));
+        }
+        return order;
+    }
+
+    /** The ids of the orders that end with a session. */
+    List<Long> endingWith(long session) {
+        return bySession.subSet(new Key(session, 0), new Key(session, Long.MAX_VALUE)).stream()
+                .map(Key::orderId)
+                .toList();
+    }
+
+    Depth best(int maxPerSide) {
+        return new Depth(quotes(bids, maxPerSide), quotes(asks, maxPerSide));
+    }
+
+    private List<Quote> quotes(TreeSet<Key> side, int max) {
+        return side.stream()
+                .limit(max)
+                .map(this::orderAt)
+                .map(order -> new Quote(order.id(), order.price(), order.quantity()))
+                .toList();
+    }
+
+    private void addIfOpen(Order order) {
+        if (order.quantity() > 0) {
+            orders.put(order.id(), order);
+            sideOf(order).add(priorityOf(order));
+            if (order.cancelOnDisconnect()) {
+                bySession.add(new Key(order.session(), order.id()));
             }
         }
-        if (filled == order.quantity()) {
-            return new Report(Status.FILLED, order.id(), filled, value);
-        }
-        add(order.reducedBy(filled));
-        return new Report(Status.RESTING, order.id(), filled, value);
     }
 
-    Report cancel(long orderId) {
-        Order order = byId.get(orderId);
-        if (order == null) {
-            return new Report(Status.NOT_FOUND, orderId, 0, 0);
-        }
-        remove(order);
-        return new Report(Status.CANCELLED, orderId, 0, 0);
+    private Order orderAt(Key key) {
+        return Objects.requireNonNull(orders.get(key.orderId()));
     }
 
-    /** A copy of the bids followed by the asks, each in priority order. */
-    List<Order> best(int maxPerSide) {
-        List<Order> best = new ArrayList<>();
-        bids.stream().limit(maxPerSide).forEach(best::add);
-        asks.stream().limit(maxPerSide).forEach(best::add);
-        return best;
+    private TreeSet<Key> sideOf(Order order) {
+        return order.side() == Side.BUY ? bids : asks;
     }
 
-    List<Order> all() {
-        return best(Integer.MAX_VALUE);
-    }
-
-    /** Adds an order without matching it. */
-    void add(Order order) {
-        orders(order.side()).add(order);
-        byId.put(order.id(), order);
-    }
-
-    private void remove(Order order) {
-        orders(order.side()).remove(order);
-        byId.remove(order.id());
-    }
-
-    private NavigableSet<Order> orders(Side side) {
-        return side == Side.BUY ? bids : asks;
+    private static Key priorityOf(Order order) {
+        return new Key(order.side() == Side.BUY ? -order.price() : order.price(), order.id());
     }
 }

@@ -1,98 +1,91 @@
 package io.balsa.examples.orderbook;
 
 import io.balsa.api.Command;
-import io.balsa.api.ResultWriter;
-import io.balsa.api.StateMachine;
-import io.balsa.api.StateSnapshot;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.List;
-import org.agrona.DirectBuffer;
+import io.balsa.examples.orderbook.Reply.Cancelled;
+import io.balsa.examples.orderbook.Reply.Expired;
+import io.balsa.examples.orderbook.Reply.Invalid;
+import io.balsa.examples.orderbook.Reply.NotFound;
+import io.balsa.examples.orderbook.Reply.Placed;
+import io.balsa.examples.orderbook.Reply.Traded;
+import io.balsa.examples.orderbook.Request.Cancel;
+import io.balsa.examples.orderbook.Request.Place;
+import io.balsa.typed.Protocol;
+import io.balsa.typed.TypedStateMachine;
+import java.time.Duration;
 
-/** The state machine: decodes commands for a {@link Book}, answers queries, and writes and restores snapshots. */
-final class OrderBook implements StateMachine {
+/** The state machine: a {@link Book} with expiry, cancel on disconnect, and messages to the owners of orders. */
+final class OrderBook extends TypedStateMachine<Request, OrderBook.Best, Reply, Book> {
+    static final Protocol<Request, Best, Reply> PROTOCOL = Protocol.of(Request.class, Best.class, Reply.class);
+
     /** The most orders per side that a query returns. */
-    static final int QUERY_DEPTH = 100;
+    static final int MAX_DEPTH = 1000;
 
-    private static final int SNAPSHOT_VERSION = 1;
-    private static final Side[] SIDES = Side.values();
+    private static final Duration MAX_TIME_TO_LIVE = Duration.ofDays(365);
 
-    private Book book = new Book();
+    /** The query for the best orders. */
+    record Best(int perSide) {}
 
-    @Override
-    public void apply(Command command, ResultWriter result) {
-        Protocol.writeReport(execute(command), result);
-    }
-
-    /** Validates before it changes anything, and never throws: an exception would stop every replica. */
-    private Report execute(Command command) {
-        DirectBuffer in = command.buffer();
-        int start = command.offset();
-        if (command.length() == Protocol.CANCEL_LENGTH && in.getByte(start) == Protocol.CANCEL) {
-            return book.cancel(in.getLong(start + Protocol.ORDER_ID_OFFSET, Protocol.BYTE_ORDER));
-        }
-        if (command.length() != Protocol.PLACE_LENGTH || in.getByte(start) != Protocol.PLACE) {
-            return Report.INVALID;
-        }
-        int side = in.getByte(start + Protocol.SIDE_OFFSET);
-        int price = in.getInt(start + Protocol.PRICE_OFFSET, Protocol.BYTE_ORDER);
-        int quantity = in.getInt(start + Protocol.QUANTITY_OFFSET, Protocol.BYTE_ORDER);
-        if (side < 0 || side >= SIDES.length || price <= 0 || quantity <= 0) {
-            return Report.INVALID;
-        }
-        // The log index is unique, increasing and the same on every replica, so it serves as id and as time priority.
-        return book.place(new Order(command.index(), SIDES[side], price, quantity));
+    OrderBook() {
+        super(PROTOCOL, Book.class, Book.empty());
     }
 
     @Override
-    public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
-        for (Order order : book.best(QUERY_DEPTH)) {
-            Protocol.writeOrder(order, result);
-        }
-    }
-
-    @Override
-    public StateSnapshot snapshot() {
-        List<Order> orders = book.all(); // on the event loop: copies only references
-        return stream -> { // on another thread, while the book keeps changing
-            DataOutputStream out = new DataOutputStream(stream);
-            out.writeInt(SNAPSHOT_VERSION);
-            out.writeInt(orders.size());
-            for (Order order : orders) {
-                out.writeLong(order.id());
-                out.writeByte(order.side().ordinal());
-                out.writeInt(order.price());
-                out.writeInt(order.quantity());
-            }
+    protected Reply apply(Request request, Command entry) {
+        return switch (request) {
+            case Place place -> place(place, entry);
+            case Cancel(long orderId) -> cancel(orderId);
         };
     }
 
-    @Override
-    public Runnable restore(InputStream state) throws IOException {
-        DataInputStream in = new DataInputStream(state);
-        int version = in.readInt();
-        if (version != SNAPSHOT_VERSION) {
-            throw new IOException("unsupported order book snapshot version " + version);
+    /** Validates before it changes anything, and never throws: an exception would stop every replica. */
+    private Reply place(Place place, Command entry) {
+        if (place.price() <= 0 || place.quantity() <= 0) {
+            return new Invalid("the price and the quantity must be positive");
         }
-        Book restored = new Book(); // on another thread: must not touch the live book
-        for (int remaining = in.readInt(); remaining > 0; remaining--) {
-            restored.add(new Order(in.readLong(), SIDES[in.readByte()], in.readInt(), in.readInt()));
+        Duration timeToLive = place.timeToLive().orElse(MAX_TIME_TO_LIVE);
+        if (!timeToLive.isPositive() || timeToLive.compareTo(MAX_TIME_TO_LIVE) > 0) {
+            return new Invalid("the time to live must be positive, and at most 365 days");
         }
-        return () -> book = restored; // on the event loop
+        // The log index is unique, increasing and the same on every replica. It is the id, the time priority and the
+        // timer.
+        long id = entry.index();
+        Placed placed = state.place(
+                new Order(
+                        id, place.side(), place.price(), place.quantity(), entry.session(), place.cancelOnDisconnect()),
+                this::onTrade);
+        if (placed.open() > 0 && place.timeToLive().isPresent()) {
+            effects().schedule(id, entry.clusterTimeMs() + timeToLive.toMillis());
+        }
+        return placed;
     }
 
-    /** Lets the simulator compare replicas. {@code Order.hashCode()} would not do: the hash of an enum differs between JVMs. */
-    @Override
-    public long stateHash() {
-        long hash = 1;
-        for (Order order : book.all()) {
-            hash = 31 * hash + order.id();
-            hash = 31 * hash + order.side().ordinal();
-            hash = 31 * hash + order.price();
-            hash = 31 * hash + order.quantity();
+    private void onTrade(Order resting, int quantity) {
+        if (resting.quantity() == 0) {
+            effects().cancel(resting.id());
         }
-        return hash;
+        send(resting.session(), new Traded(resting.id(), resting.price(), quantity, resting.quantity()));
+    }
+
+    private Reply cancel(long orderId) {
+        effects().cancel(orderId);
+        return state.remove(orderId) == null ? new NotFound(orderId) : new Cancelled(orderId);
+    }
+
+    @Override
+    public void onTimer(long orderId, long index, long clusterTimeMs) {
+        Order expired = state.remove(orderId);
+        if (expired != null) {
+            send(expired.session(), new Expired(orderId));
+        }
+    }
+
+    @Override
+    public void onSessionEnded(long session, SessionEnd reason, long index, long clusterTimeMs) {
+        state.endingWith(session).forEach(this::cancel);
+    }
+
+    @Override
+    protected Reply query(Best best) {
+        return state.best(Math.clamp(best.perSide(), 0, MAX_DEPTH));
     }
 }

@@ -1,2 +1,2 @@
-/** A replicated limit order book for one instrument, with a node and a command-line client. */
+/** A replicated limit order book for one instrument, with a node, a command-line client and a downstream reader. */
 package io.balsa.examples.orderbook;

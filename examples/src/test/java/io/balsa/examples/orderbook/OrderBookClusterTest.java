@@ -5,26 +5,42 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.balsa.RaftClient;
 import io.balsa.RaftNode;
+import io.balsa.api.CommandFeed;
+import io.balsa.api.CommandId;
+import io.balsa.api.Freshness;
 import io.balsa.config.BalsaConfig;
-import io.balsa.examples.orderbook.Report.Status;
+import io.balsa.examples.orderbook.OrderBook.Best;
+import io.balsa.examples.orderbook.Reply.Cancelled;
+import io.balsa.examples.orderbook.Reply.Depth;
+import io.balsa.examples.orderbook.Reply.Placed;
+import io.balsa.examples.orderbook.Reply.Quote;
+import io.balsa.examples.orderbook.Reply.Traded;
+import io.balsa.examples.orderbook.Request.Place;
 import io.balsa.server.cluster.FreePorts;
-import io.balsa.transport.aeron.AeronClientTransport;
+import io.balsa.typed.TypedClient;
+import io.balsa.typed.TypedOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes and a remote client, with real UDP sockets and journals. */
+/** Nodes, remote clients and the downstream reader, with real UDP sockets and journals. */
 class OrderBookClusterTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
     @TempDir
     private Path directory;
 
     private final List<RaftNode> nodes = new ArrayList<>();
+    private final List<Object> messages = new CopyOnWriteArrayList<>();
+    private final List<String> log = new ArrayList<>();
 
     @AfterEach
     void stopNodes() {
@@ -33,56 +49,126 @@ class OrderBookClusterTest {
     }
 
     @Test
-    void ordersSurviveARestartFromSnapshots() throws IOException {
-        List<String> addresses =
-                FreePorts.udp(3).stream().map(port -> "127.0.0.1:" + port).toList();
-        startNodes(addresses);
-        try (RaftClient remote = RaftClient.builder(addresses)
-                .cluster("app")
-                .transport(AeronClientTransport::open)
-                .start()) {
-            OrderBookClient client = new OrderBookClient(remote);
-            long first = client.place(Side.SELL, 100, 5).orderId();
-            long second = client.place(Side.SELL, 100, 5).orderId();
+    void ordersAndTheReadersCursorSurviveARestartFromSnapshots() throws IOException {
+        List<String> addresses = addresses(3);
+        startNodes(addresses, "");
+        try (RaftClient remote = OrderBookClient.connect(addresses, messages::add)) {
+            long first = ((Placed) run(remote, "sell 100 5")).orderId();
+            long second = ((Placed) run(remote, "sell 100 5 3600")).orderId();
             takeSnapshots(second);
-            assertThat(client.run(List.of("buy", "101", "3")))
-                    .singleElement()
-                    .hasFieldOrPropertyWithValue("value", 300L);
+            assertThat(run(remote, "buy 101 3")).hasFieldOrPropertyWithValue("value", 300L);
+            await().untilAsserted(() -> assertThat(messages).contains(new Traded(first, 100, 3, 2)));
+            try (CommandFeed feed = remote.tail(OrderLog.CURSOR)) {
+                readUntil(feed, "side=BUY");
+                feed.commit().join();
+            }
+            assertThat(log).hasSize(3).first().isEqualTo(first + " " + Place.of(Side.SELL, 100, 5));
 
             stopNodes();
-            startNodes(addresses);
-
-            assertThat(client.run(List.of("show")))
-                    .isEqualTo(List.of(new Order(first, Side.SELL, 100, 2), new Order(second, Side.SELL, 100, 5)));
-            assertThat(client.run(List.of("cancel", Long.toString(first))))
-                    .isEqualTo(List.of(new Report(Status.CANCELLED, first, 0, 0)));
-            assertThatIllegalArgumentException().isThrownBy(() -> client.run(List.of("buy", "100")));
-            for (RaftNode node : nodes) {
-                assertThat(new OrderBookClient(node).bestOrders())
-                        .containsExactly(new Order(second, Side.SELL, 100, 5));
+            startNodes(addresses, "");
+            try (RaftClient later = OrderBookClient.connect(addresses, messages::add);
+                    CommandFeed feed = later.tail(OrderLog.CURSOR)) {
+                assertThat(run(later, "show")).isEqualTo(asks(new Quote(first, 100, 2), new Quote(second, 100, 5)));
+                assertThat(run(later, "cancel " + first)).isEqualTo(new Cancelled(first));
+                assertThatIllegalArgumentException().isThrownBy(() -> run(later, "buy 100"));
+                readUntil(feed, "Cancel[");
+                assertThat(log).hasSize(4);
             }
         }
     }
 
-    private void takeSnapshots(long index) {
-        for (RaftNode node : nodes) {
-            new OrderBookClient(node).bestOrders(); // returns once this node has applied the orders
-            node.takeSnapshot();
+    @Test
+    void aHeldOrderEndsWithItsClientAndEveryTypedCallWorks() throws IOException {
+        List<String> addresses = addresses(1);
+        RaftNode node = startNodes(addresses, "");
+        TypedClient<Request, Best, Reply> book = OrderBook.PROTOCOL.client(node);
+        CommandId id = node.reserveId(TIMEOUT).join();
+        TypedOutcome<Reply> placed =
+                book.submit(id, Place.of(Side.SELL, 101, 1), TIMEOUT).join();
+        Quote lasting = new Quote(((Placed) placed.result()).orderId(), 101, 1);
+        assertThat(book.whatBecameOf(id, TIMEOUT).join()).isEqualTo(placed);
+
+        try (RaftClient remote = OrderBookClient.connect(addresses, messages::add)) {
+            long held = ((Placed) run(remote, "hold sell 100 5")).orderId();
+            assertThat(book.queryAndWait(new Best(9), Freshness.since(held), TIMEOUT)
+                            .result())
+                    .isEqualTo(asks(new Quote(held, 100, 5), lasting));
         }
-        Awaitility.await()
-                .atMost(Duration.ofMinutes(1))
-                .until(() -> nodes.stream().allMatch(node -> node.snapshotIndex() >= index));
+
+        await().untilAsserted(() ->
+                assertThat(book.query(new Best(9), TIMEOUT).join().result()).isEqualTo(asks(lasting)));
     }
 
-    private void startNodes(List<String> addresses) {
-        BalsaConfig config = BalsaConfig.parse("""
-            balsa.cluster.name = app
-            balsa.cluster.members = [{ id = 1, address = "%s" }, { id = 2, address = "%s" }, { id = 3, address = "%s" }]
-            balsa.node.id = 1
-            """.formatted(addresses.toArray()), "test");
-        for (int id = 1; id <= addresses.size(); id++) {
-            String own = "balsa.node.id = %d, balsa.journal.directory = \"%s\"";
-            nodes.add(OrderBookNode.start(config.with(own.formatted(id, directory.resolve("node-" + id)))));
+    @Test
+    void theReaderCrossesAGapWithASnapshot() throws IOException {
+        RaftNode node = startNodes(addresses(1), """
+            balsa.journal { segment-size = 1MiB, max-record-length = 256KiB }
+            balsa.limits.max-command-length = 64KiB
+            """);
+        long open = ((Placed) new OrderBookClient(node).run(List.of("sell", "100", "5"))).orderId();
+        for (int round = 0; round < 4; round++) {
+            for (int i = 0; i < 20; i++) {
+                node.submitAndWait(new byte[60_000], TIMEOUT).asBytes();
+            }
+            takeSnapshots(node.status().appliedIndex());
         }
+        await().until(() -> node.status().firstIndex() > open);
+        node.submitAndWait(new byte[1], TIMEOUT).asBytes();
+
+        try (CommandFeed feed = node.tail(1)) {
+            readUntil(feed, "malformed");
+        }
+
+        assertThat(log).hasSize(3);
+        assertThat(log.get(0)).startsWith("gap from index 1");
+        assertThat(log.get(1)).startsWith("open Order[id=" + open + ", side=SELL");
+    }
+
+    private static Reply run(RaftClient client, String line) {
+        return new OrderBookClient(client).run(List.of(line.split(" ")));
+    }
+
+    private static Depth asks(Quote... quotes) {
+        return new Depth(List.of(), List.of(quotes));
+    }
+
+    private void readUntil(CommandFeed feed, String text) {
+        OrderLog reader = new OrderLog(feed, log::add);
+        await().pollInSameThread().until(() -> {
+            reader.poll(Duration.ofMillis(100));
+            return !log.isEmpty() && log.getLast().contains(text);
+        });
+    }
+
+    private void takeSnapshots(long index) {
+        for (RaftNode node : nodes) {
+            new OrderBookClient(node).run(List.of("show")); // returns once this node has applied the orders
+            node.takeSnapshot();
+        }
+        await().until(() -> nodes.stream().allMatch(node -> node.snapshotIndex() >= index));
+    }
+
+    private static ConditionFactory await() {
+        return Awaitility.await().pollInterval(Duration.ofMillis(10)).atMost(TIMEOUT);
+    }
+
+    private static List<String> addresses(int count) throws IOException {
+        return FreePorts.udp(count).stream().map(port -> "127.0.0.1:" + port).toList();
+    }
+
+    /** @return the first node */
+    private RaftNode startNodes(List<String> addresses, String settings) {
+        List<String> members = new ArrayList<>();
+        addresses.forEach(
+                address -> members.add("{ id = %d, address = \"%s\" }".formatted(members.size() + 1, address)));
+        for (int id = 1; id <= addresses.size(); id++) {
+            String text = """
+                balsa.cluster { name = app, members = %s }
+                balsa.node.id = %d
+                balsa.journal.directory = "%s"
+                """.formatted(members, id, directory.resolve("node-" + id));
+            nodes.add(OrderBookNode.start(BalsaConfig.parse(text + settings, "test")));
+        }
+        return nodes.getFirst();
     }
 }
