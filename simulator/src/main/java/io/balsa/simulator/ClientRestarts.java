@@ -163,7 +163,8 @@ public final class ClientRestarts {
             Outcome outcome = SettledCommand.read(result, offset, length);
             simulation.note("command %s turns out as %s", id, outcome);
             if (keepsAnswers || !(outcome instanceof Outcome.Unknown)) {
-                simulation.observers().onLookup(id, outcome);
+                // In a step of its own: the client would swallow what a checker throws in a handler.
+                simulation.in(Duration.ZERO, () -> simulation.observers().onLookup(id, outcome));
             }
         }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.balsa.api.Command;
 import io.balsa.api.Effects;
+import io.balsa.api.Freshness;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.OutcomeHandler;
@@ -45,6 +46,7 @@ class LoopAllocationTest {
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private final UnsafeBuffer command = new UnsafeBuffer(new byte[256]);
     private final Tally tally = new Tally();
+    private Freshness freshness = Freshness.LATEST;
     private final List<NodeLoop> loops = new ArrayList<>();
     private final List<CallForms> calls = new ArrayList<>();
     private final LongSupplier submitsToLeader = () -> run(leader(), true);
@@ -90,6 +92,8 @@ class LoopAllocationTest {
     void aQueryAllocatesNothing() {
         assertThat(bytesPerCall(queriesToLeader)).isLessThan(MAX_BYTES_PER_COMMAND);
         assertThat(bytesPerCall(queriesToFollower)).isLessThan(MAX_BYTES_PER_COMMAND);
+        freshness = Freshness.since(1);
+        assertThat(bytesPerCall(queriesToFollower)).isLessThan(MAX_BYTES_PER_COMMAND);
     }
 
     /** The least of three rounds: a buffer that grows once more, or the compiler, may fall into one of them. */
@@ -114,7 +118,7 @@ class LoopAllocationTest {
             if (submits) {
                 forms.call(CallForms.SUBMIT, command, 0, command.capacity(), i, tally);
             } else {
-                forms.call(CallForms.QUERY, command, 0, command.capacity(), i, tally);
+                forms.read(freshness, command, 0, command.capacity(), forms.defaultTimeoutNs(), i, tally);
             }
         }
         long target = tally.applied + BATCH;
