@@ -37,6 +37,11 @@ public final class CursorRetention {
         return replayEnd > 0 ? raft.firstIndex() : service.feed().neededFrom();
     }
 
+    /** The lowest index to keep for a reader that needs the log from that one on. It gets no more than a cursor would. */
+    public long limit(long neededFrom) {
+        return Math.max(neededFrom, service.feed().holdableFrom());
+    }
+
     /**
      * Whether to take a snapshot now. One from before the cluster's first cursor does not say what was applied, so after a restart from it the
      * log that a cursor holds would be of no use. True at most once.

@@ -156,7 +156,7 @@ final class NodeSnapshots implements SnapshotFetch.Target {
 
     private void purge() {
         long neededFrom = Math.min(taker.neededFrom(), source.neededFrom());
-        neededFrom = Math.min(neededFrom, Math.min(cursors.neededFrom(), readers.neededFrom()));
+        neededFrom = Math.min(neededFrom, Math.min(cursors.neededFrom(), cursors.limit(readers.neededFrom())));
         // Snapshots that were fetched, and that the state machine does not have yet, may reach further than the log.
         if (neededFrom > purgedBefore && neededFrom <= context.raft().commitIndex() + 1) {
             purgedBefore = neededFrom;

@@ -182,6 +182,11 @@ public final class FeedState {
         }
     }
 
+    /** The lowest index from which readers may hold the log. */
+    public long holdableFrom() {
+        return holdableFrom;
+    }
+
     /** The lowest index that the log keeps for cursors; {@link Long#MAX_VALUE} if there is none. */
     public long neededFrom() {
         return cursors == null ? Long.MAX_VALUE : Math.max(cursors.lowest(), holdableFrom);

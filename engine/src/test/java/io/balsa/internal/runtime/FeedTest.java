@@ -13,6 +13,7 @@ import io.balsa.api.Outcome;
 import io.balsa.config.SecurityConfig.Mode;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallForms;
+import io.balsa.internal.client.SessionCalls;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
 import io.balsa.testing.CertifiedClient;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -245,6 +247,77 @@ class FeedTest {
         assertThat(gap.snapshotIndex()).isEqualTo(cluster.leader().loop.snapshotIndex());
         feed.seek(gap.firstIndex());
         assertThat(read(feed, 80)).hasSizeLessThan(140).isSorted().endsWith(300L);
+    }
+
+    @Test
+    void aSlowReaderOfASnapshotHoldsTheLogOnlyUpToTheLimit() throws Exception {
+        keepSnapshots(8192);
+        add(1, 30);
+        cluster.turns(5);
+        Node leader = cluster.leader();
+        long after = leader.loop.snapshotIndex() + 1;
+        CommandFeed feed = leader.calls.feeds().tail(1);
+        CompletableFuture<Void> loaded = new CompletableFuture<>();
+        FutureTask<Long> restore = new FutureTask<>(() -> feed.restore(state -> loaded.join(), Duration.ofHours(1)));
+        Thread reader = Thread.ofPlatform().daemon().start(restore);
+        try {
+            // It waits once it has asked for the snapshot.
+            while (reader.isAlive() && reader.getState() != Thread.State.TIMED_WAITING) {
+                Thread.yield();
+            }
+            cluster.turns(5);
+            add(31, 80);
+            assertThat(leader.loop.snapshotIndex()).isGreaterThan(after);
+            assertThat(leader.loop.raft().firstIndex()).isLessThanOrEqualTo(after);
+
+            add(81, 300);
+
+            assertThat(leader.loop.raft().firstIndex()).isGreaterThan(after);
+        } finally {
+            loaded.complete(null);
+        }
+        assertThat(restore.get()).isEqualTo(after - 1);
+        assertThat(gapOf(feed).firstIndex()).isGreaterThan(after);
+    }
+
+    @Test
+    void aResumedSessionHasTheIdThatTheStateMachineSawAlsoAfterARestart() {
+        SessionCluster sessions = new SessionCluster();
+        CommandFeed holder = sessions.nodes.leader().calls.feeds().tail("audit");
+        sessions.until("a cursor", () -> {
+            holder.poll(command -> {}, Duration.ZERO);
+            return holder.position() != CommandFeed.END;
+        });
+        SessionCluster.Remote first = sessions.keptAlive();
+        SessionCalls.Name name = first.session();
+        first.submit(Adder.add(1)).asLong();
+        first.crash();
+        SessionCluster.Remote second = sessions.resume(name, 0);
+        second.submit(Adder.add(2)).asLong();
+        assertThat(sessions.nodes.leader().adder.session).isEqualTo(name.id());
+        SessionCluster.Remote other = sessions.keptAlive();
+        long otherId = other.session().id();
+        other.submit(Adder.add(3)).asLong();
+        long last = ((Outcome.Applied) second.submit(Adder.add(4))).index();
+        List<Long> expected = List.of(name.id(), name.id(), otherId, name.id());
+
+        assertThat(sessionsIn(sessions, other.calls.feeds().tail(1), 4)).isEqualTo(expected);
+
+        sessions.snapshotAll();
+        sessions.restartAll();
+        for (Node node : sessions.nodes.nodes.values()) {
+            assertThat(node.loop.snapshotIndex()).isGreaterThanOrEqualTo(last);
+            assertThat(sessionsIn(sessions, node.calls.feeds().tail(1), 4)).isEqualTo(expected);
+        }
+    }
+
+    private static List<Long> sessionsIn(SessionCluster sessions, CommandFeed feed, int count) {
+        List<Long> ids = new ArrayList<>();
+        sessions.until(count + " commands", () -> {
+            feed.poll(command -> ids.add(command.session()), Duration.ZERO);
+            return ids.size() >= count;
+        });
+        return ids;
     }
 
     @Test
