@@ -6,9 +6,11 @@ import io.balsa.spi.JournalException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +35,9 @@ public final class FeedQueue implements AutoCloseable {
     private static final long BLOCKS_PER_COMMAND = 4;
 
     private static final int EXCERPT_OVERHEAD = 4096;
+
+    /** Holds the log index at which the queue begins, which is the checkpoint until there is an excerpt. */
+    private static final String START_FILE = "first-index";
 
     private final Path directory;
     private final DirectoryLock lock;
@@ -154,6 +159,31 @@ public final class FeedQueue implements AutoCloseable {
     /** The last command that the queue held when it was opened; null for none. */
     public @Nullable Mark last() {
         return last;
+    }
+
+    /**
+     * The index that was {@linkplain #storeStart stored} as the beginning; 0 for none.
+     *
+     * @throws IllegalArgumentException if its file is damaged
+     */
+    public long start() throws IOException {
+        Path file = directory.resolve(START_FILE);
+        if (Files.notExists(file)) {
+            return 0;
+        }
+        String text = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+        if (!text.matches("[1-9][0-9]{0,17}")) {
+            throw new IllegalArgumentException(file + " holds no log index; give the index to begin at with --from");
+        }
+        return Long.parseLong(text);
+    }
+
+    /** Stores the index at which the queue begins, atomically and durably. */
+    public void storeStart(long index) throws IOException {
+        Path unfinished = Files.writeString(directory.resolve(START_FILE + ".new"), index + "\n");
+        force(unfinished);
+        Files.move(unfinished, directory.resolve(START_FILE), StandardCopyOption.ATOMIC_MOVE);
+        force(directory);
     }
 
     /** @param isAfterGap whether commands before this one are missing */

@@ -53,8 +53,9 @@ final class TailCommand implements Callable<Integer> {
     @Option(
             names = "--from",
             paramLabel = "INDEX",
-            description = "The first index, or end for new commands only (default: the cursor, or else the oldest"
-                    + " command). Ignored once the queue has a command.")
+            description =
+                    "The first index, or end for new commands only (default: the cursor, or else the oldest command)."
+                            + " Ignored once the queue has a command. For a queue, end is the end at its first start.")
     private @Nullable String from;
 
     @Option(
@@ -115,7 +116,7 @@ final class TailCommand implements Callable<Integer> {
         try (FeedQueue opened = openQueue(config)) {
             queue = opened;
             unconfirmed = opened == null ? null : opened.last();
-            cluster.run(config, client -> tail(client, unconfirmed == null ? firstIndex : unconfirmed.index()));
+            cluster.run(config, client -> tail(client, firstIndex));
         } finally {
             ended.countDown();
         }
@@ -145,10 +146,14 @@ final class TailCommand implements Callable<Integer> {
         }
     }
 
-    private void tail(RaftClient client, long firstIndex) throws IOException, Failure {
+    private void tail(RaftClient client, long given) throws IOException, Failure {
         StopOnSignal.install(this::stop, STOP_LIMIT);
         if (endsAtPresent) {
-            endIndex = findEnd(client);
+            endIndex = findEnd(client.tail(CommandFeed.END));
+        }
+        long firstIndex = queue == null ? given : startOf(queue, client, given);
+        if (isStopping) {
+            return;
         }
         // Only a printout that nobody gave a beginning starts at whatever is oldest.
         boolean takesOldest = firstIndex == NOT_GIVEN && cursor == null && queue == null;
@@ -174,6 +179,34 @@ final class TailCommand implements Callable<Integer> {
         }
     }
 
+    /** An empty queue stores the end of the log before anything is read, because the log has grown by the time of a restart. */
+    private long startOf(FeedQueue filled, RaftClient client, long given) throws IOException {
+        if (unconfirmed != null) {
+            return unconfirmed.index();
+        }
+        if (given != NOT_GIVEN && given != CommandFeed.END) {
+            return given;
+        }
+        long stored = storedStart(filled);
+        if (stored != NOT_GIVEN || given == NOT_GIVEN) {
+            return stored;
+        }
+        long start = findEnd(open(client, CommandFeed.END));
+        // It is still unknown if a signal ended the search.
+        if (start != CommandFeed.END) {
+            filled.storeStart(start);
+        }
+        return start;
+    }
+
+    private static long storedStart(FeedQueue filled) throws IOException {
+        try {
+            return filled.start();
+        } catch (IllegalArgumentException e) {
+            throw new UserError(e.getMessage(), e);
+        }
+    }
+
     private CommandFeed open(RaftClient client, long firstIndex) {
         if (cursor == null) {
             return client.tail(firstIndex == NOT_GIVEN ? 1 : firstIndex);
@@ -181,8 +214,9 @@ final class TailCommand implements Callable<Integer> {
         return firstIndex == NOT_GIVEN ? client.tail(cursor) : client.tail(cursor, firstIndex);
     }
 
-    private long findEnd(RaftClient client) {
-        try (CommandFeed end = client.tail(CommandFeed.END)) {
+    /** Closes the feed, which was opened at the end. */
+    private long findEnd(CommandFeed end) {
+        try (end) {
             while (!isStopping && end.position() == CommandFeed.END) {
                 end.poll(command -> {}, POLL);
             }

@@ -16,6 +16,7 @@ import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;
 import io.balsa.transport.aeron.AeronClientTransport;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,6 +84,37 @@ class TailCommandTest {
             assertThat(tail(file, "--group", "g")).contains("leave out --group");
             assertThat(tail(file, "--queue", cluster.directory(node).toString()))
                     .contains("data directory");
+        }
+    }
+
+    @Test
+    void aQueueThatIsStillEmptyKeepsItsFirstEnd() throws Exception {
+        try (LocalCluster cluster = LocalCluster.create("balsa-tail-end", 1, "", TestNodes.FLAGS)) {
+            cluster.startAll();
+            NodeProcess node = cluster.awaitLeader(PATIENCE);
+            String file = file(cluster, 1);
+            String plain = directory.resolve("plain").toString();
+            String held = directory.resolve("held").toString();
+            for (int value = 1; value <= 2; value++) {
+                call(node, "SET", "k", "value<" + value + ">");
+                assertThat(tail(file, "--queue", plain, "--from", "end")).doesNotContain("balsa: ");
+                assertThat(tail(file, "--queue", held, "--from", "end", "--cursor", "c"))
+                        .doesNotContain("balsa: ");
+            }
+
+            for (String filled : List.of(plain, held)) {
+                seen.clear();
+                lastIndex = 0;
+                try (ChronicleQueue queue = ChronicleQueue.single(filled)) {
+                    read(queue.createTailer());
+                }
+                assertThat(seen).as(filled).containsExactly(2);
+            }
+            Path damaged = Files.createDirectory(directory.resolve("damaged"));
+            Files.writeString(damaged.resolve("first-index"), "x");
+            assertThat(tail(file, "--queue", damaged.toString(), "--from", "end"))
+                    .contains("holds no log index");
+            assertThat(tail(file, "--queue", damaged.toString(), "--from", "1")).doesNotContain("balsa: ");
         }
     }
 
