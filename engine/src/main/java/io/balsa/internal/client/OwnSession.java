@@ -153,7 +153,7 @@ public final class OwnSession {
 
     /** As {@link Reservations#use}. */
     boolean useReserved(Request request) {
-        return reservations != null && reservations.use(request);
+        return reservations != null && reservations.use(request, nowNs);
     }
 
     /** Whether the node that would be asked answers requests about sessions, or the cluster. The first release drops them. */
@@ -379,7 +379,8 @@ public final class OwnSession {
         @Override
         public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
             isOpening = false;
-            onOpened(index, new SessionCalls.Name(index, ownCheck()));
+            // An entry OPEN stores no check, and has no reply.
+            onOpened(index, new SessionCalls.Name(index, length == 0 ? 0 : ownCheck()));
         }
 
         @Override

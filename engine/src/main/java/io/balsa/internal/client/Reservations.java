@@ -29,10 +29,11 @@ final class Reservations {
         return id;
     }
 
-    /** Makes a {@link CallForms#RESERVED} a command with its number. @return false when that is not reserved */
-    boolean use(Request request) {
+    /** Makes a {@link CallForms#RESERVED} a command with its number. @return false when that is not reserved, or no longer */
+    boolean use(Request request, long nowNs) {
         Reservation reservation = byNumber.get(request.argument(1));
         if (reservation == null
+                || nowNs - reservation.untilNs() >= 0
                 || keyOf(reservation.id().session(), reservation.id().check()) != request.argument(0)) {
             return false;
         }

@@ -131,17 +131,22 @@ final class SessionRequests {
 
     /**
      * Rule 51: a member of an earlier release stops at the first entry with terms. So there is none before every member has shown that it
-     * knows them. A program that asks for them, on a log that began with this release, does not wait for a member that was never heard.
+     * knows them. For a program that asks for them, the first leader of a log does not wait for a member that was never heard.
      */
     private boolean mayUseEvents(boolean isAskedFor) {
         if (service.hasSessionEvents()) {
             return true;
         }
-        if ((isAskedFor || service.wantsSessionEvents()) && service.begunWith() >= OwnSession.EVENTS_FROM) {
+        if ((isAskedFor || service.wantsSessionEvents()) && isFirstLeader()) {
             return !versions.isAnyBefore(OwnSession.EVENTS_FROM, raft);
         }
         return raft.members().configurationIndex() <= raft.commitIndex()
                 && versions.areAllFrom(OwnSession.EVENTS_FROM, raft);
+    }
+
+    /** Versions are not stored, so a later leader cannot tell a member that never ran from an older one that is down. */
+    private boolean isFirstLeader() {
+        return raft.firstIndex() == 1 && raft.termAt(1) == raft.term();
     }
 
     /**

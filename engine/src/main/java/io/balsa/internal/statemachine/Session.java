@@ -58,10 +58,6 @@ final class Session {
         return idleMs > 0 && isOpen();
     }
 
-    boolean matches(int otherCheck) {
-        return check == 0 || otherCheck == 0 || check == otherCheck;
-    }
-
     /** Whether that caller may use it. Where plain text is accepted at all, it may do everything. */
     boolean isOpenTo(@Nullable Identity caller) {
         return caller == null || owner == null || owner.name().equals(caller.name());

@@ -25,6 +25,7 @@ final class SessionChanges {
     private final long nowMs;
 
     // The terms; an entry of an earlier release has none.
+    private boolean hasTerms;
     private int check;
     private long idleMs;
     private long bound = Long.MAX_VALUE;
@@ -68,6 +69,7 @@ final class SessionChanges {
                         entry.offset() + SessionEntryDecoder.BLOCK_LENGTH,
                         SessionTermsDecoder.BLOCK_LENGTH,
                         SessionTermsDecoder.SCHEMA_VERSION);
+        hasTerms = true;
         check = terms.check();
         idleMs = terms.idleMs();
         bound = terms.bound();
@@ -83,7 +85,12 @@ final class SessionChanges {
 
     /** Rule 40: to a caller, the session of another identity does not exist. */
     private @Nullable Session claim(@Nullable Session session) {
-        return session != null && session.matches(check) && session.claim(caller) ? session : null;
+        return session != null && matches(session) && session.claim(caller) ? session : null;
+    }
+
+    /** A check of 0 is no wildcard: an id from another cluster must not match a session that began before events were on. */
+    private boolean matches(Session session) {
+        return !hasTerms || session.check == check;
     }
 
     private Session open() {

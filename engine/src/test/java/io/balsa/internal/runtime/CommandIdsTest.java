@@ -17,6 +17,7 @@ import java.nio.ByteOrder;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -136,11 +137,50 @@ class CommandIdsTest {
 
         assertThat(whatBecameOf(new CommandId(id.session(), id.number(), id.check() + 1)))
                 .isEqualTo(FORGOTTEN);
+        assertThat(whatBecameOf(new CommandId(id.session(), id.number(), 0))).isEqualTo(FORGOTTEN);
         assertThat(whatBecameOf(new CommandId(1L << 40, 1L << 40, 1))).isEqualTo(FORGOTTEN);
 
         assertThat(cluster.await(client.calls.session().submit(id, Adder.add(5), TIMEOUT_NS))
                         .asLong())
                 .isEqualTo(5);
+    }
+
+    @Test
+    void anIdOfAnotherClusterDoesNotMatchASessionFromBeforeTheUpgrade() {
+        nodes.kill(Objects.requireNonNull(nodes.nodes.get(3)));
+        nodes.leader();
+        nodes.aroundTransports = EarlierRelease.speaking(7);
+        Node old = nodes.start(3);
+        cluster.pass(300);
+        Remote client = cluster.client();
+        CommandId id = client.answer(client.calls.session().reserveId(TIMEOUT_NS));
+        nodes.kill(old);
+        nodes.aroundTransports = UnaryOperator.identity();
+        nodes.start(3);
+        cluster.pass(300);
+        CommandId foreign = new CommandId(id.session(), id.number(), id.check() + 1);
+
+        assertThat(whatBecameOf(foreign)).isEqualTo(FORGOTTEN);
+        assertThat(cluster.await(client.calls.session().submit(id, Adder.add(5), TIMEOUT_NS))
+                        .asLong())
+                .isEqualTo(5);
+        assertThat(whatBecameOf(foreign)).isEqualTo(FORGOTTEN);
+        assertThat(whatBecameOf(id).asLong()).isEqualTo(5);
+    }
+
+    @Test
+    void aShortReservationExpiresBehindALongOne() {
+        Remote client = cluster.client();
+        CommandId longer = client.answer(client.calls.session().reserveId(10 * TIMEOUT_NS));
+        CommandId shorter = client.answer(client.calls.session().reserveId(TIMEOUT_NS));
+        nodes.clock.advanceNs(TIMEOUT_NS);
+
+        assertThat(cluster.await(client.calls.session().submit(shorter, Adder.add(1), TIMEOUT_NS)))
+                .isEqualTo(new Outcome.Unknown(Reason.FAILED));
+        assertThat(cluster.await(client.calls.session().submit(longer, Adder.add(5), TIMEOUT_NS))
+                        .asLong())
+                .isEqualTo(5);
+        assertThat(whatBecameOf(shorter)).isInstanceOf(Outcome.NotAppended.class);
     }
 
     private static final class Ids implements OutcomeHandler {

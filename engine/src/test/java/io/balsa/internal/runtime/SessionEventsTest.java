@@ -227,6 +227,35 @@ class SessionEventsTest {
     }
 
     @Test
+    void theFirstLeaderDoesNotWaitForAMemberThatNeverRan() {
+        nodes.kill(Objects.requireNonNull(nodes.nodes.get(3)));
+
+        assertEvents(cluster.keptAlive().session(), OPENED);
+    }
+
+    @Test
+    void aLaterLeaderWaitsForAnOlderMemberThatIsDown() {
+        nodes.kill(Objects.requireNonNull(nodes.nodes.get(3)));
+        nodes.leader();
+        nodes.aroundTransports = EarlierRelease.speaking(7);
+        Node old = nodes.start(3);
+        cluster.pass(300);
+        nodes.kill(old);
+        nodes.aroundTransports = UnaryOperator.identity();
+        cluster.restartAll();
+        nodes.leader();
+
+        Remote waiting = cluster.keptAlive();
+        Name plain = cluster.client().session();
+        cluster.pass(SESSION_MS);
+        assertThat(nodes.leader().sessions.events).isEmpty();
+
+        nodes.start(3);
+        assertEvents(waiting.session(), OPENED);
+        assertEvents(plain, OPENED);
+    }
+
+    @Test
     void eventsWaitForEveryMemberAndThenBeginWithTheOpenSessions() {
         nodes.kill(Objects.requireNonNull(nodes.nodes.get(3)));
         nodes.leader();
