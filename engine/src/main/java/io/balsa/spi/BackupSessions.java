@@ -6,7 +6,7 @@ import java.util.Arrays;
 
 /**
  * The marks at the start of a snapshot's sessions. A restored cluster continues no session of its backup, but a state machine that saw
- * them open must see them end (Rule 51). Earlier releases refuse each mark, as the messages of a session that does not exist.
+ * them open must see them end (Rule 44). Earlier releases refuse each mark, as the messages of a session that does not exist.
  *
  * @hidden Internal, not part of the API.
  */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The side of {@link OwnSession} for a client with a session timeout: it opens or resumes the session at once, keeps it alive, and finds
- * out whether another process has resumed it (Rule 51). Such a client never sends a command without a session. One request is in flight at
+ * out whether another process has resumed it (Rule 44). Such a client never sends a command without a session. One request is in flight at
  * a time. Loop thread.
  */
 final class KeptSession implements OutcomeHandler {

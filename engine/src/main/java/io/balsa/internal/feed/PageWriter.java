@@ -9,7 +9,7 @@ import io.balsa.spi.EntryFrame;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Copies the entries whose commands were applied into a page, and leaves out all others (Rule 50). Loop thread. */
+/** Copies the entries whose commands were applied into a page, and leaves out all others (Rule 43). Loop thread. */
 final class PageWriter {
     private static final DirectBuffer NOTHING = BufferPool.emptyBuffer();
 

@@ -130,7 +130,7 @@ final class SessionRequests {
     }
 
     /**
-     * Rule 51: a member of an earlier release stops at the first entry with terms. So there is none before every member has shown that it
+     * Rule 44: a member of an earlier release stops at the first entry with terms. So there is none before every member has shown that it
      * knows them. For a program that asks for them, the first leader of a log does not wait for a member that was never heard.
      */
     private boolean mayUseEvents(boolean isAskedFor) {

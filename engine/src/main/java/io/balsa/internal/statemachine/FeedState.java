@@ -16,7 +16,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a feed needs besides the log (Rule 50). An entry does not show whether it was applied, who its caller id stood for, or which session it
+ * What a feed needs besides the log (Rule 43). An entry does not show whether it was applied, who its caller id stood for, or which session it
  * resumed: that depended on the state of its time. So this is recorded as entries are applied, for as long as the log has them. The record is exact from
  * {@link #firstIndex} on, and no feed is served from before that.
  *

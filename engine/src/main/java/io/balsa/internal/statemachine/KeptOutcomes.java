@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The answers that one session gave about commands with an unknown outcome, oldest first. They outlast the client's release of its
- * results, so that another process gets the same answer later (Rule 52). A part of the replicated state. Loop thread.
+ * results, so that another process gets the same answer later (Rule 45). A part of the replicated state. Loop thread.
  */
 final class KeptOutcomes {
     /** Counted for each answer beside its bytes: about what it takes in memory, and more than in a snapshot. */

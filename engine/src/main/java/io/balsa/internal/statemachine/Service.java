@@ -219,7 +219,7 @@ public final class Service implements Effects {
         outbox.onSessionsChanged();
     }
 
-    /** Whether an entry has switched session events on (Rule 51). */
+    /** Whether an entry has switched session events on (Rule 44). */
     public boolean hasSessionEvents() {
         return sessions.hasEvents();
     }

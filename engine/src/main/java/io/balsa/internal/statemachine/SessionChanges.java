@@ -10,7 +10,7 @@ import io.balsa.internal.wire.SettledCommand;
 import io.balsa.spi.EntryFrame;
 import org.jspecify.annotations.Nullable;
 
-/** Applies one entry of the type {@code SESSION} (Rules 51 and 52). Such entries are rare, so each allocates. Loop thread. */
+/** Applies one entry of the type {@code SESSION} (Rules 44 and 45). Such entries are rare, so each allocates. Loop thread. */
 final class SessionChanges {
     private static final int WITH_TERMS = SessionEntryDecoder.BLOCK_LENGTH + SessionTermsDecoder.BLOCK_LENGTH;
 

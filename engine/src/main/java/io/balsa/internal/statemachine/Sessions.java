@@ -85,7 +85,7 @@ final class Sessions {
         hasBatches = true;
     }
 
-    /** Whether the state machine is told of sessions (Rule 51). */
+    /** Whether the state machine is told of sessions (Rule 44). */
     boolean hasEvents() {
         return hasEvents;
     }

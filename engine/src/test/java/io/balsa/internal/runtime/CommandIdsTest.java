@@ -22,7 +22,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Rule 52: any process finds out what became of a command by its id. */
+/** Rule 45: any process finds out what became of a command by its id. */
 class CommandIdsTest {
     private static final long SHORT_NS = 300_000_000;
     private static final Outcome FORGOTTEN = new Outcome.Unknown(Reason.FORGOTTEN);

@@ -29,7 +29,7 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Rule 50: a feed delivers exactly the commands that were applied, and cursors hold back compaction. */
+/** Rule 43: a feed delivers exactly the commands that were applied, and cursors hold back compaction. */
 class FeedTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

@@ -25,7 +25,7 @@ import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Rule 51: the state machine hears when sessions open and end, and a restarted client resumes its session. */
+/** Rule 44: the state machine hears when sessions open and end, and a restarted client resumes its session. */
 class SessionEventsTest {
     private final SessionCluster cluster = new SessionCluster();
     private final TurnedCluster nodes = cluster.nodes;

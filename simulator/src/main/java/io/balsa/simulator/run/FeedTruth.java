@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rule 50: a feed delivers the commands that the state machines were given, each once and in order, and nothing else. A reader is told of a gap
+ * Rule 43: a feed delivers the commands that the state machines were given, each once and in order, and nothing else. A reader is told of a gap
  * only if no member can serve it, and no node purges what a cursor holds.
  */
 final class FeedTruth implements NodeObserver, StepObserver {
