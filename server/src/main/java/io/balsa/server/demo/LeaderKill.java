@@ -53,7 +53,9 @@ final class LeaderKill {
         }
         noteRecovery();
         if (recoveredNs == 0) {
-            throw new IOException("nothing was committed after the leader had been killed");
+            throw new IOException(
+                    "nothing was committed after the leader had been killed; if the load ended too soon, load more"
+                            + " with --commands");
         }
         if (!restarted) {
             restart(killed);
