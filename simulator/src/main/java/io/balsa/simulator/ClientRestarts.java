@@ -29,7 +29,6 @@ public final class ClientRestarts {
     private final List<RemoteProcess> replaced = new ArrayList<>();
     private final List<CommandId> unknown = new ArrayList<>();
     private final LongHashSet keptAlive = new LongHashSet();
-    private final LongHashSet resumed = new LongHashSet();
     private final LongHashSet ended = new LongHashSet();
     private boolean hasEvents;
     private boolean keepsAnswers;
@@ -72,9 +71,6 @@ public final class ClientRestarts {
         SessionCalls.Name session = earlier.keptSession();
         boolean resumes = session != null && chance.below(4) > 0;
         boolean isKeptAlive = resumes || chance.below(3) > 0;
-        if (resumes && session != null) {
-            resumed.add(session.id());
-        }
         Hearer before = earlier.hearer();
         long lastMessage =
                 resumes && session != null && before != null && before.session() == session.id() ? before.number() : 0;
@@ -131,11 +127,6 @@ public final class ClientRestarts {
             replace(client, chance, null, false);
         }
         all.forEach(RemoteProcess::kill);
-    }
-
-    /** Whether a process has tried to resume that session. */
-    public boolean isResumed(long session) {
-        return resumed.contains(session);
     }
 
     /** Whether every session that a replaced process kept alive has ended. */

@@ -59,15 +59,20 @@ final class FeedTruth implements NodeObserver, StepObserver {
         simulation.observe((StepObserver) this);
     }
 
-    private Seen see(Command command, long session) {
+    private Seen see(Command command) {
         int payload = checksum.of(command.buffer(), command.offset(), command.length());
         return new Seen(
-                command.term(), command.clusterTimeMs(), session, command.sequence(), payload, command.caller());
+                command.term(),
+                command.clusterTimeMs(),
+                command.session(),
+                command.sequence(),
+                payload,
+                command.caller());
     }
 
     @Override
     public void onApply(Node node, Command command) {
-        applied.computeIfAbsent(command.index(), index -> see(command, command.session()));
+        applied.computeIfAbsent(command.index(), index -> see(command));
     }
 
     /** 0 for none. */
@@ -82,10 +87,7 @@ final class FeedTruth implements NodeObserver, StepObserver {
         onPassed(position, index);
         Seen seen = applied.get(index);
         require(seen != null, "delivers index " + index + ", which no state machine was given");
-        // The feed shows the internal id of a resumed session, which is higher.
-        boolean isResumed =
-                seen != null && command.session() > seen.session() && simulation.restarts.isResumed(seen.session());
-        Seen delivered = see(command, isResumed && seen != null ? seen.session() : command.session());
+        Seen delivered = see(command);
         require(delivered.equals(seen), "delivers " + delivered + " at index " + index + ", applied was " + seen);
     }
 
