@@ -177,7 +177,7 @@ class ConnectionTest {
         try (Served served = new Served();
                 Socket socket = served.connect()) {
             greet(socket);
-            served.node.paused = true;
+            served.node.pause();
             socket.getOutputStream().write("set k v\r\n".getBytes(ISO_8859_1));
             await().atMost(Duration.ofSeconds(20))
                     .until(() -> served.say("client list").contains("cmd=set"));

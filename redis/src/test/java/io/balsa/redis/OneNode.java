@@ -20,6 +20,7 @@ import java.nio.ByteOrder;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -61,6 +62,7 @@ final class OneNode implements Replicated, AutoCloseable {
     volatile boolean paused;
     volatile boolean full;
     private volatile boolean closed;
+    private final AtomicLong rounds = new AtomicLong();
 
     /** An outcome other than applied. */
     record Fate(boolean unknown, Reason reason) {}
@@ -94,6 +96,15 @@ final class OneNode implements Replicated, AutoCloseable {
 
     int waitingQueries() {
         return queries.size();
+    }
+
+    /** Returns when the loop takes nothing more. A round that has begun may have read {@link #paused} already. */
+    void pause() {
+        paused = true;
+        long round = rounds.get();
+        while (rounds.get() == round && loop.isAlive()) {
+            Thread.yield();
+        }
     }
 
     /** Whether a command with this operation waits for the loop. */
@@ -146,6 +157,7 @@ final class OneNode implements Replicated, AutoCloseable {
 
     private void run() {
         while (!closed) {
+            rounds.incrementAndGet();
             Submitted query = paused ? null : queries.poll();
             Submitted command = paused || query != null ? null : commands.poll();
             if (query != null && congested.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {

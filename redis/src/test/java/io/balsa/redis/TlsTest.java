@@ -286,7 +286,7 @@ class TlsTest {
         Served served = serve("require");
         Conversation client = connect(served, Role.WRITE);
         assertThat(client.ask("incr n")).isEqualTo(":1");
-        served.node.paused = true;
+        served.node.pause();
         client.send("incr n");
         await().until(() -> served.node.isWaiting(Operation.ADD));
         Conversation idle = connect(served, Role.READ);

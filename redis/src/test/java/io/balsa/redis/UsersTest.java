@@ -268,7 +268,7 @@ class UsersTest {
     @Test
     void aRestartedNodeTouchesNoDataBeforeItKnowsTheUsers() throws IOException {
         admin.ask("acl setuser default >secret");
-        served.node.paused = true;
+        served.node.pause();
         served.node.staleUsers = Users.INITIAL;
         served.restart();
         await().until(() -> served.node.waitingQueries() == 1);
