@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,8 +18,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Imports between modules run one way. It stands here because only the server sees them all. */
 class ModulesTest {
     private static final ImportOption NO_TEST_JARS = location -> !location.contains("-tests.jar");
+    /** Maven puts this module's tests on the class path in a jar, where their directory does not show. */
+    private static final ImportOption NO_TEST_CLASSES =
+            location -> !location.matches(Pattern.compile(".*Test(\\$.*)?\\.class"));
+
     private static final JavaClasses ALL = new ClassFileImporter(
-                    List.of(new ImportOption.DoNotIncludeTests(), NO_TEST_JARS))
+                    List.of(new ImportOption.DoNotIncludeTests(), NO_TEST_JARS, NO_TEST_CLASSES))
             .importPackages("io.balsa");
 
     @ParameterizedTest
