@@ -13,7 +13,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.balsa.codec"
                    id="8112"
-                   version="7"
+                   version="8"
                    semanticVersion="1.0"
                    description="Balsa Raft protocol"
                    byteOrder="littleEndian">
@@ -299,6 +299,16 @@
 
     <sbe:message name="ClockNotice" id="27" sinceVersion="5" description="From the leader to members that report their clocks, while any clock is skewed">
         <field name="timeMs" id="1" type="int64" description="The clock that the leader writes to the log, since the epoch"/>
+    </sbe:message>
+
+    <sbe:message name="CheckReport" id="58" sinceVersion="8" description="From each member to the others: what its state machine has produced">
+        <field name="codeVersion" id="1" type="int64" description="Declared by the state machine; checks of different versions are not compared"/>
+        <field name="divergedAt" id="2" type="int64" description="Index of the check at which the sender was outvoted; 0 unless it is fenced"/>
+        <field name="wantedIndex" id="3" type="int64" description="A fenced sender asks the leader for a snapshot that reaches this index; 0 for none"/>
+        <field name="digestFormat" id="4" type="int32" description="Digests of different formats are not compared"/>
+        <field name="isReply" id="5" type="BooleanType" description="It answers a report with a differing check, and is not answered"/>
+        <field name="history" id="40" type="int64" offset="32"/>
+        <data name="checks" id="6" type="varDataEncoding" description="Oldest first, four int64 each: index, index after which the digest begins, digest, state hash or 0"/>
     </sbe:message>
 
     <!-- Between hosts of many groups. The envelope has the catalogue's group id, and the incarnation of the host's directory. -->

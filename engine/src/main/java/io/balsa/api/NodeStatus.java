@@ -23,6 +23,7 @@ import java.util.TreeMap;
  * @param peers on the leader, the replication progress of the other members, ordered by id; otherwise empty
  * @param members the health of every member, including this node, as far as it is known here
  * @param security which of its links are not protected by TLS, and what it refused
+ * @param divergence whether its state machine agrees with those of the other members
  */
 public record NodeStatus(
         int nodeId,
@@ -39,7 +40,33 @@ public record NodeStatus(
         Membership membership,
         List<PeerStatus> peers,
         List<MemberStatus> members,
-        Security security) {
+        Security security,
+        Divergence divergence) {
+    /**
+     * The result of comparing this node's state machine with those of the other members.
+     *
+     * @param state the latest verdict
+     * @param fromIndex first index of the entries in which the state machine diverged; 0 with {@link State#NONE}
+     * @param toIndex last index of those entries; 0 with {@link State#NONE}
+     * @param checkedIndex last index at which a majority was seen to agree with this node; 0 for none
+     */
+    public record Divergence(State state, long fromIndex, long toIndex, long checkedIndex) {
+        /** Nothing was compared. */
+        public static final Divergence NONE = new Divergence(State.NONE, 0, 0, 0);
+
+        /** How a node stands. */
+        public enum State {
+            /** No difference is known, or the majority agrees with this node. */
+            NONE,
+            /** This node differs from another member, and no majority agrees with either. It goes on serving. */
+            DISPUTED,
+            /** A majority differs from this node. It stores entries and votes, but applies nothing, answers no queries and does not lead. */
+            FENCED,
+            /** It was fenced, has taken over the leader's state, and serves again. */
+            REPAIRED
+        }
+    }
+
     /**
      * The state of transport security on a node or host. Counts start at 0 with the process.
      *
@@ -70,6 +97,42 @@ public record NodeStatus(
     public NodeStatus {
         peers = List.copyOf(peers);
         members = List.copyOf(members);
+    }
+
+    /** A status with {@link Divergence#NONE}. */
+    public NodeStatus(
+            int nodeId,
+            RoleName role,
+            long term,
+            int votedFor,
+            int leaderId,
+            long firstIndex,
+            long lastIndex,
+            long durableIndex,
+            long commitIndex,
+            long appliedIndex,
+            String durability,
+            Membership membership,
+            List<PeerStatus> peers,
+            List<MemberStatus> members,
+            Security security) {
+        this(
+                nodeId,
+                role,
+                term,
+                votedFor,
+                leaderId,
+                firstIndex,
+                lastIndex,
+                durableIndex,
+                commitIndex,
+                appliedIndex,
+                durability,
+                membership,
+                peers,
+                members,
+                security,
+                Divergence.NONE);
     }
 
     /** A status with {@link Security#OFF}. */

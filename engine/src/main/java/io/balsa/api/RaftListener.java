@@ -57,6 +57,9 @@ public interface RaftListener {
     /** This node's clock, or the cluster time, became wrong or is correct again. {@link ClockEvent} says what {@code ms} means. */
     default void onClock(ClockEvent event, long ms) {}
 
+    /** This node's state machine has diverged from the other members', or that is resolved. Reported whenever the state changes. */
+    default void onDivergence(NodeStatus.Divergence divergence) {}
+
     /** The node has stopped. {@code cause} is the failure, or null after {@code close}. */
     default void onStopped(@Nullable Throwable cause) {}
 }

@@ -40,7 +40,9 @@ public enum Reason {
     /** The client could not connect: a certificate names another cluster or nobody, or the node's is not that of a member. */
     WRONG_ID(17),
     /** The client could not connect: {@code balsa.security.mode} is {@code require} at one end and {@code off} at the other. */
-    PLAIN_TEXT_REFUSED(18);
+    PLAIN_TEXT_REFUSED(18),
+    /** The node's state machine has diverged from the majority's, and answers no queries until it is repaired. Ask another node. */
+    DIVERGED(19);
 
     private static final Reason[] BY_CODE = new Reason[values().length + 1];
 

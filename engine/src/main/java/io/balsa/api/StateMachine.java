@@ -72,11 +72,24 @@ public interface StateMachine {
     default void onTimeReset(TimeReset reset) {}
 
     /**
-     * A hash of the whole state, equal on replicas that have applied the same commands.
+     * A hash of the whole state, equal on replicas that have applied the same commands, also if one of them has restored a snapshot. The
+     * node calls it about once a second between two entries, and compares it with the other members'. A replica that differs from the
+     * majority is fenced and repaired. Update the hash in {@link #apply}: a slow one is called less often, or not at all.
      *
      * @return the hash; 0 when the state machine does not offer one
      */
     default long stateHash() {
+        return 0;
+    }
+
+    /**
+     * The version of this code. Replicas compare their results, messages, timers and {@link #stateHash} only with those of the same version.
+     * Change it whenever a release changes any of these for the same commands; otherwise a rolling upgrade looks like a divergence. Called
+     * once, when the node starts.
+     *
+     * @return any number; 0 unless overridden
+     */
+    default long codeVersion() {
         return 0;
     }
 

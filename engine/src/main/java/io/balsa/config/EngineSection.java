@@ -16,6 +16,7 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
             new EngineSection<>("balsa.loop", LoopConfig.class),
             new EngineSection<>("balsa.snapshots", SnapshotConfig.class),
             new EngineSection<>("balsa.sessions", SessionConfig.class),
+            new EngineSection<>("balsa.divergence", DivergenceConfig.class),
             new EngineSection<>("balsa.security", SecurityConfig.class),
             new EngineSection<>("balsa.host", HostConfig.class));
 
@@ -45,6 +46,7 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                     case "balsa.loop" -> loop(in);
                     case "balsa.snapshots" -> snapshots(in);
                     case "balsa.sessions" -> sessions(in);
+                    case "balsa.divergence" -> divergence(in);
                     case "balsa.security" -> SecurityConfig.read(in);
                     case "balsa.host" -> host(in);
                     default -> throw new IllegalStateException(path + " is not a section of the engine");
@@ -190,6 +192,14 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                 in.bytes("max-result-bytes", 64 * KIB, Long.MAX_VALUE / 2),
                 new SessionConfig.Messages((int) in.bytes("max-message-length", 64, 64 * MIB), (int)
                         in.powerOfTwoBytes("message-queue-bytes", 64 * KIB, GIB)));
+    }
+
+    private static DivergenceConfig divergence(SectionReader in) {
+        return new DivergenceConfig(
+                in.durationNs("check-interval", 0, HOUR),
+                in.flag("compare-results"),
+                in.integer("state-hash-percent", 0, 100),
+                in.durationNs("repair-backoff", 0, DAY));
     }
 
     private static HostConfig host(SectionReader in) {

@@ -205,7 +205,7 @@ final class Follower extends Role {
     /** A message that comes late finds a longer log, or another leader, and changes nothing. */
     @Override
     Role onHandover(long lastLogIndex, int from) {
-        boolean isMeant = from == state.leaderId() && lastLogIndex == state.log.lastIndex();
+        boolean isMeant = from == state.leaderId() && lastLogIndex == state.log.lastIndex() && !state.isFenced;
         return isMeant && state.mayCampaign() ? roles.candidate.succeed(from) : this;
     }
 

@@ -38,6 +38,7 @@ final class Leader extends Role {
     private final UnsafeBuffer nothing = new UnsafeBuffer(0, 0);
     private long openingIndex;
     private boolean isGoing;
+    private long unfencedAtNs;
     private @Nullable Quorum heardQuorum;
     private long quorumHeardNs;
     private long journalProgress;
@@ -70,6 +71,7 @@ final class Leader extends Role {
         journalSeenNs = state.nowNs();
         journalStalledNs = 0;
         commitStalledNs = 0;
+        unfencedAtNs = state.nowNs();
         roles.present(RoleName.LEADER);
         return this;
     }
@@ -108,7 +110,7 @@ final class Leader extends Role {
     @Override
     Role onTick() {
         long nowNs = state.nowNs();
-        if (hasLeftCluster()) {
+        if (hasLeftCluster() || givesUpFenced(nowNs)) {
             return roles.follower.stepDown(0);
         }
         transfer.onTick();
@@ -141,6 +143,16 @@ final class Leader extends Role {
         boolean hasTried = isGoing;
         isGoing = true;
         return hasTried || transfer.begin(Transfer.ANYBODY) != null;
+    }
+
+    /** Rule 49: a fenced leader hands over. If two attempts fail, it steps down: the others may reach each other better than it does. */
+    private boolean givesUpFenced(long nowNs) {
+        if (!state.isFenced) {
+            unfencedAtNs = nowNs;
+        } else if (!transfer.isUnderWay()) {
+            transfer.begin(Transfer.ANYBODY);
+        }
+        return nowNs - unfencedAtNs > 2 * state.config.electionTimeoutNs();
     }
 
     /** When a majority was heard only rises while the configuration stays: as long as that is not long ago, nobody need count. */

@@ -223,6 +223,11 @@ public final class Members {
         state.onSilence(isSilent);
     }
 
+    /** A member, which may be this one, was fenced or repaired (Rule 49). {@code isFenced} is kept, and answers for each member. */
+    public void onFenced(IntPredicate isFenced) {
+        state.onFenced(isFenced);
+    }
+
     /** A frame of another node passed the check of histories, and told that one. */
     public void onHistory(int id, long history) {
         state.bootstrap.onHistory(id, history);

@@ -264,9 +264,9 @@ public final class Raft {
         return role == roles.leader ? roles.leader.maxBatchLength() : roles.follower.maxBatchLength();
     }
 
-    /** Whether this node leads, and is not handing over. */
+    /** Whether this node leads, and is neither handing over nor fenced. */
     public boolean takesCommands() {
-        return role == roles.leader && !roles.leader.transfer().isUnderWay();
+        return role == roles.leader && !roles.leader.transfer().isUnderWay() && !state.isFenced;
     }
 
     /** Who is a member and who leads, and how that is changed. */

@@ -59,6 +59,9 @@ final class RaftState {
 
     /** The node shuts down, and does not campaign any more. */
     boolean isStopping;
+    /** Its state machine has diverged (Rule 49). It leads only if no other can, and only until another has its log. */
+    boolean isFenced;
+
     /** Version of the schema that a new member must speak to read this log; 0 for any. */
     int leastVersion;
 
@@ -71,6 +74,7 @@ final class RaftState {
     private int priority;
     private int stepsBelowHighestPriority;
     private IntPredicate isSilent = id -> false;
+    private IntPredicate fenced = id -> false;
     private List<Member> learners = List.of();
     private Membership membership;
 
@@ -245,6 +249,17 @@ final class RaftState {
         stepsBelowHighestPriority = stepsBelowHighestPriority();
     }
 
+    void onFenced(IntPredicate members) {
+        fenced = members;
+        isFenced = members.test(nodeId);
+        stepsBelowHighestPriority = stepsBelowHighestPriority();
+    }
+
+    /** Whether a member is known to be fenced. */
+    boolean isFenced(int id) {
+        return fenced.test(id);
+    }
+
     /** A configuration was appended or came back by truncation, or learners came or went. */
     void onMembershipChanged() {
         Membership inForce = configurations.membership();
@@ -283,9 +298,9 @@ final class RaftState {
         Member self = membership().find(nodeId);
         priority = self == null ? 0 : self.priority();
         int highest = priority;
-        boolean isLastResort = self == null;
+        boolean isLastResort = self == null || isFenced;
         for (Member voter : membership().voters()) {
-            if (voter.id() != latestLeaderId) {
+            if (voter.id() != latestLeaderId && !isFenced(voter.id())) {
                 isLastResort |= priority == 0 && voter.priority() > 0;
                 highest = isSilent.test(voter.id()) ? highest : Math.max(highest, voter.priority());
             }

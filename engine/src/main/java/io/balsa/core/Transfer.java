@@ -156,6 +156,7 @@ final class Transfer {
         return peer.state() == PeerState.REPLICATE
                 && state.nowNs() - peer.heardAtNs() < state.config.electionTimeoutNs()
                 && peer.version >= KNOWN_FROM
+                && !state.isFenced(peer.id)
                 && state.quorum().reached(electors) >= 1;
     }
 

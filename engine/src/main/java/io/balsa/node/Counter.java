@@ -53,5 +53,9 @@ public enum Counter {
     /** Gauge: milliseconds that the cluster time is ahead of the clocks; 0 within the limit. */
     CLUSTER_TIME_AHEAD_MS,
     /** Nanoseconds for which the event loop was blocked in a sleep, a lock or a socket, usually by the state machine or a handler. */
-    BLOCKED_NS
+    BLOCKED_NS,
+    /** Times this node was fenced because its state machine differed from the majority's. */
+    DIVERGENCES,
+    /** Times its diverged state was replaced by the leader's. */
+    DIVERGENCE_REPAIRS
 }

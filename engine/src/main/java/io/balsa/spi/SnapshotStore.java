@@ -52,6 +52,11 @@ public interface SnapshotStore extends Closeable {
     /** Sets a corrupt snapshot aside, and keeps it for inspection. */
     void reject(SnapshotHead head) throws IOException;
 
+    /** Sets aside an intact snapshot of a state that has diverged from the other members', and keeps it for inspection. */
+    default void keepAsEvidence(SnapshotHead head) throws IOException {
+        reject(head);
+    }
+
     /** Opens the raw bytes of a snapshot, to send them to another node. The snapshot stays on disk until the result is closed. */
     Sending send(SnapshotHead head) throws IOException;
 

@@ -45,6 +45,8 @@ class ArchitectureTest {
         "internal.request, api codec config spi core metrics node internal.platform internal.eventloop"
                 + " internal.membership internal.wire internal.peer internal.client internal.statemachine"
                 + " internal.security",
+        "internal.divergence, api codec config spi core metrics node internal.platform internal.eventloop"
+                + " internal.membership internal.wire internal.peer internal.statemachine internal.request",
         "internal.runtime, api codec config spi core metrics node internal",
         "internal.host, api codec config spi core metrics node internal"
     })

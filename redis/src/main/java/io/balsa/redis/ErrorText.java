@@ -154,6 +154,7 @@ final class ErrorText {
             case DEADLINE -> "there was no answer within balsa.limits.submit-timeout";
             case SUPERSEDED -> "the leader changed and another command took its place";
             case CLOSED -> "the node is closing";
+            case DIVERGED -> "this node's data differs from the majority's and is being replaced";
             case FAILED -> "the store failed to answer, and the node's log says why";
             case WRITE_ROLE_NEEDED -> "this needs a certificate with the role write";
             case OPERATE_ROLE_NEEDED -> "this needs a certificate with the role operate";

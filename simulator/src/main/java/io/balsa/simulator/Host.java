@@ -49,6 +49,8 @@ final class Host implements Caller {
     /** What the journal of its next process says. */
     boolean storesBatches = true;
 
+    boolean wasMadeToDiverge;
+
     private final Node node;
     private final Simulation simulation;
     private final EventQueue time;
@@ -131,6 +133,7 @@ final class Host implements Caller {
                 new Process.Listeners(made, new Told(), observers.journalObserver(node), this::wake);
         try {
             Process begun = Process.start(machine(), settings, listeners, chance.branch(LIVES + lives));
+            simulation.divergences.onStart(begun.loop());
             process = begun;
             replica = made;
             isUp = true;

@@ -27,6 +27,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Replica implements StateMachine {
     private static final int EXPECTED_LENGTH = 3 * Long.BYTES;
+    /** An injected fault is kept in the upper bits of a snapshot's index. */
+    private static final int FAULT_SHIFT = 40;
+
+    /** The injected fault; null for none. */
+    Divergences.@Nullable Symptom symptom;
 
     private final Simulation simulation;
     private final Node node;
@@ -89,6 +94,9 @@ final class Replica implements StateMachine {
         simulation.onApply(node, command);
         first.apply(command, result.over(writer));
         second.apply(command, repeated.over(null));
+        if (symptom == Divergences.Symptom.RESULTS) {
+            writer.putByte((byte) 1);
+        }
         long index = command.index();
         long hash = first.stateHash();
         lastCommand = index;
@@ -142,7 +150,13 @@ final class Replica implements StateMachine {
 
     @Override
     public long stateHash() {
-        return isDiscarded ? appliedStateHash : first.stateHash();
+        long hash = isDiscarded ? appliedStateHash : first.stateHash();
+        return symptom == Divergences.Symptom.STATE ? ~hash : hash;
+    }
+
+    @Override
+    public long codeVersion() {
+        return first.codeVersion();
     }
 
     /** The state behind what is expected of it when it is read: where it stands, the last command, and the hash after that. */
@@ -160,7 +174,7 @@ final class Replica implements StateMachine {
             restoreSecond();
         }
         byte[] expected = ByteBuffer.allocate(EXPECTED_LENGTH)
-                .putLong(node.appliedIndex())
+                .putLong(node.appliedIndex() | fault() << FAULT_SHIFT)
                 .putLong(lastCommand)
                 .putLong(first.stateHash())
                 .array();
@@ -182,6 +196,18 @@ final class Replica implements StateMachine {
                 state.close();
             }
         };
+    }
+
+    /** The symptom and its node as one number; 0 for none. */
+    private long fault() {
+        return symptom == null ? 0 : 2L * node.id() + (symptom == Divergences.Symptom.STATE ? 1 : 0);
+    }
+
+    private Divergences.@Nullable Symptom symptomOf(long fault) {
+        if (fault / 2 != node.id()) {
+            return null;
+        }
+        return fault % 2 == 1 ? Divergences.Symptom.STATE : Divergences.Symptom.RESULTS;
     }
 
     private static ByteArrayOutputStream written(StateSnapshot state) throws IOException {
@@ -237,7 +263,8 @@ final class Replica implements StateMachine {
     public Runnable restore(InputStream snapshot) throws IOException {
         byte[] bytes = snapshot.readAllBytes();
         ByteBuffer expected = ByteBuffer.wrap(bytes);
-        long index = expected.getLong();
+        long faultAndIndex = expected.getLong();
+        long index = faultAndIndex & ((1L << FAULT_SHIFT) - 1);
         long command = expected.getLong();
         long hash = expected.getLong();
         Runnable ofFirst = failingTheTest("restore a snapshot", () -> first.restore(stateIn(bytes)));
@@ -245,6 +272,8 @@ final class Replica implements StateMachine {
         return () -> {
             ofFirst.run();
             ofSecond.run();
+            // Only its own snapshot at a start brings the fault back.
+            symptom = node.isUp() ? null : symptomOf(faultAndIndex >>> FAULT_SHIFT);
             isDiscarded = false;
             isSecondRestored = isUnderTest;
             lastCommand = command;

@@ -73,6 +73,13 @@ public final class Simulation implements AutoCloseable {
      */
     public final Certificates certificates = new Certificates(this);
 
+    /**
+     * The nodes' checks for divergence, and the fault that they find.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public final Divergences divergences = new Divergences(this);
+
     private long lastOperationId;
     private boolean hasSessions;
     private boolean isClosed;

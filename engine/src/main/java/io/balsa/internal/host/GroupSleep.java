@@ -4,6 +4,7 @@ import io.balsa.api.Member;
 import io.balsa.api.RoleName;
 import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.AppendReplyDecoder;
+import io.balsa.codec.CheckReportDecoder;
 import io.balsa.codec.ClockNoticeDecoder;
 import io.balsa.codec.ReadIndexReplyDecoder;
 import io.balsa.codec.VoteRequestDecoder;
@@ -54,7 +55,10 @@ final class GroupSleep {
                 leader = 0;
                 isCalled = true;
             }
-            case AppendReplyDecoder.TEMPLATE_ID, ReadIndexReplyDecoder.TEMPLATE_ID, ClockNoticeDecoder.TEMPLATE_ID -> {}
+            case AppendReplyDecoder.TEMPLATE_ID,
+                    ReadIndexReplyDecoder.TEMPLATE_ID,
+                    ClockNoticeDecoder.TEMPLATE_ID,
+                    CheckReportDecoder.TEMPLATE_ID -> {}
             default -> isCalled = true;
         }
     }

@@ -1,5 +1,6 @@
 package io.balsa.internal.host;
 
+import io.balsa.internal.divergence.DivergenceMetrics;
 import io.balsa.metrics.Metric;
 import io.balsa.metrics.NodeMetrics;
 import java.util.ArrayList;
@@ -17,6 +18,9 @@ public final class HostMetrics {
     public static NodeMetrics of(HostSummary host, NodeMetrics catalogue) {
         List<Metric> all = new ArrayList<>(gauges(host));
         all.addAll(counters(host));
+        all.addAll(DivergenceMetrics.gauges(host.fenced(), host.disputed()));
+        all.addAll(DivergenceMetrics.counters(
+                host.totals().divergences(), host.totals().repairs()));
         catalogue.values().stream()
                 .filter(metric -> OF_CATALOGUE.stream().anyMatch(metric.name()::startsWith))
                 .forEach(all::add);

@@ -1,6 +1,7 @@
 package io.balsa.internal.host;
 
 import io.balsa.api.Member;
+import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.node.Counter;
 import java.util.ArrayList;
@@ -28,11 +29,13 @@ public record HostSummary(
         boolean isDrained,
         long turns,
         long framesDropped,
-        Totals totals) {
+        Totals totals,
+        int fenced,
+        int disputed) {
 
     /** Counters summed over all replicas since the start, also over those that are gone. */
-    public record Totals(long commands, long applied, long elections) {
-        static final Totals NONE = new Totals(0, 0, 0);
+    public record Totals(long commands, long applied, long elections, long divergences, long repairs) {
+        static final Totals NONE = new Totals(0, 0, 0, 0, 0);
 
         Totals plus(Replica replica) {
             NodeLoop loop = replica.loop();
@@ -41,7 +44,9 @@ public record HostSummary(
                     : new Totals(
                             commands + loop.counters().get(Counter.COMMANDS),
                             applied + loop.counters().get(Counter.APPLIED),
-                            elections + loop.counters().get(Counter.ELECTIONS));
+                            elections + loop.counters().get(Counter.ELECTIONS),
+                            divergences + loop.counters().get(Counter.DIVERGENCES),
+                            repairs + loop.counters().get(Counter.DIVERGENCE_REPAIRS));
         }
     }
 
@@ -49,6 +54,7 @@ public record HostSummary(
     static HostSummary of(Shard shard, Totals erased, long turns, long framesDropped) {
         Tally tally = new Tally(shard, erased);
         for (Replica replica : shard.replicas()) {
+            tally.addDivergence(replica);
             if (!replica.isCatalogue()) {
                 tally.add(replica);
             }
@@ -70,7 +76,9 @@ public record HostSummary(
                 shard.catalogue.isDrained(shard.hosts.self()),
                 turns,
                 framesDropped,
-                tally.totals);
+                tally.totals,
+                tally.fenced,
+                tally.disputed);
     }
 
     private static final class Tally {
@@ -86,11 +94,23 @@ public record HostSummary(
         int leaders;
         int asleep;
         int moving;
+        int fenced;
+        int disputed;
 
         Tally(Shard shard, Totals erased) {
             this.shard = shard;
             this.isAnyReplaced = !shard.catalogue.successors().isEmpty();
             this.totals = erased;
+        }
+
+        /** The catalogue counts here too. */
+        void addDivergence(Replica replica) {
+            NodeLoop loop = replica.loop();
+            State state = loop == null || replica.hasEnded()
+                    ? State.NONE
+                    : loop.divergence().state();
+            fenced += state == State.FENCED ? 1 : 0;
+            disputed += state == State.DISPUTED ? 1 : 0;
         }
 
         void add(Replica replica) {

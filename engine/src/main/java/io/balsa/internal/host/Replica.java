@@ -5,6 +5,7 @@ import io.balsa.api.Membership;
 import io.balsa.api.RoleName;
 import io.balsa.api.StateMachine;
 import io.balsa.config.BalsaConfig;
+import io.balsa.config.DivergenceConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.core.Raft;
 import io.balsa.internal.eventloop.LoopControl;
@@ -203,6 +204,7 @@ public final class Replica extends RunQueue.Item {
         }
         try {
             loop = newLoop(parts);
+            loop.divergence().start(shard.setup.config().section(DivergenceConfig.class));
         } catch (RuntimeException e) {
             endUnstarted(e);
             return;
@@ -270,6 +272,7 @@ public final class Replica extends RunQueue.Item {
                 && !transport.hasFrames()
                 && sleeping.afterTurn(nowNs, hasSentAppend, isMisplaced);
         if (isAsleep) {
+            running.divergence().beforeSleep();
             running.releaseBuffers();
         }
         shard.onTurn(running.isLively());

@@ -97,6 +97,9 @@ public final class Queries {
 
     /** Whether the state reflects that index and was the newest so long ago. 0 is no demand; without any, only the newest state will do. */
     boolean isNewEnough(long index, long ageNs) {
+        if (machine.service().isFenced()) {
+            return false;
+        }
         if (ageNs == 0) {
             return index > 0 && appliedIndex >= index;
         }
@@ -143,6 +146,10 @@ public final class Queries {
     /** Asks on behalf of the reads that nothing was asked for yet. Before the core replicates. */
     public void ask() {
         if (reads.isEmpty()) {
+            return;
+        }
+        if (machine.service().isFenced()) {
+            refuseAll();
             return;
         }
         watchLeader();
@@ -271,6 +278,16 @@ public final class Queries {
     private void askAnew() {
         questions.clear();
         askedUpTo = reads.head();
+    }
+
+    /** Rule 49. A client looks for another node when it hears that this one does not lead. */
+    private void refuseAll() {
+        while (!reads.isEmpty()) {
+            Requester from = requesterAt(reads.head());
+            answers.notAppended(from, from.kind == Requester.LOCAL ? Reason.DIVERGED : Reason.NOT_LEADER);
+            remove(reads.head());
+        }
+        askAnew();
     }
 
     /** Without a leader that answers nothing is served: make room for others where nobody waits any more. */

@@ -2,6 +2,7 @@ package io.balsa.internal.runtime;
 
 import io.balsa.api.Reason;
 import io.balsa.core.Raft;
+import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.eventloop.TimeBudget;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.Answers;
@@ -34,6 +35,8 @@ final class Applier {
 
     private static final DirectBuffer NOTHING = BufferPool.emptyBuffer();
 
+    final DivergenceMonitor divergence;
+
     private final EntryFrame entry = new EntryFrame();
     private final Requester requester = new Requester();
     private final LoopContext context;
@@ -65,6 +68,7 @@ final class Applier {
             GuardedStateMachine machine,
             PendingEntries pending,
             Answers answers,
+            DivergenceMonitor divergence,
             @Nullable SnapshotHead restored) {
         this.context = context;
         this.journal = journal;
@@ -72,11 +76,15 @@ final class Applier {
         this.service = machine.service();
         this.pending = pending;
         this.answers = answers;
+        this.divergence = divergence;
         this.share = new TimeBudget(context.clock(), context.raftConfig().electionTimeoutNs());
         this.appliedIndex = restored == null ? context.raft().firstIndex() - 1 : restored.index();
         this.wholeIndex = appliedIndex;
         this.clusterTimeMs = restored == null ? 0 : restored.clusterTimeMs();
         onRestored();
+        if (restored != null) {
+            divergence.onRestored(restored);
+        }
     }
 
     private void onRestored() {
@@ -107,24 +115,42 @@ final class Applier {
     void releaseBuffers() {
         entry.wrap(NOTHING, 0);
         machine.releaseBuffers();
+        divergence.releaseBuffers();
     }
 
     /** The state machine has the state of a snapshot. What became of the commands that it passed over, nobody here knows. */
     void install(SnapshotHead head) {
-        while (pending.firstIndex() <= head.index()) {
-            answers.unknown(pending.removeFirst(requester), Reason.LEADER_LOST);
-        }
+        abandonUpTo(head.index());
         appliedIndex = head.index();
         wholeIndex = appliedIndex;
         clusterTimeMs = head.clusterTimeMs();
         onRestored();
+        divergence.onRestored(head);
+    }
+
+    private void abandonUpTo(long index) {
+        while (pending.size() > 0 && pending.firstIndex() <= index) {
+            answers.unknown(pending.removeFirst(requester), Reason.LEADER_LOST);
+        }
+    }
+
+    /** A fenced state machine only finishes the entry that it has begun, so that a snapshot can keep its state. */
+    private boolean isStopped() {
+        if (!service.isFenced()) {
+            return service.isDiscarded();
+        }
+        abandonUpTo(Long.MAX_VALUE);
+        return service.isDiscarded() || service.isBetweenEntries();
     }
 
     /** Applies what is committed, at most {@code balsa.limits.applies-per-turn}, as far as the turn has time for it. @return how much there was to do */
     int apply() {
-        if (service.isDiscarded()) {
-            return 0;
-        }
+        int work = isStopped() ? 0 : applyCommitted();
+        divergence.poll(appliedIndex);
+        return work;
+    }
+
+    private int applyCommitted() {
         Raft raft = context.raft();
         long from = appliedIndex;
         long commit = raft.commitIndex();
@@ -166,7 +192,7 @@ final class Applier {
     void onRead(long lastIndex, DirectBuffer frames, int offset, int length) {
         isReading = false;
         if (length == 0
-                || service.isDiscarded()
+                || isStopped()
                 || lastIndex <= wholeIndex
                 || entry.wrap(frames, offset).index() > wholeIndex + 1) {
             return;
@@ -227,6 +253,7 @@ final class Applier {
     /** @return false while timers are still to fire */
     private boolean begin() {
         UnknownEntryException.checkType(entry);
+        divergence.beforeEntry(entry);
         if (!machine.reach(entry, share)) {
             return false;
         }

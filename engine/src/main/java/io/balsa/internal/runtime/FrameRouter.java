@@ -1,6 +1,7 @@
 package io.balsa.internal.runtime;
 
 import io.balsa.codec.AppendReplyDecoder;
+import io.balsa.codec.CheckReportDecoder;
 import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.codec.ClockNoticeDecoder;
 import io.balsa.codec.GoodbyeDecoder;
@@ -15,6 +16,7 @@ import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.core.Raft;
+import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.request.Authorizer;
 import io.balsa.internal.request.Clients;
 import io.balsa.internal.request.ClockMonitor;
@@ -57,6 +59,7 @@ final class FrameRouter implements TransportHandler {
     private final PendingEntries pending;
     private final ClockMonitor clocks;
     private final @Nullable NodeSnapshots snapshots;
+    private final DivergenceMonitor divergence;
 
     private final LongFrames longFrames;
     private final RemovedMembers removed;
@@ -73,7 +76,8 @@ final class FrameRouter implements TransportHandler {
             SessionMessages messages,
             PendingEntries pending,
             ClockMonitor clocks,
-            @Nullable NodeSnapshots snapshots) {
+            @Nullable NodeSnapshots snapshots,
+            DivergenceMonitor divergence) {
         this.raft = context.raft();
         this.admission = admission;
         this.received = admission.admitted();
@@ -87,6 +91,7 @@ final class FrameRouter implements TransportHandler {
         this.pending = pending;
         this.clocks = clocks;
         this.snapshots = snapshots;
+        this.divergence = divergence;
         this.longFrames = new LongFrames(raft);
         this.removed = new RemovedMembers(raft);
         this.authorizer = context.authorizer();
@@ -124,6 +129,7 @@ final class FrameRouter implements TransportHandler {
                 raft.onMessage(frame, offset, length);
             }
             case ClockNoticeDecoder.TEMPLATE_ID -> clocks.onNotice(received, frame);
+            case CheckReportDecoder.TEMPLATE_ID -> divergence.onReport(received, frame);
             default -> raft.onMessage(frame, offset, length);
         }
     }

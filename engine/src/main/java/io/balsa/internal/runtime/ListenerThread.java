@@ -2,6 +2,7 @@ package io.balsa.internal.runtime;
 
 import io.balsa.api.ClockEvent;
 import io.balsa.api.Membership;
+import io.balsa.api.NodeStatus;
 import io.balsa.api.RaftListener;
 import io.balsa.api.Refusal;
 import io.balsa.api.RoleName;
@@ -84,6 +85,11 @@ public final class ListenerThread implements RaftListener {
     @Override
     public void onCatchingUp(long appliedIndex, long committedIndex) {
         tell(() -> listener.onCatchingUp(appliedIndex, committedIndex));
+    }
+
+    @Override
+    public void onDivergence(NodeStatus.Divergence divergence) {
+        tell(() -> listener.onDivergence(divergence));
     }
 
     @Override

@@ -4,8 +4,12 @@ import io.balsa.api.Membership;
 import io.balsa.api.RaftListener;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
+import io.balsa.core.Raft;
+import io.balsa.core.Setup;
 import io.balsa.internal.eventloop.Clocks;
+import io.balsa.internal.membership.NameSource;
 import io.balsa.internal.platform.BufferPool;
+import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.spi.Journal;
@@ -92,6 +96,18 @@ public record LoopSetup(
                 clocks,
                 snapshots,
                 lender);
+    }
+
+    Raft newRaft(CoreEvents events, NameSource names) {
+        FrameFit.check(transport.maxFrameLength(), limits);
+        return new Raft(new Setup(
+                identity, initialMembers, raft, journal, transport, clocks.random(), names, events, restored(), pool));
+    }
+
+    /** Null for a node that keeps none. */
+    @Nullable
+    NodeSnapshots newSnapshots(LoopContext context, Applier applier, NameSource names) {
+        return snapshots == null ? null : new NodeSnapshots(context, snapshots, service, applier, names);
     }
 
     /** The snapshot that the state machine reflects at the start; null for none. */

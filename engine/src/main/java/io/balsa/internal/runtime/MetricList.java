@@ -2,8 +2,10 @@ package io.balsa.internal.runtime;
 
 import io.balsa.api.MemberStatus;
 import io.balsa.api.NodeStatus;
+import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.api.Reason;
 import io.balsa.api.RoleName;
+import io.balsa.internal.divergence.DivergenceMetrics;
 import io.balsa.metrics.Durations;
 import io.balsa.metrics.Metric;
 import io.balsa.metrics.NodeMetrics;
@@ -42,6 +44,7 @@ final class MetricList {
         status.members().forEach(this::member);
         values.addAll(SecurityMetrics.of(status.security()));
         snapshots();
+        divergence();
         clocks();
         turns();
         times();
@@ -147,6 +150,16 @@ final class MetricList {
         count("balsa.snapshots.failed", "Snapshots that could not be written.", Counter.SNAPSHOT_FAILURES);
         count("balsa.snapshots.installed", "Snapshots taken over from other members.", Counter.SNAPSHOTS_INSTALLED);
         gauge("balsa.snapshot.index", "", "Last index in the newest snapshot.", NO_TAGS, loop.snapshotIndex());
+    }
+
+    private void divergence() {
+        NodeStatus.Divergence divergence = status.divergence();
+        values.addAll(DivergenceMetrics.gauges(
+                divergence.state() == State.FENCED ? 1 : 0, divergence.state() == State.DISPUTED ? 1 : 0));
+        values.addAll(DivergenceMetrics.counters(
+                counters.get(Counter.DIVERGENCES), counters.get(Counter.DIVERGENCE_REPAIRS)));
+        String help = "Last index at which a majority agreed with this state machine.";
+        gauge("balsa.divergence.checked.index", "", help, NO_TAGS, divergence.checkedIndex());
     }
 
     private void turns() {

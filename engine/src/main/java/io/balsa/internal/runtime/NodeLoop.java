@@ -7,12 +7,12 @@ import io.balsa.codec.EntryType;
 import io.balsa.config.LimitsConfig;
 import io.balsa.core.Quiescence;
 import io.balsa.core.Raft;
-import io.balsa.core.Setup;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.MessageTaker;
 import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.Sender;
+import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.internal.eventloop.Loop;
@@ -40,7 +40,6 @@ import io.balsa.internal.request.ReadGrants;
 import io.balsa.internal.request.Requester;
 import io.balsa.internal.request.SessionMessages;
 import io.balsa.internal.request.StageTimes;
-import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.statemachine.GuardedStateMachine;
 import io.balsa.internal.statemachine.ResultBuffer;
 import io.balsa.internal.statemachine.Service;
@@ -124,7 +123,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         CoreEvents events = new CoreEvents(counters, setup.listener(), introductions, failureDetector);
         long process = setup.clocks().random().getAsLong();
         NameSource names = new NameSource(process);
-        raft = newRaft(setup, events, names);
+        raft = setup.newRaft(events, names);
         clock = new LoopClock(setup.clocks().monotonic(), setup.clocks().wall());
         context = newContext(setup);
         admission = new Admission(raft.envelope(), counters, events);
@@ -146,27 +145,12 @@ public final class NodeLoop implements Loop, JournalEvents {
                 context, service, pending, answers, queries, cluster, probes, admission.versions(), stages);
         forwards = new Forwards(context, pendingCalls, sender, session, proposals, pending);
         intake = new CallIntake(pendingCalls, sender, queries);
-        applier = new Applier(context, journal, machine, pending, answers, setup.restored());
+        var divergence = new DivergenceMonitor(context, machine, journal, setup.listener(), admission.versions());
+        applier = new Applier(context, journal, machine, pending, answers, divergence, setup.restored());
         messages = new SessionMessages(context, service, session, applier::appliedIndex);
-        SnapshotSetup keeping = setup.snapshots();
-        snapshots = keeping == null ? null : new NodeSnapshots(context, keeping, service, applier, names);
+        snapshots = setup.newSnapshots(context, applier, names);
         router = connect(events);
         statusBoard = new StatusBoard(this::status, setup.clocks().monotonic());
-    }
-
-    private static Raft newRaft(LoopSetup setup, CoreEvents events, NameSource names) {
-        FrameFit.check(setup.transport().maxFrameLength(), setup.limits());
-        return new Raft(new Setup(
-                setup.identity(),
-                setup.initialMembers(),
-                setup.raft(),
-                setup.journal(),
-                setup.transport(),
-                setup.clocks().random(),
-                names,
-                events,
-                setup.restored(),
-                setup.pool()));
     }
 
     private LoopContext newContext(LoopSetup setup) {
@@ -191,8 +175,18 @@ public final class NodeLoop implements Loop, JournalEvents {
         events.connect(raft, admission, pending, grants);
         events.onTruncation(forwards::onTruncated);
         return new FrameRouter(
-                context, admission, proposals, forwards, queries, grants, clients, messages, pending, clocks,
-                snapshots);
+                context,
+                admission,
+                proposals,
+                forwards,
+                queries,
+                grants,
+                clients,
+                messages,
+                pending,
+                clocks,
+                snapshots,
+                divergence());
     }
 
     /**
@@ -396,6 +390,11 @@ public final class NodeLoop implements Loop, JournalEvents {
         return counters;
     }
 
+    /** Compares the state machine with those of the other members. Loop thread, or before the first turn. */
+    public DivergenceMonitor divergence() {
+        return applier.divergence;
+    }
+
     /** The core, for inspection. Loop thread. */
     public Raft raft() {
         return raft;
@@ -423,7 +422,8 @@ public final class NodeLoop implements Loop, JournalEvents {
                 raft.membership(),
                 raft.peers(),
                 members(),
-                transport.security());
+                transport.security(),
+                divergence().status());
     }
 
     private List<MemberStatus> members() {
@@ -458,6 +458,7 @@ public final class NodeLoop implements Loop, JournalEvents {
                 && clients.areWelcomed()
                 && applier.appliedIndex() == raft.commitIndex()
                 && service.isBetweenEntries()
+                && divergence().isIdle()
                 && (snapshots == null || snapshots.isIdle());
     }
 

@@ -4,8 +4,10 @@ import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
 import io.balsa.core.Raft;
+import io.balsa.internal.divergence.Snapshots;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.request.LoopContext;
+import io.balsa.internal.snapshot.DivergedSnapshots;
 import io.balsa.internal.snapshot.SnapshotFetch;
 import io.balsa.internal.snapshot.SnapshotOffers;
 import io.balsa.internal.snapshot.SnapshotSetup;
@@ -23,7 +25,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Snapshots in the turn of a node: when one is taken, what of the log may go, and who needs one or gives one. Loop thread. */
-final class NodeSnapshots implements SnapshotFetch.Target {
+final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
     /** Election timeouts after which a member that sends a snapshot and falls silent is given up for another. */
     private static final int PATIENCE = 20;
     /** A leader waits for so much more log than is due. */
@@ -34,6 +36,7 @@ final class NodeSnapshots implements SnapshotFetch.Target {
     private final LoopContext context;
     private final SnapshotStore store;
     private final Applier applier;
+    private final Service service;
     private final LongSupplier ids;
     private final BackgroundTasks tasks;
     private final SnapshotTaker taker;
@@ -47,6 +50,7 @@ final class NodeSnapshots implements SnapshotFetch.Target {
     NodeSnapshots(LoopContext context, SnapshotSetup setup, Service service, Applier applier, LongSupplier ids) {
         this.context = context;
         this.applier = applier;
+        this.service = service;
         this.ids = ids;
         store = setup.store();
         long heartbeatNs = context.raftConfig().heartbeatIntervalNs();
@@ -70,15 +74,39 @@ final class NodeSnapshots implements SnapshotFetch.Target {
                 this,
                 heartbeatNs,
                 PATIENCE * context.raftConfig().electionTimeoutNs());
+        applier.divergence.repairWith(this);
     }
 
     BackgroundTasks tasks() {
         return tasks;
     }
 
-    /** The next turn takes a snapshot. */
-    void want() {
+    @Override
+    public void want() {
         taker.want();
+    }
+
+    @Override
+    public boolean isTaking() {
+        return taker.isTaking();
+    }
+
+    @Override
+    public boolean isSupported() {
+        return taker.isSupported();
+    }
+
+    @Override
+    public void offerRepair(int member, long leastIndex) {
+        boolean isOffered = offers.offerFrom(context.raft(), member, leastIndex);
+        if (!isOffered && !taker.isWriting() && applier.appliedIndex() >= leastIndex) {
+            taker.want();
+        }
+    }
+
+    @Override
+    public void setAsideBefore(SnapshotHead installed, Runnable then) {
+        DivergedSnapshots.setAside(store, installed, tasks, then);
     }
 
     void releaseBuffers() {
@@ -109,7 +137,9 @@ final class NodeSnapshots implements SnapshotFetch.Target {
         }
         source.poll(nowNs);
         fetch.poll(nowNs);
-        offers.poll(context.raft(), nowNs);
+        if (!service.isFenced()) {
+            offers.poll(context.raft(), nowNs);
+        }
         context.counters().set(Counter.SNAPSHOTS, taker.writtenCount());
         context.counters().set(Counter.SNAPSHOT_FAILURES, taker.failedCount());
         purge();
@@ -149,22 +179,28 @@ final class NodeSnapshots implements SnapshotFetch.Target {
     void onOffer(int leader, SnapshotOfferDecoder offer) {
         Raft raft = context.raft();
         boolean isOfLeader = offer.term() == raft.term() && raft.isTermDurable() && leader == context.leaderId();
-        if (isOfLeader && raft.admitsSnapshot(offer.index(), offer.indexTerm())) {
+        if (isOfLeader
+                && applier.divergence.acceptsSnapshots()
+                && raft.admitsSnapshot(offer.index(), offer.indexTerm())) {
             fetch.onOffer(leader, offer, context.clock().nowNs());
         }
     }
 
+    /** A fenced node's snapshots may hold its wrong state. */
     void onRequest(int member, SnapshotRequestDecoder request) {
-        source.onRequest(member, request, context.clock().nowNs());
+        if (!service.isFenced()) {
+            source.onRequest(member, request, context.clock().nowNs());
+        }
     }
 
     void onChunk(int member, SnapshotChunkDecoder chunk) {
         fetch.onChunk(member, chunk, context.clock().nowNs());
     }
 
+    /** A state that has diverged counts as older than the right one of the same index. */
     @Override
     public long appliedIndex() {
-        return applier.appliedIndex();
+        return applier.appliedIndex() - (applier.divergence.awaitsState() ? 1 : 0);
     }
 
     @Override

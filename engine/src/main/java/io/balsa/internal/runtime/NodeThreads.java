@@ -5,6 +5,7 @@ import io.balsa.api.Membership;
 import io.balsa.api.MessageListener;
 import io.balsa.api.NodeStatus;
 import io.balsa.config.BalsaConfig;
+import io.balsa.config.DivergenceConfig;
 import io.balsa.internal.client.Completer;
 import io.balsa.internal.client.Completions;
 import io.balsa.internal.client.MessageThread;
@@ -33,6 +34,7 @@ public final class NodeThreads {
         int nodeId = setup.identity().nodeId();
         long closeTimeoutNs = setup.limits().closeTimeoutNs();
         NodeLoop loop = new NodeLoop(setup);
+        loop.divergence().start(config.section(DivergenceConfig.class));
         Completions completions = loop.pendingCalls().completions();
         SingleLoopShard shard = new SingleLoopShard(
                 ShardThreads.threadName(config),

@@ -3,6 +3,7 @@ package io.balsa.internal.runtime;
 import io.balsa.api.ClockEvent;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import io.balsa.api.NodeStatus;
 import io.balsa.api.RaftListener;
 import io.balsa.api.Refusal;
 import io.balsa.api.RoleName;
@@ -131,6 +132,11 @@ public final class RoleLog implements RaftListener {
                 Long.toString(appliedIndex),
                 Long.toString(committedIndex));
         listener.onCatchingUp(appliedIndex, committedIndex);
+    }
+
+    @Override
+    public void onDivergence(NodeStatus.Divergence divergence) {
+        listener.onDivergence(divergence);
     }
 
     @Override

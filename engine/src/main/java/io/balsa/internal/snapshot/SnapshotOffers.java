@@ -85,6 +85,16 @@ public final class SnapshotOffers {
         }
     }
 
+    /** Offers the newest snapshot to a member that asks for one. @return false when it does not reach that index */
+    public boolean offerFrom(Raft raft, int member, long leastIndex) {
+        SnapshotHead newest = usable.newest();
+        if (newest == null || newest.index() < leastIndex) {
+            return false;
+        }
+        offer(raft, member, newest);
+        return true;
+    }
+
     private void offerIfShorter(Raft raft, int member, SnapshotHead newest) {
         long sparedBytes = raft.members().replication().bytesSparedBySnapshot(member, newest.index());
         if (sparedBytes < minSparedBytes) {

@@ -174,6 +174,16 @@ public final class SnapshotTaker {
         return isWriting;
     }
 
+    /** Whether a snapshot is being written, or is wanted and not put off after a failure. */
+    public boolean isTaking() {
+        return isWriting || (isWanted && !isPaused && !isWithout);
+    }
+
+    /** False once the state machine has declined to give one. */
+    public boolean isSupported() {
+        return !isWithout;
+    }
+
     /** How many snapshots were written. */
     public long writtenCount() {
         return writtenCount;

@@ -46,6 +46,7 @@ public final class GuardedStateMachine {
 
     private @Nullable Identity caller;
     private boolean isRepeated;
+    private boolean hasApplied;
 
     public GuardedStateMachine(
             Service service, int maxResultLength, LoopCounters counters, Interrupts interrupts, BufferPool pool) {
@@ -129,6 +130,10 @@ public final class GuardedStateMachine {
             block.at(block.index(), block.term(), done > 0);
         } else if (entry.isOnce() || entry.isCommand()) {
             int count = apply(entry, done, most, budget);
+            hasApplied = true;
+            if (service.digest != null) {
+                service.digest.addResults(results);
+            }
             block.prefixed(results.bytes(), 0, results.end(), count).at(entry.index() + done, entry.term(), done > 0);
             if (session != null) {
                 session.results.keep(number, block);
@@ -183,6 +188,40 @@ public final class GuardedStateMachine {
         } finally {
             interrupts.putAside();
         }
+    }
+
+    /** From now on, what the state machine produces is hashed. */
+    public void keepDigest(boolean coversResults) {
+        service.digest = new Digest(coversResults);
+    }
+
+    /** Covers what was produced since {@link #resetDigest}, and the timers that wait now. */
+    public long digest() {
+        return service.digest == null ? 0 : Digest.mix(service.digest.value(), service.timersHash());
+    }
+
+    public void resetDigest() {
+        if (service.digest != null) {
+            service.digest.reset();
+        }
+    }
+
+    /** Whether a command was applied since the start. */
+    public boolean hasApplied() {
+        return hasApplied;
+    }
+
+    /** Throws what the embedder's code throws. */
+    public long stateHash() {
+        try {
+            return service.stateMachine().stateHash();
+        } finally {
+            interrupts.putAside();
+        }
+    }
+
+    public long codeVersion() {
+        return service.stateMachine().codeVersion();
     }
 
     /** Between turns: gives up memory that is not in use. */

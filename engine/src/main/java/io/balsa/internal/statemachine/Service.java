@@ -47,8 +47,13 @@ public final class Service implements Effects {
     private long era;
     private boolean isApplying;
     private boolean isDiscarded;
+    private boolean isFenced;
     private long begunWith;
     private Outbox outbox = Outbox.NOWHERE;
+
+    /** Null while replicas are not compared. */
+    @Nullable
+    Digest digest;
 
     private Service(StateMachine stateMachine, SessionConfig config) {
         this.stateMachine = stateMachine;
@@ -113,6 +118,15 @@ public final class Service implements Effects {
         return isDiscarded;
     }
 
+    /** Whether the state differs from the majority's (Rule 49). No further entry may begin, and no read may see it. */
+    public boolean isFenced() {
+        return isFenced;
+    }
+
+    public void setFenced(boolean fenced) {
+        isFenced = fenced;
+    }
+
     /** Whether the state is that after a whole command, so that a read may see it. */
     public boolean isReadable() {
         return !isDiscarded && !isFiring();
@@ -139,6 +153,9 @@ public final class Service implements Effects {
 
     private void fire(long timer, long index) {
         message.at(index);
+        if (digest != null) {
+            digest.addTimer(timer, index);
+        }
         isApplying = true;
         try {
             stateMachine.onTimer(timer, index, nowMs);
@@ -383,6 +400,9 @@ public final class Service implements Effects {
             return false;
         }
         to.messages(to.messages() + 1);
+        if (digest != null) {
+            digest.addMessage(session, buffer, offset, length);
+        }
         outbox.send(message.to(session, to.messages()).payload(buffer, offset, length));
         return true;
     }
@@ -393,6 +413,14 @@ public final class Service implements Effects {
             throw new IllegalStateException(
                     "timers are set and messages sent only while a command is applied or a timer fires");
         }
+    }
+
+    StateMachine stateMachine() {
+        return stateMachine;
+    }
+
+    long timersHash() {
+        return timers.hash();
     }
 
     /** All of it as it is now; null when the state machine has no snapshots. */

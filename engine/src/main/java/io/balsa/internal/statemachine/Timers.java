@@ -21,8 +21,13 @@ final class Timers {
     private long nextAtMs = NEVER;
     private boolean hasEra;
     private long setBackMs;
+    private long hash;
 
     private record Timer(long id, long atMs, long number) implements Comparable<Timer> {
+        long hash() {
+            return Digest.mix(Digest.mix(0, id), atMs);
+        }
+
         @Override
         public int compareTo(Timer other) {
             int byTime = Long.compare(atMs, other.atMs);
@@ -38,8 +43,10 @@ final class Timers {
         Timer before = byId.put(timer.id(), timer);
         if (before != null) {
             waiting.remove(before);
+            hash -= before.hash();
         }
         waiting.add(timer);
+        hash += timer.hash();
         nextAtMs = waiting.first().atMs();
     }
 
@@ -50,8 +57,14 @@ final class Timers {
 
     private boolean remove(Timer timer) {
         waiting.remove(timer);
+        hash -= timer.hash();
         nextAtMs = waiting.isEmpty() ? NEVER : waiting.first().atMs();
         return true;
+    }
+
+    /** Depends on which timers wait until when, and not on the calls that led there. */
+    long hash() {
+        return hash;
     }
 
     /** When the first one is due, or {@link #NEVER}. */
@@ -73,6 +86,7 @@ final class Timers {
         List<Timer> before = List.copyOf(waiting);
         waiting.clear();
         byId.clear();
+        hash = 0;
         before.forEach(timer -> add(new Timer(timer.id(), reset.deadlineMs(timer.atMs()), timer.number())));
     }
 

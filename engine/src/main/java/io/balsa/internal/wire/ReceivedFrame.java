@@ -3,6 +3,7 @@ package io.balsa.internal.wire;
 import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.codec.CampaignNowDecoder;
+import io.balsa.codec.CheckReportDecoder;
 import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.codec.ClockNoticeDecoder;
 import io.balsa.codec.GoodbyeDecoder;
@@ -214,6 +215,7 @@ public final class ReceivedFrame {
             case IntroductionDecoder.TEMPLATE_ID -> IntroductionDecoder.historyEncodingOffset();
             case ReadmissionDecoder.TEMPLATE_ID -> ReadmissionDecoder.historyEncodingOffset();
             case WelcomeDecoder.TEMPLATE_ID -> WelcomeDecoder.historyEncodingOffset();
+            case CheckReportDecoder.TEMPLATE_ID -> CheckReportDecoder.historyEncodingOffset();
             default -> NO_HISTORY;
         };
     }
@@ -233,6 +235,7 @@ public final class ReceivedFrame {
             case SnapshotChunkDecoder.TEMPLATE_ID -> SnapshotChunkDecoder.BLOCK_LENGTH;
             case IntroductionDecoder.TEMPLATE_ID -> IntroductionDecoder.BLOCK_LENGTH;
             case CampaignNowDecoder.TEMPLATE_ID -> CampaignNowDecoder.BLOCK_LENGTH;
+            case CheckReportDecoder.TEMPLATE_ID -> CheckReportDecoder.BLOCK_LENGTH;
             case ReadmissionDecoder.TEMPLATE_ID -> ReadmissionDecoder.BLOCK_LENGTH;
             case ReadmissionReplyDecoder.TEMPLATE_ID -> ReadmissionReplyDecoder.BLOCK_LENGTH;
             case ClockNoticeDecoder.TEMPLATE_ID -> ClockNoticeDecoder.BLOCK_LENGTH;
@@ -267,6 +270,7 @@ public final class ReceivedFrame {
             case AppendEntriesDecoder.TEMPLATE_ID,
                     SnapshotOfferDecoder.TEMPLATE_ID,
                     SnapshotChunkDecoder.TEMPLATE_ID,
+                    CheckReportDecoder.TEMPLATE_ID,
                     IntroductionDecoder.TEMPLATE_ID -> afterData(frame, offset, end) >= 0;
             case RequestsDecoder.TEMPLATE_ID -> groupFits(RequestDecoder.sbeBlockLength(), frame, offset, end);
             case RepliesDecoder.TEMPLATE_ID -> groupFits(ReplyDecoder.sbeBlockLength(), frame, offset, end);

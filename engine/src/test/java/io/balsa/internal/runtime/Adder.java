@@ -51,6 +51,10 @@ final class Adder implements StateMachine {
     @Nullable
     Identity asker;
 
+    long codeVersion;
+    /** Runs within every {@link #stateHash}. */
+    Runnable hashing = () -> {};
+
     private long sum;
     private long lastIndex;
     private @Nullable Effects effects;
@@ -200,6 +204,17 @@ final class Adder implements StateMachine {
 
     @Override
     public long stateHash() {
+        hashing.run();
         return sum;
+    }
+
+    @Override
+    public long codeVersion() {
+        return codeVersion;
+    }
+
+    /** Changes the state behind the log's back. */
+    void corrupt(long by) {
+        sum += by;
     }
 }

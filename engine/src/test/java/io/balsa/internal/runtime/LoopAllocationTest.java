@@ -13,6 +13,7 @@ import io.balsa.api.Reason;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.RoleName;
 import io.balsa.api.StateMachine;
+import io.balsa.config.DivergenceConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.MessageTaker;
 import io.balsa.internal.client.SessionMessage;
@@ -70,6 +71,7 @@ class LoopAllocationTest {
                             Clocks.ofSystem())
                     .withPool(pool));
             loop.deliverTo(tally);
+            loop.divergence().start(new DivergenceConfig(10_000_000, true, 2, 0));
             loops.add(loop);
             calls.add(loop.pendingCalls().forms());
         }

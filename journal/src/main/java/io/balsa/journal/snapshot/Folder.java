@@ -78,11 +78,16 @@ final class Folder {
         }
     }
 
-    /** Moves a damaged snapshot out of the way. As many as would be whole ones are kept, so that they cannot fill the disk. */
+    /** Moves a damaged snapshot out of the way. */
     void reject(Path damaged) throws IOException {
-        String name = String.valueOf(damaged.getFileName());
-        rename(damaged, file(name.substring(0, name.length() - SnapshotName.WHOLE.length()) + SnapshotName.REJECTED));
-        files(SnapshotName.REJECTED).stream().skip(KeptSnapshots.KEPT).forEach(this::delete);
+        setAside(damaged, SnapshotName.REJECTED);
+    }
+
+    /** Gives a snapshot another ending. Of each ending as many are kept as would be whole ones, so that they cannot fill the disk. */
+    void setAside(Path snapshot, String ending) throws IOException {
+        String name = String.valueOf(snapshot.getFileName());
+        rename(snapshot, file(name.substring(0, name.length() - SnapshotName.WHOLE.length()) + ending));
+        files(ending).stream().skip(KeptSnapshots.KEPT).forEach(this::delete);
     }
 
     /** Gives a file another name; durable on return. */

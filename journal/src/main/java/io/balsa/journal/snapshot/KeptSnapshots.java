@@ -76,11 +76,11 @@ final class KeptSnapshots {
     }
 
     /** Takes a snapshot off the list in any case, and gives its file another name. Who reads it goes on. */
-    synchronized void reject(SnapshotHead head) throws IOException {
+    synchronized void setAside(SnapshotHead head, String ending) throws IOException {
         Kept kept = find(head);
         newestFirst.remove(kept);
         publish();
-        folder.reject(kept.file);
+        folder.setAside(kept.file, ending);
     }
 
     private Kept find(SnapshotHead head) throws IOException {

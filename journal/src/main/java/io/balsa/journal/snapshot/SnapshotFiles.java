@@ -241,7 +241,12 @@ public final class SnapshotFiles implements SnapshotStore {
 
     @Override
     public void reject(SnapshotHead head) throws IOException {
-        kept.reject(head);
+        kept.setAside(head, SnapshotName.REJECTED);
+    }
+
+    @Override
+    public void keepAsEvidence(SnapshotHead head) throws IOException {
+        kept.setAside(head, SnapshotName.DIVERGED);
     }
 
     @Override

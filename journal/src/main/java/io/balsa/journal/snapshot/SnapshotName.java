@@ -18,6 +18,9 @@ final class SnapshotName {
     /** A damaged one, kept for whoever wants to look into it. */
     static final String REJECTED = ".rejected";
 
+    /** An intact one of a state that differed from the majority's, kept as evidence. */
+    static final String DIVERGED = ".diverged";
+
     private SnapshotName() {}
 
     /** Sorts by index, as all of them do. */

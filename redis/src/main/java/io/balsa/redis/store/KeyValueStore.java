@@ -32,6 +32,7 @@ public final class KeyValueStore implements StateMachine {
     private final UserTable users;
     private final KeyspaceCell published = new KeyspaceCell();
     private final Occupancy occupancy;
+    private final long codeVersion;
     /** Of the command that is being applied. */
     private boolean mayOperate = true;
 
@@ -43,6 +44,7 @@ public final class KeyValueStore implements StateMachine {
      * @param maxScan most keys that one SCAN looks at, whatever it asks for
      */
     public KeyValueStore(int maxResultLength, int maxScan) {
+        codeVersion = Hash64.pair(Operation.VERSION, Hash64.pair(maxResultLength, maxScan));
         answer = new Answer(maxResultLength);
         occupancy = new Occupancy(maxResultLength);
         introductions = new Introductions(request, answer);
@@ -128,6 +130,12 @@ public final class KeyValueStore implements StateMachine {
     @Override
     public long stateHash() {
         return table.stateHash() + users.users().hash();
+    }
+
+    /** The store version, and the two limits that change results: nodes that differ in one of them are not compared. */
+    @Override
+    public long codeVersion() {
+        return codeVersion;
     }
 
     /** Later commands copy an entry before they change it, while the snapshot is written. */

@@ -49,6 +49,9 @@ final class NodeHealth implements Health {
         if (news.refusedBy() != null) {
             return "the other members do not listen to this node; its log says why";
         }
+        if (status.divergence().state() == NodeStatus.Divergence.State.FENCED) {
+            return "the node's state differs from the majority's, and is being replaced; its log says more";
+        }
         if (status.leaderId() == 0) {
             return "there is no leader, or this node does not hear it";
         }

@@ -15,6 +15,7 @@ import io.balsa.redis.store.Users;
 import io.balsa.server.admin.Home;
 import io.balsa.server.admin.NodeNews;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +90,11 @@ final class ReplicatedNode implements Replicated {
         Map<String, Object> facts = new LinkedHashMap<>(home.facts());
         facts.put("clock_skew_ms", node.counters().get(Counter.CLOCK_SKEW_MS));
         facts.put("cluster_time_ahead_ms", node.counters().get(Counter.CLUSTER_TIME_AHEAD_MS));
+        NodeStatus.Divergence divergence = node.status().divergence();
+        facts.put("divergence", divergence.state().name().toLowerCase(Locale.ROOT));
+        facts.put("diverged_from", divergence.fromIndex());
+        facts.put("diverged_to", divergence.toIndex());
+        facts.put("checked_index", divergence.checkedIndex());
         SecurityFacts.add(facts, credentials, node);
         return facts;
     }

@@ -206,7 +206,7 @@ final class Diagnosis {
         NodeInfo own = answers.get(member.id());
         String note = own == null
                 ? silent(member)
-                : Stream.of(note(member, own), fullDisk(own), ClockNotes.of(own, leader))
+                : Stream.of(note(member, own), fullDisk(own), ClockNotes.of(own, leader), DivergenceNotes.of(own))
                         .filter(text -> !text.isEmpty())
                         .collect(Collectors.joining("; "));
         return new MemberReport(

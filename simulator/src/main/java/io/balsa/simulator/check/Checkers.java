@@ -49,6 +49,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             MessagesInOrder::new,
             FreshReads::new,
             SnapshotTruth::new,
+            DivergedFenced::new,
             WithinLimits::new,
             LatestConfiguration::new,
             JointChanges::new,

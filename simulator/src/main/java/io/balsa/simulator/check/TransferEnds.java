@@ -1,6 +1,7 @@
 package io.balsa.simulator.check;
 
 import io.balsa.core.Raft;
+import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Node;
 import io.balsa.spi.Recovered;
 
@@ -27,7 +28,7 @@ final class TransferEnds extends Checker {
         if (node == null || raft == null || !view.now().isLeader()) {
             return;
         }
-        if (raft.takesCommands()) {
+        if (raft.takesCommands() || Divergences.isFenced(node)) {
             transfers.end(view);
             return;
         }

@@ -12,6 +12,8 @@ public enum Demand {
     EQUAL_COMMIT_INDEXES,
     EVERYTHING_APPLIED,
     EQUAL_STATES,
+    /** A node whose state machine has diverged is fenced, and gets the majority's state. */
+    A_DIVERGED_NODE_REPAIRED,
     NO_CHANGE_UNDER_WAY,
     NO_REMOVED_NODE_RUNS,
     AN_OUTCOME_FOR_EACH_CALL,

@@ -1,6 +1,8 @@
 package io.balsa.simulator.nemesis;
 
+import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Node;
+import io.balsa.simulator.Simulation;
 import io.balsa.simulator.machine.PageCache;
 import java.time.Duration;
 
@@ -84,6 +86,15 @@ public sealed interface LifeAction extends Action {
                 old.stop();
                 old.storage().storesBatches(true);
             });
+        }
+    }
+
+    /** Its state machine begins to differ from the others'. Needs {@code check-ms}, and snapshots for the repair. */
+    record Diverge(int node, Divergences.Symptom in) implements LifeAction {
+        @Override
+        public boolean perform(Stage stage) {
+            Simulation simulation = stage.simulation();
+            return simulation.has(node) && simulation.divergences.cause(simulation.node(node), in);
         }
     }
 

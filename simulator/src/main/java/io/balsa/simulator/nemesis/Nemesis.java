@@ -28,6 +28,7 @@ public final class Nemesis {
     private static final int NARROW_LINKS = 1 << 24;
     private static final int CLOCKS = 1 << 27;
     private static final int BATCHES = 1 << 28;
+    private static final int DIVERGENCES = 48 << 20;
     private static final long MIN_GAP_MS = 100;
     private static final long MAX_GAP_MS = 6_000;
     /** Of the plans with a minority, those in which something stays wrong before all is healed. */
@@ -60,6 +61,10 @@ public final class Nemesis {
 
     /** The plan of a seed for a cluster of that many nodes, at first. */
     public static Plan draw(long seed, int nodes) {
+        return DivergenceTrouble.draw(new Chance(seed).branch(DIVERGENCES), drawUnchecked(seed, nodes));
+    }
+
+    private static Plan drawUnchecked(long seed, int nodes) {
         Plan plan =
                 SnapshotTrouble.withLosses(new Chance(seed).branch(LOST_SNAPSHOTS), drawLastingSessions(seed, nodes));
         plan = plan.and(MemberMistakes.draw(new Chance(seed).branch(MISTYPED_ADDRESSES), plan));

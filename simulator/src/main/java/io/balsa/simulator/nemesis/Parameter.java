@@ -89,6 +89,8 @@ public enum Parameter {
     PROVISIONING(0, 0, 4),
     /** 1: the state machine discards its state before it reads another member's snapshot. */
     DISCARDS_STATE(0, 0, 1),
+    /** The interval in which nodes compare their state machines: 0 for never, else 10 or more. */
+    CHECK_MS(0, 0, 2_000),
     /** So many nodes, from node 1 on, have a journal that stores no batches until they are upgraded. */
     OLD_NODES(0, 0, 7),
     /** 1: the cluster goes from plain text to required TLS; 2: it requires TLS from the start. Clients change certificates. Never drawn. */
@@ -112,6 +114,7 @@ public enum Parameter {
         APART.add(BOOTSTRAP_WAIT_TIMES);
         APART.add(PROVISIONING);
         APART.add(DISCARDS_STATE);
+        APART.add(CHECK_MS);
         APART.add(OLD_NODES);
         APART.add(IDENTITIES);
         APART.add(RELEASE_PERCENT);

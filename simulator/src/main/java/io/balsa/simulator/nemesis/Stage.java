@@ -1,5 +1,6 @@
 package io.balsa.simulator.nemesis;
 
+import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Network;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Range;
@@ -177,7 +178,8 @@ public final class Stage {
         }
         // A node that has discarded its state for this snapshot would have to stop.
         boolean mayNeedIt = plan.get(Parameter.DISCARDS_STATE) != 0 && isInstalling(node);
-        return !mayNeedIt && node.storage().damageSnapshot();
+        // The spare of a fenced node is set aside with its repair.
+        return !mayNeedIt && !Divergences.isFenced(node) && node.storage().damageSnapshot();
     }
 
     boolean deleteSnapshot(int id) {
@@ -186,6 +188,7 @@ public final class Stage {
                 && node.isUp()
                 && node.storage().hasSpareSnapshot(node.firstIndex() - 1)
                 && !isInstalling(node)
+                && !Divergences.isFenced(node)
                 && node.storage().deleteSnapshot();
     }
 

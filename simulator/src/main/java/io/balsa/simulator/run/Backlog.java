@@ -20,6 +20,7 @@ final class Backlog {
     private static final int STEPS_OF_A_TRANSFER = 4;
     private static final int STEPS_OF_A_PART = 3;
     private static final int TRANSFERS = 2;
+    private static final long SNAPSHOT_PAUSE_NS = 10_000_000_000L;
     /** Election timeouts after which a member that sends nothing more is left. */
     private static final int GIVEN_UP_AFTER = 20;
     /** A sync may have to wait for the one before it. */
@@ -74,6 +75,11 @@ final class Backlog {
             }
         }
         return snapshotsNs + patienceNs;
+    }
+
+    /** A diverged node writes a snapshot, and so does its leader, perhaps after the pause that follows a failure. Then it is fetched. */
+    long repairNs() {
+        return 2 * (SNAPSHOT_PAUSE_NS + installNs);
     }
 
     /** The log that the newest snapshot stands for may be purged as soon as there is another one. */

@@ -1,6 +1,7 @@
 package io.balsa.simulator.run;
 
 import io.balsa.simulator.ClusterCall;
+import io.balsa.simulator.Divergences;
 import io.balsa.simulator.InFlight;
 import io.balsa.simulator.MessageType;
 import io.balsa.simulator.Network;
@@ -43,6 +44,9 @@ final class Liveness {
     /** All logs and states are equal: so long after the time that sending the {@link Backlog} takes. */
     static final int EQUAL_WITHIN = 20;
 
+    /** In intervals of the checks: two that all nodes apply whole, and the wait of a node that has diverged several times. */
+    static final int REPAIRED_WITHIN = 16;
+
     private static final int OWN_KEY = 0;
 
     private final Simulation simulation;
@@ -55,6 +59,7 @@ final class Liveness {
     private final long electionNs;
     private final long submitNs;
     private final boolean isCancelling;
+    private final long checkNs;
 
     Liveness(Stage stage, Load load, Judge judge, Parameters parameters) {
         this.simulation = stage.simulation();
@@ -65,6 +70,7 @@ final class Liveness {
         this.electorate = new Electorate(stage);
         this.keys = parameters.get(Parameter.KEYS);
         this.electionNs = parameters.ns(Parameter.ELECTION_MS);
+        this.checkNs = parameters.ns(Parameter.CHECK_MS);
         this.submitNs = parameters.ns(Parameter.SUBMIT_MS);
         this.isCancelling = parameters.get(Parameter.CANCEL_PERCENT) > 0;
     }
@@ -75,6 +81,7 @@ final class Liveness {
         within(
                 () -> CHANGES_WITHIN * electionNs + stage.changesNs() + patienceWithLogsNs(stage.leading()),
                 () -> stage.hasMistypedMember() ? Demand.NO_CHANGE_UNDER_WAY : null);
+        repairDiverged();
         becomeEqual();
         endChanges();
         // Before others: a call that a lost message keeps open holds its node's place until the patience ends, and
@@ -102,6 +109,31 @@ final class Liveness {
         becomeEqual();
         stage.requireAllUp();
         bringBackLost();
+    }
+
+    /** Wrong results show only while there are commands, so another node writes until the diverged one is repaired. */
+    private void repairDiverged() {
+        if (up().stream().noneMatch(Divergences::wasMadeToDiverge)) {
+            return;
+        }
+        Node healthy = up().stream()
+                .filter(node -> !Divergences.wasMadeToDiverge(node))
+                .findFirst()
+                .orElse(up().getFirst());
+        SimClient client = simulation.client(healthy.id());
+        Operation[] last = {judge.write(client, OWN_KEY)};
+        LongSupplier patienceNs = () -> 2 * (LEADER_WITHIN * electionNs + patienceWithLogsNs(stage.leading()))
+                + submitNs
+                + REPAIRED_WITHIN * checkNs
+                + backlog.repairNs();
+        within(patienceNs, () -> {
+            boolean isWell = isEverywhere(node -> !Divergences.hasDiverged(node) && !Divergences.isFenced(node));
+
+            if (!last[0].isOpen() && simulation.nowNs() - last[0].invokedNs() >= checkNs / 2) {
+                last[0] = judge.write(client, OWN_KEY);
+            }
+            return isWell ? null : Demand.A_DIVERGED_NODE_REPAIRED;
+        });
     }
 
     /** Calls through a follower and a remote client lose their requests, or their answers, while the leader stays. */

@@ -113,6 +113,7 @@ public final class Run {
         if (parameters.get(Parameter.RELEASE_PERCENT) != 0) {
             simulation.lender.begin(parameters.get(Parameter.RELEASE_PERCENT));
         }
+        simulation.divergences.begin(Duration.ofMillis(parameters.get(Parameter.CHECK_MS)));
         tell.andThen(onBegin).accept(simulation);
         jury.watch(simulation);
         Judge judge = new Judge(simulation, jury);

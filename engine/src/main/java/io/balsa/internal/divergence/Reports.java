@@ -1,0 +1,86 @@
+package io.balsa.internal.divergence;
+
+import io.balsa.api.Member;
+import io.balsa.api.Membership;
+import io.balsa.codec.BooleanType;
+import io.balsa.codec.CheckReportEncoder;
+import io.balsa.internal.peer.Links.Link;
+import io.balsa.internal.platform.BufferPool;
+import io.balsa.internal.request.LoopContext;
+import io.balsa.internal.request.MemberVersions;
+import io.balsa.internal.wire.Envelope;
+import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Sends the checks of this replica to other members. A report may be lost: the next one repeats some of its checks. */
+final class Reports {
+    /** Version of the schema from which on a member knows {@code CheckReport}. */
+    private static final int KNOWN_FROM = 8;
+
+    private static final int HEAD_LENGTH =
+            Envelope.LENGTH + CheckReportEncoder.BLOCK_LENGTH + CheckReportEncoder.checksHeaderLength();
+
+    /** What the sender's digests cover, and how. A release that changes {@code Digest} takes new numbers. */
+    private static final int WITH_RESULTS = 1;
+
+    private static final int WITHOUT_RESULTS = 2;
+    private static final int REPEATED_CHECKS = 3;
+
+    final long codeVersion;
+    final int digestFormat;
+    /** The check at which this replica was outvoted; 0 unless it is fenced. */
+    long divergedAt;
+    /** The least index of the snapshot that it asks the leader for; 0 for none. */
+    long wantedIndex;
+
+    private final UnsafeBuffer frame = BufferPool.emptyBuffer();
+    private final CheckReportEncoder report = new CheckReportEncoder();
+    private final LoopContext context;
+    private final MemberVersions versions;
+    private final Checks checks;
+
+    Reports(LoopContext context, MemberVersions versions, Checks checks, long codeVersion, boolean comparesResults) {
+        this.context = context;
+        this.versions = versions;
+        this.checks = checks;
+        this.codeVersion = codeVersion;
+        this.digestFormat = comparesResults ? WITH_RESULTS : WITHOUT_RESULTS;
+    }
+
+    /** Sends so many of the newest checks to all members. */
+    void sendToAll(int newest) {
+        Membership members = context.raft().membership();
+        sendToEach(members.voters(), newest);
+        sendToEach(members.outgoing(), newest);
+        sendToEach(members.learners(), newest);
+    }
+
+    private void sendToEach(List<Member> members, int newest) {
+        for (int i = 0; i < members.size(); i++) {
+            send(members.get(i).id(), newest, false);
+        }
+    }
+
+    /** Sends so many of the newest checks to one member, unless that is this one, or of an earlier release. */
+    void send(int member, int newest, boolean isReply) {
+        if (member == context.raft().envelope().nodeId() || versions.of(member, context.raft()) < KNOWN_FROM) {
+            return;
+        }
+        int count = divergedAt == 0 ? Math.min(checks.count(), newest + REPEATED_CHECKS) : 0;
+        context.pool().grow(frame, HEAD_LENGTH + count * Checks.LENGTH, 0);
+        Link link = context.links().to(member);
+        link.envelope(frame, CheckReportEncoder.TEMPLATE_ID, CheckReportEncoder.BLOCK_LENGTH);
+        report.wrap(frame, Envelope.LENGTH)
+                .codeVersion(codeVersion)
+                .divergedAt(divergedAt)
+                .wantedIndex(wantedIndex)
+                .digestFormat(digestFormat)
+                .isReply(isReply ? BooleanType.TRUE : BooleanType.FALSE)
+                .putChecks(checks.bytes(), (checks.count() - count) * Checks.LENGTH, count * Checks.LENGTH);
+        link.send(frame, 0, report.limit());
+    }
+
+    void releaseBuffers() {
+        context.pool().release(frame);
+    }
+}

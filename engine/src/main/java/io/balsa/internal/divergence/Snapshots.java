@@ -1,0 +1,21 @@
+package io.balsa.internal.divergence;
+
+import io.balsa.spi.SnapshotHead;
+
+/** What the repair of a diverged replica needs of a node's snapshots. Loop thread. */
+public interface Snapshots {
+    /** The next turn takes a snapshot. */
+    void want();
+
+    /** Whether one that was wanted is still to be written. False after a failure. */
+    boolean isTaking();
+
+    /** False once the state machine is known to have no snapshots. */
+    boolean isSupported();
+
+    /** Leader: offers a member a snapshot that reaches at least that index, or takes one for its next request. */
+    void offerRepair(int member, long leastIndex);
+
+    /** Moves the snapshots from before a repair out of use, in the background. {@code then} runs in a later turn. */
+    void setAsideBefore(SnapshotHead installed, Runnable then);
+}

@@ -1,0 +1,22 @@
+package io.balsa.server.survey;
+
+import io.balsa.server.cluster.NodeInfo;
+
+/** What a member says of how its data compares with the others', as a note of {@code status}. */
+final class DivergenceNotes {
+    private DivergenceNotes() {}
+
+    /** Empty when nothing is wrong, also after a repair. */
+    static String of(NodeInfo member) {
+        String range = "between index " + member.text("diverged_from") + " and " + member.text("diverged_to");
+        return switch (member.text("divergence")) {
+            case "fenced" ->
+                "its data diverged from the majority's " + range
+                        + ": it answers no reads until it has fetched the leader's snapshot";
+            case "disputed" ->
+                "its data differs from another member's " + range
+                        + ", and no majority agrees: start the members that are down";
+            default -> "";
+        };
+    }
+}

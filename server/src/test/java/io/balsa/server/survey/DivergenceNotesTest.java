@@ -1,0 +1,22 @@
+package io.balsa.server.survey;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.server.cluster.NodeInfo;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** What {@code status} says of divergence. */
+class DivergenceNotesTest {
+    @Test
+    void aFencedMemberIsNotedWithItsRangeAndARepairedOneIsWell() {
+        assertThat(DivergenceNotes.of(member("fenced"))).contains("between index 7 and 9", "answers no reads");
+        assertThat(DivergenceNotes.of(member("disputed"))).contains("no majority");
+        assertThat(DivergenceNotes.of(member("repaired"))).isEmpty();
+        assertThat(DivergenceNotes.of(new NodeInfo(Map.of()))).isEmpty();
+    }
+
+    private static NodeInfo member(String state) {
+        return new NodeInfo(Map.of("divergence", state, "diverged_from", "7", "diverged_to", "9"));
+    }
+}

@@ -1,0 +1,91 @@
+package io.balsa.simulator;
+
+import io.balsa.api.NodeStatus.Divergence.State;
+import io.balsa.config.DivergenceConfig;
+import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.simulator.machine.Process;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has the nodes compare their state machines, as they do in production, and makes one of them diverge.
+ *
+ * <p>The fault adds a byte to results, or changes the state hash. Clients read neither, so their history is judged as usual. It lasts in
+ * the snapshots of its node, and does not spread to a node that installs one.
+ *
+ * @hidden Internal, not part of the API.
+ */
+public final class Divergences {
+    /**
+     * Where the fault shows.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public enum Symptom {
+        RESULTS,
+        STATE
+    }
+
+    private final Simulation simulation;
+    private @Nullable DivergenceConfig config;
+
+    Divergences(Simulation simulation) {
+        this.simulation = simulation;
+    }
+
+    /** Switches the checks on, for all nodes from now on. Before the first step; 0 leaves them off. A repeated repair waits for one interval. */
+    public void begin(Duration interval) {
+        config = interval.isZero() ? null : new DivergenceConfig(interval.toNanos(), true, 2, interval.toNanos());
+        for (Node node : simulation.nodes()) {
+            Process process = node.host().process();
+            if (process != null && node.isUp()) {
+                onStart(process.loop());
+            }
+        }
+    }
+
+    void onStart(NodeLoop loop) {
+        if (config != null) {
+            loop.divergence().start(config);
+        }
+    }
+
+    /** @return false when the checks are off, or the node is down, fenced, or has diverged already */
+    public boolean cause(Node node, Symptom symptom) {
+        Replica replica = node.host().replica();
+        if (config == null || replica == null || !node.isUp() || isFenced(node) || hasDiverged(node)) {
+            return false;
+        }
+        simulation.note("the state machine of node %d diverges", node.id());
+        node.host().wasMadeToDiverge = true;
+        replica.symptom = symptom;
+        return true;
+    }
+
+    /** Whether its state machine has the fault now. */
+    public static boolean hasDiverged(Node node) {
+        Replica replica = node.host().replica();
+        return replica != null && replica.symptom != null;
+    }
+
+    /** In any of its runs. */
+    public static boolean wasMadeToDiverge(Node node) {
+        return node.host().wasMadeToDiverge;
+    }
+
+    public static boolean isFenced(Node node) {
+        return stateOf(node) == State.FENCED;
+    }
+
+    /** Whether its state machine has begun no entry that is still to be finished. */
+    public static boolean isBetweenEntries(Node node) {
+        Process process = node.host().process();
+        return process != null && process.loop().divergence().isBetweenEntries();
+    }
+
+    /** What the node itself has found out, in this run or its last. */
+    public static State stateOf(Node node) {
+        Process process = node.host().process();
+        return process == null ? State.NONE : process.loop().divergence().state();
+    }
+}

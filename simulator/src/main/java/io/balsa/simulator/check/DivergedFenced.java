@@ -1,0 +1,87 @@
+package io.balsa.simulator.check;
+
+import io.balsa.api.Command;
+import io.balsa.api.NodeStatus.Divergence.State;
+import io.balsa.simulator.Divergences;
+import io.balsa.simulator.Node;
+import io.balsa.simulator.frame.SentFrame;
+import io.balsa.spi.Recovered;
+import org.agrona.collections.IntHashSet;
+
+/**
+ * 37: no node raises an alarm unless one has diverged, and only that one is fenced. A fenced node begins no entry, passes on no
+ * snapshot and takes no command, and its fence is lifted only when its state is right.
+ */
+final class DivergedFenced extends Checker {
+    /** Nodes that were fenced between two entries at the end of their last turn. */
+    private final IntHashSet stopped = new IntHashSet();
+
+    private final IntHashSet fenced = new IntHashSet();
+
+    DivergedFenced(ClusterView cluster) {
+        super(cluster);
+    }
+
+    @Override
+    void onStart(NodeView view, Recovered recovered) {
+        stopped.remove(view.id());
+        fenced.remove(view.id());
+    }
+
+    @Override
+    void onApply(NodeView view, Command command) {
+        Node node = view.node();
+        boolean isStopped = node != null && Divergences.isFenced(node) && stopped.contains(view.id());
+        require(!isStopped, view, "applies a command while it is fenced");
+    }
+
+    @Override
+    void onSent(NodeView view, SentFrame frame) {
+        Node node = view.node();
+        if (node != null && frame.kind() == SentFrame.Kind.SNAPSHOT_OFFER) {
+            require(
+                    !Divergences.isFenced(node) || !fenced.contains(view.id()),
+                    view,
+                    "is fenced, and offers a snapshot");
+        }
+    }
+
+    @Override
+    void onTurnEnd(NodeView view) {
+        Node node = view.node();
+        State state = node == null ? State.NONE : Divergences.stateOf(node);
+        if (node == null || state == State.NONE) {
+            return;
+        }
+        if (state == State.DISPUTED) {
+            require(isAnyFaulty(), view, "reports a divergence, and no node has diverged");
+            return;
+        }
+        require(Divergences.wasMadeToDiverge(node), view, "was fenced, and has not diverged");
+        if (state == State.FENCED) {
+            onFenced(view, node);
+        } else if (fenced.remove(view.id())) {
+            stopped.remove(view.id());
+            require(!Divergences.hasDiverged(node), view, "serves again with its diverged state");
+        }
+    }
+
+    private void onFenced(NodeView view, Node node) {
+        var raft = node.raft();
+        require(raft == null || !raft.takesCommands(), view, "takes commands while it is fenced");
+        fenced.add(view.id());
+        if (Divergences.isBetweenEntries(node)) {
+            stopped.add(view.id());
+        }
+    }
+
+    private boolean isAnyFaulty() {
+        for (NodeView view : cluster.nodes()) {
+            Node node = view.node();
+            if (node != null && Divergences.wasMadeToDiverge(node)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

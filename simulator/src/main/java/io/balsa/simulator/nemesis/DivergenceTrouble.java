@@ -1,0 +1,58 @@
+package io.balsa.simulator.nemesis;
+
+import io.balsa.simulator.Divergences.Symptom;
+import io.balsa.simulator.machine.Chance;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Has the nodes compare their state machines in most plans, and in some makes one node diverge, now and then. Drawn last, from a stream of
+ * its own.
+ */
+final class DivergenceTrouble {
+    private static final double CHECKED_SHARE = 0.9;
+    private static final int[] INTERVALS_MS = {250, 1_000, 1_000, 2_000};
+    private static final int MOST_FAULTS = 3;
+
+    private DivergenceTrouble() {}
+
+    static Plan draw(Chance chance, Plan plan) {
+        if (!chance.happens(CHECKED_SHARE)) {
+            return plan;
+        }
+        Parameters parameters = plan.parameters();
+        int nodes = parameters.get(Parameter.NODES);
+        List<Plan.Timed> faults = new ArrayList<>();
+        if (nodes >= 3
+                && parameters.get(Parameter.SNAPSHOT_LOG_BYTES) != 0
+                && plan.actions().stream().map(Plan.Timed::action).allMatch(DivergenceTrouble::leavesAllMembers)) {
+            int victim = 1 + chance.below(nodes);
+            for (int left = 1 + chance.below(MOST_FAULTS); left > 0; left--) {
+                Symptom symptom = chance.below(2) == 0 ? Symptom.RESULTS : Symptom.STATE;
+                long atMs = chance.below(parameters.get(Parameter.SAFETY_MS));
+                faults.add(new Plan.Timed(atMs, new LifeAction.Diverge(victim, symptom)));
+            }
+        }
+        int intervalMs = INTERVALS_MS[chance.below(INTERVALS_MS.length)];
+        return plan.with(parameters.with(Parameter.CHECK_MS, intervalMs)).and(faults);
+    }
+
+    /** A repair can be demanded only if the other members stay a majority, and have their data once all is healed. */
+    private static boolean leavesAllMembers(Action action) {
+        return switch (action) {
+            case LifeAction life -> !(life instanceof LifeAction.Wipe);
+            case MemberAction member -> member instanceof MemberAction.Transfer;
+            case DiskAction disk ->
+                disk instanceof DiskAction.Stall
+                        || disk instanceof DiskAction.SlowSync
+                        || disk instanceof DiskAction.SlowRead
+                        || disk instanceof DiskAction.FailOnce
+                        || disk instanceof DiskAction.FailOften
+                        || disk instanceof DiskAction.TakeSnapshot
+                        || disk instanceof DiskAction.DamageSnapshot
+                        || disk instanceof DiskAction.DeleteSnapshot
+                        || disk instanceof DiskAction.Repair;
+            default -> !(action instanceof DemandAction);
+        };
+    }
+}
