@@ -162,6 +162,8 @@
         <field name="history" id="40" type="int64" sinceVersion="5"/>
         <field name="clockMs" id="10" type="int64" sinceVersion="5" description="Wall clock of the sender, since the epoch; 0: not told"/>
         <field name="storesBatches" id="11" type="BooleanType" sinceVersion="6" description="The sender and its journal take batch entries"/>
+        <field name="diskFull" id="56" type="BooleanType" sinceVersion="8" description="The sender's disk is full"/>
+        <field name="spareBytes" id="57" type="int64" sinceVersion="8" description="With diskFull: bytes of commands that its reserve can still hold"/>
     </sbe:message>
 
     <sbe:message name="ReadIndexRequest" id="5" description="ReadIndex (dissertation 6.4), asked by a follower">

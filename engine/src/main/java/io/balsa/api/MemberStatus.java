@@ -10,13 +10,28 @@ package io.balsa.api;
  *     unknown, as on a follower for the other followers
  * @param roundTripNs smoothed time in nanoseconds that it takes to acknowledge entries, including its disk write; -1 if unknown, as on any
  *     node but the leader
+ * @param isDiskFull whether its disk is full; every node knows that of itself, and only the leader of the others
  */
-public record MemberStatus(int nodeId, boolean answers, long silentMs, long lag, long roundTripNs) {
+public record MemberStatus(int nodeId, boolean answers, long silentMs, long lag, long roundTripNs, boolean isDiskFull) {
     /** The value of {@link #silentMs}, {@link #lag} and {@link #roundTripNs} when they are unknown. */
     public static final long UNKNOWN = -1;
+
+    /** The status of a member whose disk is not known to be full. */
+    public MemberStatus(int nodeId, boolean answers, long silentMs, long lag, long roundTripNs) {
+        this(nodeId, answers, silentMs, lag, roundTripNs, false);
+    }
 
     /** A status with an unknown round-trip time. */
     public MemberStatus(int nodeId, boolean answers, long silentMs, long lag) {
         this(nodeId, answers, silentMs, lag, UNKNOWN);
+    }
+
+    /**
+     * A copy with another {@link #isDiskFull}.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public MemberStatus withDiskFull(boolean isFull) {
+        return new MemberStatus(nodeId, answers, silentMs, lag, roundTripNs, isFull);
     }
 }

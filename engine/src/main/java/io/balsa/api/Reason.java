@@ -42,7 +42,12 @@ public enum Reason {
     /** The client could not connect: {@code balsa.security.mode} is {@code require} at one end and {@code off} at the other. */
     PLAIN_TEXT_REFUSED(18),
     /** The node's state machine has diverged from the majority's, and answers no queries until it is repaired. Ask another node. */
-    DIVERGED(19);
+    DIVERGED(19),
+    /**
+     * The cluster is read-only, because no majority of its members has room on its disk. Submit again once there is room. Commands for which
+     * {@link StateMachine#freesSpace} is true are still accepted, as long as the members' reserves last.
+     */
+    DISK_FULL(20);
 
     private static final Reason[] BY_CODE = new Reason[values().length + 1];
 

@@ -48,6 +48,22 @@ public interface StateMachine {
     }
 
     /**
+     * Whether a command is accepted while the cluster is read-only because disks are full. Return true for commands that make the state
+     * smaller, so that callers can free space; all others are refused with {@link Reason#DISK_FULL}.
+     *
+     * <p>Only the leader calls this, before it appends the command. Decide by the command's bytes alone, and change nothing. The command may be
+     * invalid; an exception counts as false.
+     *
+     * @param command buffer with the command's bytes; valid only during the call
+     * @param offset of the first byte
+     * @param length in bytes
+     * @return false unless overridden
+     */
+    default boolean freesSpace(DirectBuffer command, int offset, int length) {
+        return false;
+    }
+
+    /**
      * Provides timers and messages to this state machine. Called once, before all other methods.
      *
      * @param effects keep it, and use it while a command is applied or a timer fires

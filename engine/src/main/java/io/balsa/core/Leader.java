@@ -12,6 +12,7 @@ import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.membership.Quorum;
 import io.balsa.internal.membership.ReadRounds;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.Journal;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -34,6 +35,7 @@ final class Leader extends Role {
     private final Reconfiguration reconfiguration;
     private final Transfer transfer;
     private final Lease lease;
+    private final SpaceQuorum space;
     private final HistoryNaming naming;
     private final UnsafeBuffer nothing = new UnsafeBuffer(0, 0);
     private long openingIndex;
@@ -51,7 +53,8 @@ final class Leader extends Role {
     Leader(RaftState state, Roles roles) {
         super(state, roles);
         progress = new ProgressTracker(state.nodeId, state.config);
-        replicator = new Replicator(state, progress, reads);
+        space = new SpaceQuorum(state, progress);
+        replicator = new Replicator(state, progress, reads, space);
         transfer = new Transfer(state, progress);
         reconfiguration = new Reconfiguration(state, progress, transfer, reads, replicator);
         lease = new Lease(state, progress);
@@ -67,6 +70,7 @@ final class Leader extends Role {
         progress.reset(state.membership(), state.log.lastIndex(), state.nowNs());
         openingIndex = state.configurations.isFromLog() ? appendNoOp() : reconfiguration.append(state.membership());
         replicator.beginLeadership();
+        space.beginLeadership();
         journalProgress = state.log.durablePosition();
         journalSeenNs = state.nowNs();
         journalStalledNs = 0;
@@ -98,6 +102,9 @@ final class Leader extends Role {
 
     /** Appends what a caller waits for. Returns its index, or {@link Raft#BUSY}. */
     long append(EntryType type, DirectBuffer payload, int offset, int length) {
+        if (!space.fits(EntryFrame.frameLength(length))) {
+            return Raft.BUSY;
+        }
         RaftLog log = state.log;
         long commit = state.commitIndex();
         long waiting = log.bytesAfter(commit) + EntryFrame.frameLength(length);
@@ -114,6 +121,7 @@ final class Leader extends Role {
             return roles.follower.stepDown(0);
         }
         transfer.onTick();
+        space.onTick(transfer);
         giveWayToFasterDisks();
         boolean lostQuorum = hasLostQuorum(nowNs);
         return lostQuorum || isJournalStalled(nowNs) ? roles.follower.stepDown(0) : this;
@@ -219,6 +227,8 @@ final class Leader extends Role {
         peer.onHeard(state.nowNs(), reply.readRound());
         peer.version = reply.actingVersion();
         peer.hasReplied = true;
+        boolean isFull = reply.diskFullRaw() == BooleanType.TRUE.value();
+        peer.spareBytes = isFull ? Math.max(0, reply.spareBytes()) : Journal.UNLIMITED;
         peer.storesBatches = reply.storesBatchesRaw() == BooleanType.TRUE.value();
         replicator.considerBatches();
         if (peer.roundTrip().onReply(replyTo, state.nowNs())) {
@@ -248,6 +258,14 @@ final class Leader extends Role {
     /** Longest batch that this leader takes; 0 for none. */
     int maxBatchLength() {
         return replicator.maxBatchLength();
+    }
+
+    int advisedBatchLength() {
+        return replicator.advisedBatchLength();
+    }
+
+    SpaceQuorum space() {
+        return space;
     }
 
     /** Changes who is a member. */

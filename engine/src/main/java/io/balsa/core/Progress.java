@@ -1,6 +1,7 @@
 package io.balsa.core;
 
 import io.balsa.api.PeerState;
+import io.balsa.spi.Journal;
 
 /**
  * How far one other member has the leader's log, as the leader sees it (Raft Figure 2, nextIndex and matchIndex; dissertation
@@ -25,6 +26,12 @@ final class Progress {
     int version;
     /** Whether it said in this leadership that it takes batch entries. */
     boolean storesBatches;
+    /** As {@link Journal#spareBytes}, by its last reply in this leadership. */
+    long spareBytes = Journal.UNLIMITED;
+
+    /** Whether it gets no entries, because its disk is full and a majority has room (Rule 46). */
+    boolean isPaused;
+
     /** In this leadership. */
     boolean hasReplied;
 
@@ -65,6 +72,8 @@ final class Progress {
     void reset(long lastIndex, long nowNs) {
         storesBatches = false;
         hasReplied = false;
+        spareBytes = Journal.UNLIMITED;
+        isPaused = false;
         matchIndex = 0;
         sentCommit = 0;
         sentRound = 0;
@@ -109,6 +118,10 @@ final class Progress {
 
     PeerState state() {
         return state;
+    }
+
+    boolean isDiskFull() {
+        return spareBytes != Journal.UNLIMITED;
     }
 
     /** Whether an append with entries may leave now, if {@link #takes} admits their length. */

@@ -83,7 +83,7 @@ final class ProgressTracker {
     long slowestMatch(long heardSinceNs) {
         long slowest = Long.MAX_VALUE;
         for (Progress member : members) {
-            if (member.state() == PeerState.REPLICATE && member.heardAtNs() - heardSinceNs >= 0) {
+            if (member.state() == PeerState.REPLICATE && !member.isPaused && member.heardAtNs() - heardSinceNs >= 0) {
                 slowest = Math.min(slowest, member.matchIndex());
             }
         }

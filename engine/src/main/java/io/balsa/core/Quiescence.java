@@ -45,6 +45,8 @@ public final class Quiescence {
         if (roles.present() != RoleName.LEADER
                 || roles.leader.transfer().isUnderWay()
                 || roles.leader.reconfiguration().isUnderWay()
+                // Only heartbeats tell the leader that a disk has room again.
+                || roles.leader.space().isAnyFull()
                 || !isLogSettledAt(state.log.lastIndex())) {
             return false;
         }

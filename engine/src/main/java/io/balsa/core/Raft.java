@@ -50,6 +50,7 @@ public final class Raft {
     private final Invariants invariants;
     private final Members members;
     private final Candidacy candidacy;
+    private final DiskSpace diskSpace;
     private final Quorum.Score presences;
     private final ReceivedFrame received = new ReceivedFrame();
     private final VoteRequestDecoder voteRequest = new VoteRequestDecoder();
@@ -68,6 +69,7 @@ public final class Raft {
         invariants = new Invariants(state, roles);
         members = new Members(state, roles);
         candidacy = new Candidacy(state, roles);
+        diskSpace = new DiskSpace(state, roles);
         presences = id -> id == state.nodeId || state.lives.wasHeard(id) ? 1 : 0;
         role = roles.follower;
     }
@@ -281,6 +283,11 @@ public final class Raft {
      */
     public Quiescence quiescence(Quiescence.Hosts hosts) {
         return new Quiescence(state, roles, hosts);
+    }
+
+    /** Which disks are full, and what follows from that. */
+    public DiskSpace diskSpace() {
+        return diskSpace;
     }
 
     /** Why this node campaigns or does not. */

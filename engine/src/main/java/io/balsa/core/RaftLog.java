@@ -233,6 +233,15 @@ final class RaftLog {
         }
     }
 
+    /** As {@link Journal#spareBytes}. */
+    long spareBytes() {
+        return journal.spareBytes();
+    }
+
+    boolean isDiskFull() {
+        return spareBytes() != Journal.UNLIMITED;
+    }
+
     boolean storesBatches() {
         return journal.storesBatches();
     }

@@ -99,6 +99,7 @@ final class RaftState {
         if (log.storesBatches()) {
             outbox.reportBatches();
         }
+        outbox.reportSpace(log::spareBytes);
         incoming = new AppendBatch(log.tail().buffer());
         commitIndex = log.firstIndex() - 1;
         SnapshotHead restored = setup.restored();

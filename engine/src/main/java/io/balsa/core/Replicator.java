@@ -16,11 +16,13 @@ final class Replicator {
     private final RaftState state;
     private final ProgressTracker progress;
     private final ReadRounds reads;
+    private final SpaceQuorum space;
     private final EntryFrame view = new EntryFrame();
     private long committedAtNs;
     private boolean haveAllAgreedToBatches;
 
-    Replicator(RaftState state, ProgressTracker progress, ReadRounds reads) {
+    Replicator(RaftState state, ProgressTracker progress, ReadRounds reads, SpaceQuorum space) {
+        this.space = space;
         this.state = state;
         this.progress = progress;
         this.reads = reads;
@@ -50,6 +52,11 @@ final class Replicator {
         return haveAllAgreedToBatches || state.log.hasBatches() ? state.batchLimit : 0;
     }
 
+    /** As {@link DiskSpace#advisedBatchLength}. */
+    int advisedBatchLength() {
+        return space.isReadOnly() ? 0 : maxBatchLength();
+    }
+
     /** The commit index rose. */
     void onCommitted() {
         committedAtNs = state.nowNs();
@@ -73,6 +80,9 @@ final class Replicator {
 
     /** Sends what the window admits. @return whether anything left */
     private boolean sendWaiting(Progress peer) {
+        if (peer.isPaused) {
+            return false;
+        }
         int total = 0;
         while (total < TURN_BYTES && peer.nextIndex() <= state.log.lastIndex() && peer.mayAppend()) {
             int sent = sendEntries(peer);
@@ -137,7 +147,7 @@ final class Replicator {
                 .leaderCommit(state.commitIndex())
                 .readRound(round)
                 .entryCount(entries)
-                .maxBatchLength(maxBatchLength());
+                .maxBatchLength(advisedBatchLength());
         boolean sent = state.outbox.sendAppend(peer.id, frames, offset, length);
         if (sent) {
             peer.onSent(lastIndex, length, state.nowNs());

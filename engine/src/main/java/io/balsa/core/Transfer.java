@@ -154,6 +154,7 @@ final class Transfer {
     /** Whether that member answers, and a majority knows what to do. Else commands would wait for nothing, or for an election. */
     private boolean mayFollow(Progress peer) {
         return peer.state() == PeerState.REPLICATE
+                && !peer.isPaused
                 && state.nowNs() - peer.heardAtNs() < state.config.electionTimeoutNs()
                 && peer.version >= KNOWN_FROM
                 && !state.isFenced(peer.id)

@@ -57,5 +57,13 @@ public enum Counter {
     /** Times this node was fenced because its state machine differed from the majority's. */
     DIVERGENCES,
     /** Times its diverged state was replaced by the leader's. */
-    DIVERGENCE_REPAIRS
+    DIVERGENCE_REPAIRS,
+    /** Gauge: 1 while this node's disk is full. */
+    DISK_FULL,
+    /** Gauge: 1 while this node leads and refuses commands, because no majority has room on its disk. */
+    READ_ONLY,
+    /** Queries that this node passed to the leader, because its disk is full and its log is behind. */
+    QUERIES_FORWARDED,
+    /** Gauge: the last index that the state machine reflects. Unlike the status, it can be read on the event loop. */
+    APPLIED_INDEX
 }

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The event loop calls all methods. An implementation may sync and read on its own threads, and deliver the results in {@link #poll}.
  */
 public interface Journal extends AutoCloseable {
+    /** What {@link #spareBytes} returns while the disk has room. */
+    long UNLIMITED = Long.MAX_VALUE;
+
     /** What the journal held when it was opened. Constant. */
     Recovered recovered();
 
@@ -61,6 +64,14 @@ public interface Journal extends AutoCloseable {
      */
     default int maxReadyLength() {
         return Integer.MAX_VALUE;
+    }
+
+    /**
+     * {@link #UNLIMITED} while the disk has room. While it is full, the bytes of commands that the journal can still store in space that it
+     * has set aside. Even at 0 it should take votes, truncations and the few entries that elections need. Called often, so it must be cheap.
+     */
+    default long spareBytes() {
+        return UNLIMITED;
     }
 
     /**

@@ -35,6 +35,7 @@ public final class MemoryJournal implements Journal {
     private boolean holdReads;
     private boolean failWrites;
     private boolean failSync;
+    private long spareBytes = UNLIMITED;
     private boolean closed;
     private @Nullable String failure;
 
@@ -280,5 +281,15 @@ public final class MemoryJournal implements Journal {
             long last = frame.wrap(new UnsafeBuffer(entries.getLast()), 0).lastIndex();
             events.onRead(token, first, last, delivered, 0, bytes.length);
         }
+    }
+
+    /** What it reports of its disk from now on. */
+    public void spareBytes(long bytes) {
+        spareBytes = bytes;
+    }
+
+    @Override
+    public long spareBytes() {
+        return spareBytes;
     }
 }

@@ -19,6 +19,7 @@ import java.nio.file.Path;
  * @param stallNs how long one write may wait for space to be allocated
  * @param closeNs how long close waits for syncs and snapshots, and then for its files; after that they finish in the background
  * @param lockNs how long open waits for another process to release the directory
+ * @param reserveSize bytes that are set aside, so that the node keeps running when its disk is full
  */
 public record JournalConfig(
         Path directory,
@@ -33,7 +34,8 @@ public record JournalConfig(
         int indexEntries,
         long stallNs,
         long closeNs,
-        long lockNs) {
+        long lockNs,
+        long reserveSize) {
     /** The minimum segment size, in bytes. */
     public static final int MIN_SEGMENT_SIZE = 256 * 1024;
     /** The maximum segment size, in bytes. */
@@ -47,6 +49,8 @@ public record JournalConfig(
     private static final long SECOND_NS = 1_000_000_000L;
     private static final long USUAL_PREPARE_LIMIT = 1L << 30;
     private static final long USUAL_POOL_SIZE = 1L << 29;
+    private static final long USUAL_RESERVE_SIZE = 80L << 20;
+    static final long MIN_RESERVE_SIZE = 4L << 20;
 
     /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
     public JournalConfig {
@@ -69,8 +73,44 @@ public record JournalConfig(
                 .require(prepareBelow > 0, "must be positive", "prepare-below")
                 .require(prepareLimit > 0, "must be positive", "prepare-limit")
                 .require(poolSize >= 0, "must not be negative", "pool-size")
+                .require(
+                        reserveSize >= MIN_RESERVE_SIZE,
+                        "must be " + MIN_RESERVE_SIZE + " bytes or more",
+                        "reserve-size")
                 .require(indexEntries > 0, "must be positive", "index-entries")
                 .enforce();
+    }
+
+    /** With the default {@code reserveSize}. */
+    public JournalConfig(
+            Path directory,
+            Durability durability,
+            WriteMode writeMode,
+            int segmentSize,
+            int maxRecordLength,
+            int prepareAhead,
+            int prepareBelow,
+            long prepareLimit,
+            long poolSize,
+            int indexEntries,
+            long stallNs,
+            long closeNs,
+            long lockNs) {
+        this(
+                directory,
+                durability,
+                writeMode,
+                segmentSize,
+                maxRecordLength,
+                prepareAhead,
+                prepareBelow,
+                prepareLimit,
+                poolSize,
+                indexEntries,
+                stallNs,
+                closeNs,
+                lockNs,
+                USUAL_RESERVE_SIZE);
     }
 
     /** With the default {@code prepareLimit}. */
@@ -155,7 +195,8 @@ public record JournalConfig(
                 .indexEntries(indexEntries)
                 .stallNs(stallNs)
                 .closeNs(closeNs)
-                .lockNs(lockNs);
+                .lockNs(lockNs)
+                .reserveSize(reserveSize);
     }
 
     /** A copy with another directory. */
@@ -212,6 +253,7 @@ public record JournalConfig(
         private long stallNs = 10 * SECOND_NS;
         private long closeNs = 5 * SECOND_NS;
         private long lockNs = 2 * SECOND_NS;
+        private long reserveSize = USUAL_RESERVE_SIZE;
 
         private Builder(Path directory) {
             this.directory = directory;
@@ -282,6 +324,11 @@ public record JournalConfig(
             return this;
         }
 
+        public Builder reserveSize(long value) {
+            reserveSize = value;
+            return this;
+        }
+
         /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
         public JournalConfig build() {
             return new JournalConfig(
@@ -297,7 +344,8 @@ public record JournalConfig(
                     indexEntries,
                     stallNs,
                     closeNs,
-                    lockNs);
+                    lockNs,
+                    reserveSize);
         }
     }
 }

@@ -39,6 +39,7 @@ public final class JournalSection implements ConfigSection<JournalConfig> {
                 in.integer("index-entries", 64, 1 << 24),
                 in.durationNs("stall-wait", 10 * MS, LONGEST_WAIT),
                 in.durationNs("close-wait", 10 * MS, LONGEST_WAIT),
-                in.durationNs("lock-wait", 0, LONGEST_WAIT));
+                in.durationNs("lock-wait", 0, LONGEST_WAIT),
+                in.bytes("reserve-size", JournalConfig.MIN_RESERVE_SIZE, 1L << 40));
     }
 }

@@ -40,6 +40,9 @@ public final class RecordJournal implements Journal {
     /** Longer batches become several records: a read of any entry verifies the whole record around it. */
     private static final int USUAL_FRAMES_LENGTH = 256 * 1024;
 
+    /** A segment is ended early only if it holds this much, because the next one takes space too. */
+    private static final int WORTHWHILE_BYTES = 512 * 1024;
+
     private final RecordStore store;
     private final NodeIdentity identity;
     private final JournalConfig config;
@@ -65,6 +68,7 @@ public final class RecordJournal implements Journal {
     private @Nullable SnapshotStore snapshots;
     private boolean areSnapshotsOpen;
     private long segment;
+    private long segmentBeganAt;
     private long nextSegment;
     private long lowestSegment;
     private long reported;
@@ -212,6 +216,11 @@ public final class RecordJournal implements Journal {
                 || store.isReady(Math.min(length, maxFramesLength) + ENTRIES_OVERHEAD);
     }
 
+    @Override
+    public long spareBytes() {
+        return store.spareBytes();
+    }
+
     /** What becomes one record: a second one may need the next file, which was not asked for. */
     @Override
     public int maxReadyLength() {
@@ -314,6 +323,7 @@ public final class RecordJournal implements Journal {
 
     private void beginSegment(long previousSegment, long durable) {
         store.begin(nextSegment);
+        segmentBeganAt = writer.position();
         new SegmentStart(nextSegment, previousSegment, lowestSegment, incarnation, pageCache)
                 .write(writer, identity, state, durable);
         segment = nextSegment++;
@@ -450,6 +460,7 @@ public final class RecordJournal implements Journal {
     @Override
     public void purgeBefore(long beforeIndex) {
         requireUsable();
+        endSegmentIfFull();
         long lowest = index.lowestSegmentFor(Math.min(beforeIndex, state.lastIndex() + 1));
         if (lowest <= lowestSegment) {
             return;
@@ -467,6 +478,19 @@ public final class RecordJournal implements Journal {
             throw failed(cause);
         }
         flush();
+    }
+
+    /** Only whole segments are purged. On a full disk the current one is ended early, so that its space can be freed too. */
+    private void endSegmentIfFull() {
+        long worthwhile = Math.min(config.segmentSize() / 2, WORTHWHILE_BYTES);
+        if (spareBytes() != UNLIMITED && writer.position() - segmentBeganAt >= worthwhile && store.canBegin()) {
+            try {
+                beginSegment(segment, durable());
+                commit.segmentBegins(segment);
+            } catch (RuntimeException | InternalError cause) {
+                throw failed(cause);
+            }
+        }
     }
 
     private JournalException failed(Throwable cause) {

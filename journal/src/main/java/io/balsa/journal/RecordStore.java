@@ -1,5 +1,6 @@
 package io.balsa.journal;
 
+import io.balsa.spi.Journal;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
@@ -40,6 +41,11 @@ public interface RecordStore extends AutoCloseable {
         return true;
     }
 
+    /** As {@link Journal#spareBytes}. */
+    default long spareBytes() {
+        return Journal.UNLIMITED;
+    }
+
     /**
      * Bits that no client can predict, from which a journal that has no salt yet makes one. Only a simulation or a test has a reason to
      * override this. With 0 the journal is written without a salt, as before data format 6.
@@ -56,6 +62,11 @@ public interface RecordStore extends AutoCloseable {
 
     /** Opens a segment for reading, also the one that is being written. Any thread. */
     SegmentBytes read(long segment) throws IOException;
+
+    /** Whether {@link #begin} would neither wait nor fail for lack of space. */
+    default boolean canBegin() {
+        return true;
+    }
 
     /** Begins a segment, which must not exist; claims go there from now on. */
     void begin(long segment);

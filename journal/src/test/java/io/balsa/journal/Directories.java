@@ -31,7 +31,10 @@ final class Directories {
     static JournalConfig config(Path directory) {
         return JournalConfig.of(directory)
                 .withSizes(JournalConfig.MIN_SEGMENT_SIZE, 64 * 1024, 64 * 1024)
-                .withPrepareLimit(MADE_AHEAD * JournalConfig.MIN_SEGMENT_SIZE);
+                .withPrepareLimit(MADE_AHEAD * JournalConfig.MIN_SEGMENT_SIZE)
+                .toBuilder()
+                .reserveSize(JournalConfig.MIN_RESERVE_SIZE)
+                .build();
     }
 
     /**
@@ -114,11 +117,18 @@ final class Directories {
     private static void copyOnce(Path from, Path to) {
         try (Stream<Path> paths = Files.walk(from)) {
             for (Path path : paths.toList()) {
-                Files.copy(path, to.resolve(from.relativize(path)));
+                if (!isReserve(path)) {
+                    Files.copy(path, to.resolve(from.relativize(path)));
+                }
             }
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
+    }
+
+    /** Whether a file only occupies space. It is long, and changes while a journal is open. */
+    private static boolean isReserve(Path file) {
+        return String.valueOf(file.getFileName()).startsWith("reserve");
     }
 
     /** Cycle files, oldest first; a purge may delete some meanwhile. */

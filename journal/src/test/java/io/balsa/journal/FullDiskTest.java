@@ -42,7 +42,7 @@ class FullDiskTest {
 
     @ParameterizedTest
     @MethodSource("io.balsa.journal.Directories#configs")
-    void aFullDiskStopsTheJournalAndRoomLetsItStartAgain(JournalConfig any) throws IOException {
+    void aWriteThatDidNotAskStopsTheJournalOnceTheReserveIsGone(JournalConfig any) throws IOException {
         tiny.assumeMounted();
         JournalConfig config = any.in(disk.resolve("data"));
         Path ballast = Files.write(disk.resolve("ballast"), new byte[512 * 1024]);
@@ -52,6 +52,8 @@ class FullDiskTest {
             acknowledged = writeUntilFull(journal);
         }
         assertThat(acknowledged).isGreaterThan(5);
+        Files.deleteIfExists(config.directory().resolve("reserve"));
+        Files.deleteIfExists(config.directory().resolve("reserve-snapshot"));
         // A journal that ends gives back what it had prepared, which may be enough to begin a new life.
         fill(rest);
         assertThatThrownBy(() -> ChronicleJournal.open(Directories.IDENTITY, config))

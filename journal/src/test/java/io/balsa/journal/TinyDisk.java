@@ -17,8 +17,14 @@ import java.util.concurrent.TimeUnit;
 public record TinyDisk(Path path, boolean isMounted) {
     /** Creates the folder and mounts the file system there. */
     public static TinyDisk mount(Path path) throws IOException, InterruptedException {
+        return mount(path, 2);
+    }
+
+    /** The same with another size. */
+    public static TinyDisk mount(Path path, int mib) throws IOException, InterruptedException {
         Files.createDirectory(path);
-        return new TinyDisk(path, run("mount", "-t", "tmpfs", "-o", "size=2m", "balsa-test", path.toString()));
+        return new TinyDisk(
+                path, run("mount", "-t", "tmpfs", "-o", "size=" + mib + "m", "balsa-test", path.toString()));
     }
 
     public void assumeMounted() {

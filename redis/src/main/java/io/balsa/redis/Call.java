@@ -208,12 +208,12 @@ final class Call {
 
     /** Asks the store, never through the log, and waits for the answer after waiting for this connection's writes. */
     Question ask() {
-        return ask(() -> {});
+        return await(() -> Question.query(node.replicated(), request));
     }
 
     /** The same. @param then done on the node's loop when there is an answer, with the state that was asked */
     Question ask(Runnable then) {
-        return await(() -> Question.query(node.replicated(), request, reason -> {
+        return await(() -> Question.queryHere(node.replicated(), request, reason -> {
             if (reason == null) {
                 then.run();
             }
@@ -253,7 +253,7 @@ final class Call {
         RequestEncoder any = request(Operation.SIZE);
         Question question;
         do {
-            question = Question.query(node.replicated(), any, reason -> {
+            question = Question.queryHere(node.replicated(), any, reason -> {
                 // It is asked again after BUSY.
                 if (reason == null || !onlyWhenKnown && reason != Reason.BUSY) {
                     action.run();

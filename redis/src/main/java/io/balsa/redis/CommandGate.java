@@ -44,7 +44,11 @@ final class CommandGate {
         if (isExec(spec)) {
             call.transaction.end();
         }
-        call.error(call.node.redirection().notApplied(reason, !spec.flags().contains("readonly")));
+        boolean isWrite = !spec.flags().contains("readonly");
+        call.error(
+                reason == Reason.DISK_FULL
+                        ? ErrorText.BEHIND_FULL_DISK
+                        : call.node.redirection().notApplied(reason, isWrite));
         return false;
     }
 

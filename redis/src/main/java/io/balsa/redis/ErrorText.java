@@ -12,6 +12,7 @@ import io.balsa.redis.store.Result;
  * ERR       the command is wrong; sending it again will not help
  * WRONGTYPE the same, because the key has a value of another type
  * OOM       certainly not applied; there is no room for more until keys are deleted
+ * MISCONF   certainly not applied; disks are full, and only commands that delete are accepted until there is room
  * BUSY      certainly not applied; too much is under way, send it again later
  * TRYAGAIN  certainly not applied (a read: not answered); send it again, here or to another node
  * MOVED     certainly not applied (a read: not answered); this node goes, send it to the one that is named
@@ -50,6 +51,15 @@ final class ErrorText {
 
     static final String WRITES_TAKE_ALL =
             "BUSY writes under way may take all the memory that is left (balsa.server.max-memory); nothing was written";
+
+    /** Redis begins with that word when it refuses writes because it cannot write to its disk. */
+    static final String READ_ONLY =
+            "MISCONF the disk is full on too many nodes, so nothing was written. Reads and commands"
+                    + " that only delete, such as DEL, still work. Free disk space, and writes resume by themselves";
+
+    static final String BEHIND_FULL_DISK =
+            "TRYAGAIN this node is behind because its disk is full, and cannot serve this"
+                    + " command; nothing was written. Use another node, or free disk space";
 
     private ErrorText() {}
 
@@ -133,6 +143,9 @@ final class ErrorText {
         if (reason == Reason.TOO_LARGE || reason == Reason.FAILED) {
             return "ERR " + because(reason);
         }
+        if (reason == Reason.DISK_FULL && write) {
+            return READ_ONLY;
+        }
         String prefix = reason == Reason.BUSY ? "BUSY " : "TRYAGAIN ";
         return prefix + because(reason) + (write ? "; nothing was written" : "; nothing was read");
     }
@@ -159,6 +172,7 @@ final class ErrorText {
             case WRITE_ROLE_NEEDED -> "this needs a certificate with the role write";
             case OPERATE_ROLE_NEEDED -> "this needs a certificate with the role operate";
             case REMOVED_MEMBER -> "the certificate belongs to a removed member";
+            case DISK_FULL -> "the disk is full on this node, or on too many others";
             case FORGOTTEN -> "nobody remembers what became of the command";
             case LEADER_LOST -> "the leader changed, or the way to it was lost, while the command was under way";
         };

@@ -21,6 +21,10 @@ final class Question implements OutcomeHandler {
     private boolean unknown;
     private long index;
     private final Consumer<@Nullable Reason> then;
+    /** The node whose own store must be as new as the answer; null if any answer will do. */
+    private @Nullable Replicated local;
+
+    private boolean behind;
     private volatile boolean done;
 
     private Question(Consumer<@Nullable Reason> then) {
@@ -29,12 +33,19 @@ final class Question implements OutcomeHandler {
 
     /** Asks without the log. */
     static Question query(Replicated replicated, RequestEncoder request) {
-        return query(replicated, request, reason -> {});
+        Question question = new Question(reason -> {});
+        question.await(replicated.query(request.buffer(), 0, request.length(), 0, question));
+        return question;
     }
 
-    /** Asks without the log. @param then called with the {@link #reason} where the outcome is told, which is the node's loop */
-    static Question query(Replicated replicated, RequestEncoder request, Consumer<@Nullable Reason> then) {
+    /**
+     * Asks without the log, and fails unless this node's own store is as new as the answer.
+     *
+     * @param then called with the {@link #reason} where the outcome is told, which is the node's loop
+     */
+    static Question queryHere(Replicated replicated, RequestEncoder request, Consumer<@Nullable Reason> then) {
         Question question = new Question(then);
+        question.local = replicated;
         question.await(replicated.query(request.buffer(), 0, request.length(), 0, question));
         return question;
     }
@@ -62,6 +73,11 @@ final class Question implements OutcomeHandler {
         return unknown;
     }
 
+    /** Whether it failed because this node's store is behind. */
+    boolean isBehind() {
+        return behind;
+    }
+
     /** At which it was applied. */
     long index() {
         return index;
@@ -70,6 +86,11 @@ final class Question implements OutcomeHandler {
     @Override
     public void onApplied(long correlationId, long at, DirectBuffer result, int offset, int length) {
         index = at;
+        if (local != null && !local.hasApplied(at)) {
+            behind = true;
+            onNotAppended(correlationId, Reason.DISK_FULL);
+            return;
+        }
         byte[] copy = new byte[length];
         result.getBytes(offset, copy);
         answer = copy;

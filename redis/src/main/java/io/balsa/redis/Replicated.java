@@ -31,6 +31,14 @@ public interface Replicated {
     /** Submits one linearizable query; everything as for {@link #submit}. */
     boolean query(DirectBuffer request, int offset, int length, long correlationId, OutcomeHandler handler);
 
+    /**
+     * Whether the node's own store reflects that index. It does for the index of a query, unless the node is behind because its disk is full,
+     * and has passed the query to the leader.
+     */
+    default boolean hasApplied(long index) {
+        return true;
+    }
+
     /** A recent picture of the node. */
     NodeStatus status();
 

@@ -26,6 +26,9 @@ final class StateRoom {
     /** Entries that this node may lag behind its own clients before it asks the leader how much is in use. */
     private static final long FAR_BEHIND = 4096;
 
+    /** The same for the bytes of its own writes that it lacks, as a fraction of its room. */
+    private static final int FAR_BEHIND_SHARE = 64;
+
     private static final long PAUSE_NS = 1_000_000;
 
     private final Occupancy store;
@@ -102,7 +105,7 @@ final class StateRoom {
 
     private boolean letsInNow(int growth) {
         long all = underWay.addAndGet(growth);
-        boolean fits = usedBytes() + (all + lag.bytes(store.index())) * limit().nodes <= room();
+        boolean fits = usedBytes() + (all + lag.bytes(Math.max(store.index(), leaderIndex))) * limit().nodes <= room();
         if (!fits) {
             underWay.addAndGet(-growth);
         }
@@ -114,7 +117,8 @@ final class StateRoom {
         long present = store.index();
         lag.add(growth, index, present);
         underWay.addAndGet(-growth);
-        if (index - present > FAR_BEHIND) {
+        // A node with a full disk stays behind for any time, so a few long writes count too.
+        if (index - present > FAR_BEHIND || lag.bytes > ownBytes / FAR_BEHIND_SHARE) {
             mustTell = ownBytes != Occupancy.UNTOLD;
         }
     }

@@ -273,6 +273,9 @@ final class Trial implements Commands {
     }
 
     private byte[] requireAnswer(Question question) {
+        if (question.isBehind()) {
+            throw new Unanswered(ErrorText.BEHIND_FULL_DISK);
+        }
         Reason reason = question.reason();
         if (reason != null) {
             throw new Unanswered(

@@ -3,6 +3,9 @@ package io.balsa.redis;
 import io.balsa.api.Reason;
 import io.balsa.redis.store.Operation;
 import io.balsa.redis.store.RequestEncoder;
+import io.balsa.redis.store.Users;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +33,7 @@ final class UsersLease {
     @Nullable
     Reason renew() {
         long startNs = System.nanoTime();
-        Reason reason = Question.query(replicated, new RequestEncoder().begin(Operation.SIZE))
-                .reason();
-        return extendUnless(reason, startNs);
+        return extendUnless(check(Question.query(replicated, new RequestEncoder().begin(Operation.SIZE))), startNs);
     }
 
     /** The same, behind the writes of a connection. */
@@ -40,12 +41,27 @@ final class UsersLease {
     Reason renew(Call call) {
         long startNs = System.nanoTime();
         call.request(Operation.SIZE);
-        return extendUnless(call.ask().reason(), startNs);
+        return extendUnless(check(call.ask()), startNs);
     }
 
     /** How often to renew so that commands never wait for it. */
     long renewalIntervalNs() {
         return durationNs / 3;
+    }
+
+    /** A node that is behind because its disk is full has the leader answer its reads. Its users are then as good if they are the leader's. */
+    private @Nullable Reason check(Question read) {
+        if (read.reason() != null || replicated.hasApplied(read.index())) {
+            return read.reason();
+        }
+        Question hash = Question.query(replicated, new RequestEncoder().begin(Users.HASH_QUERY));
+        if (hash.reason() != null) {
+            return hash.reason();
+        }
+        ByteBuffer answer = ByteBuffer.wrap(hash.answer()).order(ByteOrder.LITTLE_ENDIAN);
+        boolean isSame = answer.capacity() == 1 + Long.BYTES
+                && answer.getLong(1) == replicated.users().hash();
+        return isSame ? null : Reason.DISK_FULL;
     }
 
     private @Nullable Reason extendUnless(@Nullable Reason failure, long startNs) {

@@ -257,6 +257,12 @@ public final class Registers implements StateMachine {
         answer(find(key), result);
     }
 
+    /** Everything but a plain write, so that a simulation has both kinds of commands while disks are full. */
+    @Override
+    public boolean freesSpace(DirectBuffer command, int offset, int length) {
+        return operation(command, offset, length) != WRITE;
+    }
+
     @Override
     public long stateHash() {
         return hash;

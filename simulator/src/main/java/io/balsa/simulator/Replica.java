@@ -149,6 +149,11 @@ final class Replica implements StateMachine {
     }
 
     @Override
+    public boolean freesSpace(DirectBuffer command, int offset, int length) {
+        return first.freesSpace(command, offset, length);
+    }
+
+    @Override
     public long stateHash() {
         long hash = isDiscarded ? appliedStateHash : first.stateHash();
         return symptom == Divergences.Symptom.STATE ? ~hash : hash;

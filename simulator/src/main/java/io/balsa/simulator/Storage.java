@@ -4,8 +4,10 @@ import io.balsa.simulator.machine.DiskFaults;
 import io.balsa.simulator.machine.DiskPace;
 import io.balsa.simulator.machine.EventQueue;
 import io.balsa.simulator.machine.FailedSync;
+import io.balsa.simulator.machine.SimReserve;
 import io.balsa.simulator.machine.SimSnapshots;
 import io.balsa.simulator.machine.SimStore;
+import io.balsa.spi.Journal;
 import java.time.Duration;
 import java.util.List;
 
@@ -130,7 +132,31 @@ public final class Storage {
         faults.failedSync(fate);
     }
 
-    /** Fills the disk: every write fails until {@link #empty}. */
+    /**
+     * The disk becomes full until {@link #freeSpace}. Its node keeps running on the journal's reserve.
+     *
+     * @param reserveBytes what the reserve holds of commands
+     */
+    public void runOutOfSpace(long reserveBytes) {
+        store.reserve().fill(reserveBytes);
+    }
+
+    /** Ends {@link #runOutOfSpace}. */
+    public void freeSpace() {
+        store.reserve().free();
+    }
+
+    /** Whether the disk is full since {@link #runOutOfSpace}. */
+    public boolean isOutOfSpace() {
+        return store.reserve().spareBytes() != Journal.UNLIMITED;
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public SimReserve reserve() {
+        return store.reserve();
+    }
+
+    /** Fills a disk on which the journal has no usable reserve: every write fails until {@link #empty}, and stops the node. */
     public void fill() {
         faults.full(true);
     }
@@ -201,6 +227,7 @@ public final class Storage {
     /** Nothing fails from now on, and nothing stalls; what is damaged stays so. */
     public void heal() {
         faults.heal();
+        freeSpace();
         goOn();
     }
 

@@ -109,6 +109,11 @@ public final class Sender {
         }
     }
 
+    /** The leader answers a query that the node was to answer itself. */
+    public void forward(Request query) {
+        sendAgain(query);
+    }
+
     /** The node answers this read itself. */
     public static void keepLocal(Request read) {
         read.sentIn = LOCAL_READ;
@@ -374,7 +379,7 @@ public final class Sender {
         boolean isElsewhere = reason == Reason.NO_LEADER || reason == Reason.NOT_LEADER || reason == Reason.CLOSED;
         if (!isOnce && request.answered() > 0) {
             calls.unknown(request, Reason.LEADER_LOST);
-        } else if (OwnSession.isDenial(reason) && request.isInDoubt) {
+        } else if ((OwnSession.isDenial(reason) || reason == Reason.DISK_FULL) && request.isInDoubt) {
             calls.unknown(request, reason);
         } else if (reason == Reason.TOO_LARGE && request.count() > 1) {
             request.isTooLarge = true;

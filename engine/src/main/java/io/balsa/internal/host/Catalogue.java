@@ -237,6 +237,11 @@ public final class Catalogue implements StateMachine {
     }
 
     @Override
+    public boolean freesSpace(DirectBuffer command, int offset, int length) {
+        return length > 0 && command.getByte(offset) == DELETE;
+    }
+
+    @Override
     public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
         answer(query, offset, length, result, false);
     }

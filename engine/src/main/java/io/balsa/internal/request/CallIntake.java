@@ -7,6 +7,7 @@ import io.balsa.internal.client.Request;
 import io.balsa.internal.client.Sender;
 import java.nio.ByteOrder;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongArrayQueue;
 
@@ -14,6 +15,7 @@ import org.agrona.collections.LongArrayQueue;
 public final class CallIntake {
     private final Requester requester = new Requester();
     private final Consumer<Request> taker = this::onRequest;
+    private final LongConsumer forwarder = this::forward;
 
     /** Tokens of reads that the state may answer as it is, in their order. */
     private LongArrayQueue late = new LongArrayQueue();
@@ -21,6 +23,7 @@ public final class CallIntake {
     private final PendingCalls calls;
     private final Sender sender;
     private final Queries queries;
+    private boolean forwardsReads;
 
     public CallIntake(PendingCalls calls, Sender sender, Queries queries) {
         this.calls = calls;
@@ -30,6 +33,7 @@ public final class CallIntake {
 
     /** Takes what callers have queued, and answers reads that an earlier turn had no time for. @return how many calls these were */
     public int take(long nowNs) {
+        forwardsReads = queries.checkBehindFullDisk(forwarder);
         int work = calls.take(nowNs, taker);
         while (!late.isEmpty() && (calls.find(late.peekLong()) == null || queries.hasTimeNow())) {
             Request read = calls.find(late.pollLong());
@@ -75,7 +79,21 @@ public final class CallIntake {
         }
     }
 
+    private void forward(long token) {
+        Request read = calls.find(token);
+        if (read != null && read.kind() == CallForms.QUERY) {
+            queries.onForwarded();
+            sender.forward(read);
+        } else if (read != null) {
+            calls.notAppended(read, Reason.DISK_FULL);
+        }
+    }
+
     private void query(Request request, long leastIndex, int offset) {
+        if (forwardsReads) {
+            forward(request.token());
+            return;
+        }
         int length = request.offset() + request.length() - offset;
         if (!queries.add(
                 requester.local(request.token()), request.deadlineNs(), leastIndex, request.buffer(), offset, length)) {

@@ -155,7 +155,7 @@ public final class Clients {
     }
 
     private int maxBatchLength() {
-        return context.isLeader() ? context.raft().maxBatchLength() : 0;
+        return context.isLeader() ? context.raft().diskSpace().advisedBatchLength() : 0;
     }
 
     /** A client takes as long to make a link as an election takes. So a leader that hands over sends it to the successor at once. */

@@ -63,7 +63,7 @@ public final class Forwards implements Sender.Listener {
     public int send() {
         int leader = context.leaderId();
         if (leader != 0) {
-            sender.limitBatches(context.raft().maxBatchLength());
+            sender.limitBatches(context.raft().diskSpace().advisedBatchLength());
         }
         if (calls.openCount() == 0) {
             return 0;

@@ -59,6 +59,7 @@ public final class Proposals implements Sender.LocalLeader {
     private final MemberVersions versions;
     private final StageTimes stages;
     private final CallerIds callerIds;
+    private final SpaceGate space;
 
     /** Of the frame that is being handled; null unless it comes from an authenticated client. */
     private @Nullable Principal client;
@@ -93,6 +94,7 @@ public final class Proposals implements Sender.LocalLeader {
         this.versions = versions;
         this.stages = stages;
         this.callerIds = new CallerIds(context, service, versions);
+        this.space = new SpaceGate(context, service);
     }
 
     /** Requests that a member forwards. */
@@ -179,6 +181,8 @@ public final class Proposals implements Sender.LocalLeader {
         if (!raft.takesCommands() || (isBatch(kind) && raft.maxBatchLength() == 0)) {
             // The sender asks who leads, and hears the limit with the answer.
             answers.notAppended(from, Reason.NOT_LEADER);
+        } else if (space.refuses(isBatch(kind), payload, offset, length)) {
+            answers.notAppended(from, SpaceGate.reasonFor(version));
         } else if (isOnce(kind) && !service.takes(session, sequence, count)) {
             answers.notAppended(from, Reason.BUSY);
         } else if (isBatch(kind) && length > raft.maxBatchLength()) {
@@ -203,6 +207,14 @@ public final class Proposals implements Sender.LocalLeader {
         }
         if (request.kind() == CallForms.SESSION) {
             changeSession(request.buffer(), request.offset(), request.length());
+            return true;
+        }
+        if (request.kind() == CallForms.QUERY) {
+            // It was to be forwarded, and this node has become the leader since.
+            return queries.add(from, request.deadlineNs(), 0, request.buffer(), request.offset(), request.length());
+        }
+        if (space.refuses(request.count() > 1, request.buffer(), request.offset(), request.length())) {
+            answers.notAppended(from, Reason.DISK_FULL);
             return true;
         }
         if (stages.isDue()) {
@@ -277,6 +289,9 @@ public final class Proposals implements Sender.LocalLeader {
             answers.notAppended(from, Reason.NOT_LEADER);
         } else if (!isKnown || (change == SessionChange.OPEN.value() && !mayOpen())) {
             answers.notAppended(from, isKnown && mayOpenSoon() ? Reason.BUSY : Reason.FAILED);
+        } else if (change == SessionChange.OPEN.value() && space.isExhausted(sessionPayload.capacity())) {
+            // The commands that wait for the session leave without one, and each gets its own refusal.
+            answers.notAppended(from, Reason.FAILED);
         } else if (change == SessionChange.SETTLE.value()
                 && !service.maySettle(sessionRequest.session(), sessionRequest.command())) {
             answers.notAppended(from, Reason.BUSY);
@@ -329,6 +344,7 @@ public final class Proposals implements Sender.LocalLeader {
     /** Counts what this turn appended. */
     public void endTurn() {
         callerIds.poll();
+        space.publish();
         if (commandsInTurn > 0) {
             context.counters().add(Counter.BATCHES, 1);
             context.counters().add(Counter.COMMANDS, commandsInTurn);

@@ -3,6 +3,7 @@ package io.balsa.internal.request;
 import io.balsa.api.Reason;
 import io.balsa.codec.ReadIndexRequestEncoder;
 import io.balsa.config.LimitsConfig;
+import io.balsa.core.Raft;
 import io.balsa.internal.client.RecordQueue;
 import io.balsa.internal.eventloop.TimeBudget;
 import io.balsa.internal.peer.Links.Link;
@@ -11,6 +12,7 @@ import io.balsa.internal.statemachine.ResultBuffer;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.node.Counter;
 import io.balsa.spi.Plausible;
+import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -53,6 +55,7 @@ public final class Queries {
     private long turnNs = NEVER;
 
     private long appliedIndex;
+    private boolean isBehindFullDisk;
     /** Whatever was acknowledged before is in the state; {@link #NEVER} while that is not known. */
     private long freshAtNs = NEVER;
 
@@ -123,6 +126,31 @@ public final class Queries {
         context.counters().add(Counter.QUERIES, 1);
     }
 
+    /**
+     * Whether reads have to go to the leader: this node lacks committed entries because its disk is full, or was until a moment ago (Rule 46).
+     * Once a turn. The reads that wait are then removed, and those of this process passed to {@code forward}.
+     */
+    boolean checkBehindFullDisk(LongConsumer forward) {
+        Raft raft = context.raft();
+        isBehindFullDisk =
+                (isBehindFullDisk || raft.diskSpace().isFull()) && raft.commitIndex() < raft.knownCommitIndex();
+        while (isBehindFullDisk && !reads.isEmpty()) {
+            Requester from = requesterAt(reads.head());
+            remove(reads.head());
+            askAnew();
+            if (from.kind == Requester.LOCAL) {
+                forward.accept(from.correlationId);
+            } else {
+                answers.notAppended(from, Reason.NOT_LEADER);
+            }
+        }
+        return isBehindFullDisk;
+    }
+
+    void onForwarded() {
+        context.counters().add(Counter.QUERIES_FORWARDED, 1);
+    }
+
     /** How many wait for their answer. */
     public int waiting() {
         return waiting;
@@ -188,7 +216,10 @@ public final class Queries {
 
     /** Answers what may be answered now, as far as the turn has time for it. @return how many */
     public int serve(long reflected) {
-        appliedIndex = reflected;
+        if (reflected != appliedIndex) {
+            appliedIndex = reflected;
+            context.counters().set(Counter.APPLIED_INDEX, reflected);
+        }
         if (questions.isEmpty() || !machine.service().isReadable()) {
             return 0;
         }

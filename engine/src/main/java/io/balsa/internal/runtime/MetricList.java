@@ -45,6 +45,7 @@ final class MetricList {
         values.addAll(SecurityMetrics.of(status.security()));
         snapshots();
         divergence();
+        disk();
         clocks();
         turns();
         times();
@@ -131,6 +132,14 @@ final class MetricList {
     private void member(MemberStatus member) {
         Map<String, String> tags = Map.of("member", Integer.toString(member.nodeId()));
         gauge("balsa.member.answers", "", "1 while the member is heard.", tags, member.answers() ? 1 : 0);
+        if (status.role() == RoleName.LEADER) {
+            gauge(
+                    "balsa.member.disk.full",
+                    "",
+                    "1 while the member's disk is full.",
+                    tags,
+                    member.isDiskFull() ? 1 : 0);
+        }
         if (member.lag() != MemberStatus.UNKNOWN) {
             gauge("balsa.member.lag", "", "Entries that the member lacks.", tags, member.lag());
         }
@@ -160,6 +169,15 @@ final class MetricList {
                 counters.get(Counter.DIVERGENCES), counters.get(Counter.DIVERGENCE_REPAIRS)));
         String help = "Last index at which a majority agreed with this state machine.";
         gauge("balsa.divergence.checked.index", "", help, NO_TAGS, divergence.checkedIndex());
+    }
+
+    private void disk() {
+        gauge("balsa.disk.full", "", "1 while the disk of this node is full.", Counter.DISK_FULL);
+        gauge("balsa.read.only", "", "1 on a leader that refuses commands because disks are full.", Counter.READ_ONLY);
+        count(
+                "balsa.queries.forwarded",
+                "Queries passed to the leader because the disk is full.",
+                Counter.QUERIES_FORWARDED);
     }
 
     private void turns() {

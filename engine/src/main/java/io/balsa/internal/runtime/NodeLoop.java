@@ -435,6 +435,7 @@ public final class NodeLoop implements Loop, JournalEvents {
                                 member.id(),
                                 raft.lagOf(member.id()),
                                 raft.members().replication().roundTripNs(member.id())))
+                .map(member -> member.withDiskFull(raft.diskSpace().isFull(member.nodeId())))
                 .toList();
     }
 

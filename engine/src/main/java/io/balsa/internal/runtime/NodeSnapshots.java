@@ -6,8 +6,10 @@ import io.balsa.codec.SnapshotRequestDecoder;
 import io.balsa.core.Raft;
 import io.balsa.internal.divergence.Snapshots;
 import io.balsa.internal.eventloop.BackgroundTasks;
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.snapshot.DivergedSnapshots;
+import io.balsa.internal.snapshot.FullDiskSnapshots;
 import io.balsa.internal.snapshot.SnapshotFetch;
 import io.balsa.internal.snapshot.SnapshotOffers;
 import io.balsa.internal.snapshot.SnapshotSetup;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Snapshots in the turn of a node: when one is taken, what of the log may go, and who needs one or gives one. Loop thread. */
 final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
@@ -46,6 +49,9 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
     // One object for all turns, so that a turn allocates nothing.
     private final Supplier<SnapshotHead> position = this::position;
     private long purgedBefore = 1;
+
+    /** Null while the disk has room. */
+    private @Nullable FullDiskSnapshots whileFull;
 
     NodeSnapshots(LoopContext context, SnapshotSetup setup, Service service, Applier applier, LongSupplier ids) {
         this.context = context;
@@ -130,6 +136,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
         long nowNs = context.clock().nowNs();
         int work = tasks.poll();
         taker.onApplied(applier.takeAppliedBytes());
+        compactIfFull(nowNs);
         if (context.raft().isTermDurable()) {
             // A snapshot may be durable before the log that it reflects, but never before the term of its last entry
             // (Rule 1).
@@ -144,6 +151,16 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
         context.counters().set(Counter.SNAPSHOT_FAILURES, taker.failedCount());
         purge();
         return work;
+    }
+
+    /** Not for the groups of a host: thousands of small snapshots would need more room than they free. */
+    private void compactIfFull(long nowNs) {
+        if (!context.raft().diskSpace().isFull() || context.pool() != BufferPool.NONE) {
+            whileFull = null;
+            return;
+        }
+        whileFull = whileFull == null ? new FullDiskSnapshots(store, taker) : whileFull;
+        whileFull.poll(nowNs, applier.appliedIndex());
     }
 
     /** Whether no snapshot is being sent or fetched. One that is being written needs no turn until it is done. */

@@ -76,6 +76,9 @@ public final class SnapshotOffers {
         List<Member> members = raft.membership().all();
         for (int i = 0; i < members.size(); i++) {
             int member = members.get(i).id();
+            if (raft.diskSpace().isPaused(member)) {
+                continue;
+            }
             if (raft.needsSnapshot(member)) {
                 SnapshotHead begun = source.fetchedBy(member);
                 offer(raft, member, begun == null ? newest : begun);

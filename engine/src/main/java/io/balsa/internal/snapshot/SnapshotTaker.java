@@ -35,6 +35,7 @@ public final class SnapshotTaker {
     private boolean isPaused;
     private boolean isStarted;
     private volatile boolean isWanted;
+    private boolean mayRepeatIndex;
     private boolean isWriting;
     private boolean isWithout;
     private long writtenCount;
@@ -65,6 +66,17 @@ public final class SnapshotTaker {
     /** The next turn takes a snapshot, whatever is due. Any thread. */
     public void want() {
         isWanted = true;
+    }
+
+    /** As {@link #want}, also if the newest snapshot is of the same index, and without the pause after a failure. */
+    void wantAnother() {
+        isWanted = true;
+        isPaused = false;
+        mayRepeatIndex = true;
+    }
+
+    boolean isWanted() {
+        return isWanted;
     }
 
     /**
@@ -98,7 +110,9 @@ public final class SnapshotTaker {
 
     private void take(long nowNs, Supplier<SnapshotHead> position) {
         SnapshotHead head = position.get();
-        if (head.index() <= newestIndex()) {
+        long leastIndex = mayRepeatIndex ? newestIndex() : newestIndex() + 1;
+        mayRepeatIndex = false;
+        if (head.index() < leastIndex) {
             return;
         }
         Service.Snapshot state;

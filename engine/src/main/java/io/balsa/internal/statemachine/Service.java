@@ -369,6 +369,11 @@ public final class Service implements Effects {
         stateMachine.query(caller, query, offset, length, result);
     }
 
+    /** As {@link StateMachine#freesSpace}. */
+    public boolean freesSpace(DirectBuffer command, int offset, int length) {
+        return !isDiscarded && stateMachine.freesSpace(command, offset, length);
+    }
+
     /** When the next timer is due, in the cluster's time; {@link Long#MAX_VALUE} for never. */
     public long nextTimerMs() {
         return timers.nextAtMs();

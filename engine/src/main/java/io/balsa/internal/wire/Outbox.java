@@ -10,6 +10,7 @@ import io.balsa.codec.ReadmissionReplyEncoder;
 import io.balsa.codec.VoteKind;
 import io.balsa.codec.VoteReplyEncoder;
 import io.balsa.codec.VoteRequestEncoder;
+import io.balsa.spi.Journal;
 import io.balsa.spi.Transport;
 import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
@@ -35,6 +36,7 @@ public final class Outbox {
     private final ReadmissionReplyEncoder readmissionReply = new ReadmissionReplyEncoder();
     private LongSupplier clockMs = () -> 0;
     private BooleanType storesBatches = BooleanType.FALSE;
+    private LongSupplier spareBytes = () -> Journal.UNLIMITED;
 
     public Outbox(Transport transport, Envelope envelope) {
         this.transport = transport;
@@ -53,6 +55,11 @@ public final class Outbox {
     /** Replies say from now on that this node takes batch entries. */
     public void reportBatches() {
         storesBatches = BooleanType.TRUE;
+    }
+
+    /** What replies say from now on of the disk; see {@link Journal#spareBytes}. */
+    public void reportSpace(LongSupplier spare) {
+        spareBytes = spare;
     }
 
     /** Most bytes of entries that fit one append. */
@@ -117,6 +124,7 @@ public final class Outbox {
 
     /** Every field set to what says nothing; the caller overwrites what its result needs. */
     public AppendReplyEncoder appendReply(AppendResult result, long term, long requestId, long readRound) {
+        long spare = spareBytes.getAsLong();
         return appendReply
                 .wrap(frame, Envelope.LENGTH)
                 .term(term)
@@ -129,6 +137,8 @@ public final class Outbox {
                 .result(result)
                 .votesWithheldNs(0)
                 .storesBatches(storesBatches)
+                .diskFull(spare == Journal.UNLIMITED ? BooleanType.FALSE : BooleanType.TRUE)
+                .spareBytes(spare)
                 .clockMs(clockMs.getAsLong());
     }
 

@@ -176,6 +176,9 @@ public final class ReceivedFrame {
                 && version < AppendReplyDecoder.votesWithheldNsSinceVersion()) {
             return AppendReplyDecoder.votesWithheldNsEncodingOffset();
         }
+        if (templateId == AppendReplyDecoder.TEMPLATE_ID && version < AppendReplyDecoder.diskFullSinceVersion()) {
+            return inVersion(version, templateId, AppendReplyDecoder.diskFullEncodingOffset());
+        }
         return inVersion(version, templateId, ofMember(templateId));
     }
 

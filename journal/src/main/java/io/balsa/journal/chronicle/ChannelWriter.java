@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.function.Predicate;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueStore;
 import net.openhft.chronicle.wire.Wires;
@@ -30,6 +31,7 @@ final class ChannelWriter implements CycleWriter {
     /** Open until the first file has its header. */
     private final SingleChronicleQueue queue;
 
+    private final Predicate<IOException> makesRoom;
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
     private ByteBuffer bytes = ByteBuffer.allocateDirect(0);
     private @Nullable PreparedFile file;
@@ -37,8 +39,13 @@ final class ChannelWriter implements CycleWriter {
     /** Up to here pages of the file were written in this life, as a whole. */
     private int whole;
 
-    /** Creates a queue in a folder that has no cycle file yet. */
-    ChannelWriter(Path folder, int segmentSize) {
+    /**
+     * Creates a queue in a folder that has no cycle file yet.
+     *
+     * @param makesRoom called after a failed write; returns whether it freed disk space, so that the write can go on
+     */
+    ChannelWriter(Path folder, int segmentSize, Predicate<IOException> makesRoom) {
+        this.makesRoom = makesRoom;
         queue = ChronicleQueues.open(folder, segmentSize, clock);
         grow(FIRST_BUFFER);
     }
@@ -140,17 +147,19 @@ final class ChannelWriter implements CycleWriter {
         write(target, bytes.clear().limit(length + rest), end);
     }
 
-    private static void write(PreparedFile target, ByteBuffer source, int offset) {
+    private void write(PreparedFile target, ByteBuffer source, int offset) {
         FileChannel channel = target.channel();
-        try {
-            while (source.hasRemaining()) {
+        while (source.hasRemaining()) {
+            try {
                 channel.write(source, offset + source.position());
+            } catch (IOException cause) {
+                if (!makesRoom.test(cause)) {
+                    throw new JournalException(
+                            "the journal cannot write to " + target.path() + " (" + cause.getMessage()
+                                    + "); if its disk is full make room on it, and start the node again",
+                            cause);
+                }
             }
-        } catch (IOException cause) {
-            throw new JournalException(
-                    "the journal cannot write to " + target.path() + " (" + cause.getMessage()
-                            + "); if its disk is full make room on it, and start the node again",
-                    cause);
         }
     }
 

@@ -37,6 +37,7 @@ public final class ChronicleRecordStore implements RecordStore {
     private final Syncs syncs;
     private final DirectoryLock lock;
     private final FilePool pool;
+    private final DiskReserve reserve;
     private final SegmentFiles files;
     private final MarkFile mark;
     private final Map<Long, PreparedFile> unforced = new ConcurrentHashMap<>();
@@ -101,9 +102,9 @@ public final class ChronicleRecordStore implements RecordStore {
         ChronicleQueues.loadInBackground();
     }
 
-    /** Disk space of purged files, which go when others need it. */
+    /** Disk space of purged files and of the reserve, which a snapshot gets when it needs it. */
     public SpareRoom spareRoom() {
-        return new SpareRoom(pool::bytes, pool::clear);
+        return reserve.forSnapshots();
     }
 
     private ChronicleRecordStore(JournalConfig config, Syncs syncs, DirectoryLock lock, int nodeId) throws IOException {
@@ -112,6 +113,7 @@ public final class ChronicleRecordStore implements RecordStore {
         this.rewritten = new RewrittenFiles(syncs);
         this.lock = lock;
         this.pool = new FilePool(config.directory(), config.poolSize(), CycleWriter.blockSize(config.segmentSize()));
+        this.reserve = new DiskReserve(config, pool, syncs);
         this.files = new SegmentFiles(config.directory(), syncs, pool);
         this.mark = new MarkFile(config.directory(), syncs);
         this.firstLength = CycleWriter.firstLength(config.segmentSize(), nodeId);
@@ -150,6 +152,11 @@ public final class ChronicleRecordStore implements RecordStore {
             throw new NoSuchFileException(nameOf(segment));
         }
         return new CycleFile(path);
+    }
+
+    @Override
+    public boolean canBegin() {
+        return filesAhead().next() != null;
     }
 
     @Override
@@ -196,23 +203,27 @@ public final class ChronicleRecordStore implements RecordStore {
         try {
             pool.trim();
             // Chronicle writes the metadata through a mapping; where that is really allocated, it meets no full disk.
-            files.beginLife(life, new byte[METADATA_LENGTH]);
+            reserve.retrying(() -> {
+                files.beginLife(life, new byte[METADATA_LENGTH]);
+                return life;
+            });
             opened = config.writeMode() == WriteMode.CHANNEL
-                    ? new ChannelWriter(life, config.segmentSize())
+                    ? new ChannelWriter(life, config.segmentSize(), reserve::release)
                     : new MappedWriter(life, config.segmentSize(), config.durability());
         } catch (IOException failure) {
             throw cannotBegin(life, failure);
         } catch (RuntimeException | InternalError ofChronicle) {
             throw cannotBegin(life, new IOException(ofChronicle));
         }
-        FilesAhead made = new FilesAhead(files, pool, life, config, this::onReady);
-        SpaceAhead ahead = new SpaceAhead(files.directoryName(), made, syncs, config, this::onReady);
+        FilesAhead made = new FilesAhead(files, pool, reserve, life, config, this::onReady);
+        SpaceAhead ahead = new SpaceAhead(files.directoryName(), made, syncs, reserve, config, this::onReady);
         firstSegment = segment;
         writer = opened;
         filesAhead = made;
         space = ahead;
         made.start(segment);
         ahead.start();
+        reserve.start(this::onReady);
     }
 
     private static JournalException cannotBegin(Path life, IOException failure) {
@@ -245,13 +256,22 @@ public final class ChronicleRecordStore implements RecordStore {
         }
         isAwaited = true;
         long nowNs = System.nanoTime();
-        notReadySinceNs = notReadySinceNs == 0 ? nowNs : notReadySinceNs;
+        // A full disk does answer, so it may last for any time.
+        notReadySinceNs = notReadySinceNs == 0 || reserve.isShort() ? nowNs : notReadySinceNs;
         // What became ready before the loop was known to wait is seen here. A disk that never answers is told of by the
         // write.
         return isReadyNow(length) || nowNs - notReadySinceNs > config.stallNs();
     }
 
+    @Override
+    public long spareBytes() {
+        return reserve.spareBytes();
+    }
+
     private boolean isReadyNow(int length) {
+        if (!reserve.admits(length)) {
+            return false;
+        }
         PreparedFile present = file;
         long end = endOf(writer(), length);
         if (present != null && end + RESERVE <= length()) {
@@ -339,7 +359,10 @@ public final class ChronicleRecordStore implements RecordStore {
 
     @Override
     public void note(String name, byte[] content) throws IOException {
-        files.note(name, content);
+        reserve.retrying(() -> {
+            files.note(name, content);
+            return name;
+        });
     }
 
     @Override
@@ -403,6 +426,7 @@ public final class ChronicleRecordStore implements RecordStore {
         if (writer == null) {
             return;
         }
+        reserve.stop();
         space().stop();
         writer().close();
         try {

@@ -98,12 +98,14 @@ final class FilePool {
         }
     }
 
-    /** Deletes all that is here. */
-    void clear() {
+    /** Deletes all that is here. @return whether there was anything */
+    boolean clear() {
+        boolean hadFiles = !isEmpty() || !unknown.isEmpty();
         deleteUnknown();
         for (Path file = files.poll(); file != null; file = files.poll()) {
             delete(file);
         }
+        return hadFiles;
     }
 
     private void delete(Path file) {

@@ -35,6 +35,7 @@ final class FilesAhead {
 
     private final SegmentFiles files;
     private final FilePool pool;
+    private final DiskReserve reserve;
     private final Path life;
     private final JournalConfig config;
     private final Runnable onReady;
@@ -64,7 +65,9 @@ final class FilesAhead {
      * @param pool    files that are taken before new ones are made
      * @param onReady run after files became ready, by the helper
      */
-    FilesAhead(SegmentFiles files, FilePool pool, Path life, JournalConfig config, Runnable onReady) {
+    FilesAhead(
+            SegmentFiles files, FilePool pool, DiskReserve reserve, Path life, JournalConfig config, Runnable onReady) {
+        this.reserve = reserve;
         this.files = files;
         this.pool = pool;
         this.life = life;
@@ -90,9 +93,10 @@ final class FilesAhead {
         thread.start();
     }
 
-    /** Whether a file is ready, or none will be: then {@link #take} says why. Loop thread. */
+    /** Whether a file is ready, or none will be for another reason than a full disk: then {@link #take} says why. Loop thread. */
     boolean isReady() {
-        return ready.peek() != null || refusal != null;
+        IOException cause = refusal;
+        return ready.peek() != null || (cause != null && !reserve.isOutOfSpace(cause));
     }
 
     /** The file that comes next, which stays here; null when there is none. Any thread. */
@@ -188,7 +192,7 @@ final class FilesAhead {
             if (exchangeNew()) {
                 continue;
             }
-            int missing = pace.files(most) - ready.size();
+            int missing = (reserve.isShort() ? 1 : pace.files(most)) - ready.size();
             if (missing <= 0) {
                 pool.deleteUnknown();
                 LockSupport.park(this);
@@ -244,7 +248,8 @@ final class FilesAhead {
         IOException cause = null;
         try {
             while (made.size() < count) {
-                made.add(fileOf(nextSegment));
+                boolean isNeeded = made.isEmpty() && ready.size() == 0;
+                made.add(isNeeded ? reserve.retrying(() -> fileOf(nextSegment)) : fileOf(nextSegment));
                 nextSegment++;
             }
         } catch (IOException noRoom) {
@@ -267,7 +272,7 @@ final class FilesAhead {
         refusal = made.isEmpty() || ready.size() == 0 ? cause : null;
         pace.took(System.nanoTime() - beganNs);
         onReady.run();
-        if (cause != null && !stopping) {
+        if (cause != null && !stopping && !reserve.onFailure(cause)) {
             notMade.report(cause);
         }
         return cause == null;

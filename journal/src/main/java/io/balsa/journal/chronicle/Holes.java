@@ -52,7 +52,7 @@ final class Holes {
         }
     }
 
-    private static int number(FileDescriptor descriptor) throws ReflectiveOperationException {
+    static int number(FileDescriptor descriptor) throws ReflectiveOperationException {
         Field field = FileDescriptor.class.getDeclaredField("fd");
         field.setAccessible(true);
         return field.getInt(descriptor);

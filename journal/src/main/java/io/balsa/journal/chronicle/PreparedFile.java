@@ -219,17 +219,24 @@ final class PreparedFile {
         }
     }
 
-    /** Allocates up to {@code end}, or notes a failure; see {@link #fillSlice(long, int)}. Does nothing while another thread fills a slice. */
-    void tryFillTo(long end, long limit, int folio) {
-        if (filling.tryLock()) {
-            try {
-                boolean hasRoom = true;
-                while (hasRoom && filled < Math.min(end, limit)) {
-                    hasRoom = fillNext(limit, folio);
-                }
-            } finally {
-                filling.unlock();
+    /**
+     * Allocates up to {@code end}, or notes a failure; see {@link #fillSlice(long, int)}. Does nothing while another thread fills a slice.
+     *
+     * @return the failure of this attempt; null for none
+     */
+    @Nullable
+    IOException tryFillTo(long end, long limit, int folio) {
+        if (!filling.tryLock()) {
+            return null;
+        }
+        try {
+            boolean hasRoom = true;
+            while (hasRoom && filled < Math.min(end, limit)) {
+                hasRoom = fillNext(limit, folio);
             }
+            return hasRoom ? null : failure;
+        } finally {
+            filling.unlock();
         }
     }
 

@@ -29,6 +29,7 @@ final class SpaceAhead {
 
     private final FilesAhead files;
     private final Syncs syncs;
+    private final DiskReserve reserve;
     private final Runnable onReady;
     private final JournalConfig config;
     private final long segmentSize;
@@ -46,11 +47,16 @@ final class SpaceAhead {
     /** What is used of the current file at most. */
     private volatile int length;
 
+    /** A next file that is not allocated in advance, because the disk has too little room for that. */
+    private volatile @Nullable PreparedFile skipped;
+
     private volatile boolean parked;
     private volatile boolean stopping;
 
     /** @param onReady run after space was allocated, by the helper */
-    SpaceAhead(String name, FilesAhead files, Syncs syncs, JournalConfig config, Runnable onReady) {
+    SpaceAhead(
+            String name, FilesAhead files, Syncs syncs, DiskReserve reserve, JournalConfig config, Runnable onReady) {
+        this.reserve = reserve;
         this.files = files;
         this.syncs = syncs;
         this.config = config;
@@ -84,29 +90,46 @@ final class SpaceAhead {
 
     /** Whether everything below {@code end} of a file can be written without waiting, or not at all: then {@link #require} says why. */
     boolean isReady(PreparedFile file, long end) {
-        return file.filled() >= end || allocatesNow(file, end) || file.failure() != null;
+        if (file.filled() >= end) {
+            return true;
+        }
+        IOException failure = allocateNow(file, end);
+        while (failure != null && reserve.releaseAboveFloor(failure)) {
+            failure = allocateNow(file, end);
+        }
+        return file.filled() >= end || hasFailed(file);
     }
 
-    /** Allocates on the loop, unless the helper is at it. A write through the channel does that itself; a mapping needs zeros first. */
-    private boolean allocatesNow(PreparedFile file, long end) {
+    /** For another reason than a full disk. */
+    private boolean hasFailed(PreparedFile file) {
+        IOException failure = file.failure();
+        return failure != null && !reserve.isOutOfSpace(failure);
+    }
+
+    /**
+     * Allocates on the loop, unless the helper is at it. A write through the channel does that itself; a mapping needs zeros first.
+     *
+     * @return why it failed; null if it did not, or was not tried
+     */
+    private @Nullable IOException allocateNow(PreparedFile file, long end) {
         if (!isMapped) {
-            return file.trySkipTo(Math.min(segmentSize, end + PreparedFile.SLICE));
+            file.trySkipTo(Math.min(segmentSize, end + PreparedFile.SLICE));
+            return null;
         }
         // An interrupt would close the channel.
         boolean interrupted = Thread.interrupted();
         try {
-            file.tryFillTo(end, segmentSize, folio());
+            return file.tryFillTo(end, segmentSize, folio());
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
             }
         }
-        return file.filled() >= end;
     }
 
     /** Without syncs, large folios have only advantages: fewer page faults, and less to do for each. */
     private int folio() {
-        if (populates) {
+        if (populates && !reserve.isShort()) {
             return Math.clamp(
                     Integer.highestOneBit(config.prepareAhead() / 2), PreparedFile.SLICE, PreparedFile.HUGE_SLICE);
         }
@@ -127,10 +150,11 @@ final class SpaceAhead {
     private void await(PreparedFile file, int end) {
         long deadline = System.nanoTime() + config.stallNs();
         while (file.filled() < end) {
-            if (allocatesNow(file, end)) {
+            IOException failure = allocateNow(file, end);
+            if (file.filled() >= end) {
                 return;
             }
-            if (file.failure() != null) {
+            if (failure == null ? hasFailed(file) : !reserve.release(failure)) {
                 throw noSpace(file);
             }
             if (deadline - System.nanoTime() < 0) {
@@ -196,6 +220,9 @@ final class SpaceAhead {
 
     /** Whether the helper has less than half of its lead left; it is woken no sooner, for that costs a system call. */
     private boolean isBehind(PreparedFile file) {
+        if (reserve.isShort()) {
+            return false;
+        }
         boolean isLarge = syncSize.isLarge();
         long half = (long) used + config.prepareAhead() / 2;
         return !isLarge && prepared(file) < Math.min(segmentSize, half)
@@ -209,7 +236,7 @@ final class SpaceAhead {
     private boolean isNextBehind(int lag) {
         long wanted = wantedOfNext() - lag;
         PreparedFile next = wanted > 0 ? files.next() : null;
-        return next != null && prepared(next) < wanted;
+        return next != null && next != skipped && prepared(next) < wanted;
     }
 
     private long wanted() {
@@ -227,14 +254,22 @@ final class SpaceAhead {
     /** Allocates some space somewhere; false when nothing needs any, or there is none. */
     private boolean prepareSome() {
         PreparedFile file = current;
-        if (file == null) {
+        if (file == null || reserve.isShort()) {
             return false;
         }
         if (prepared(file) < wanted()) {
             return fillSome(file, wanted());
         }
         PreparedFile next = wantedOfNext() > 0 ? files.next() : null;
-        return next != null && prepared(next) < wantedOfNext() && fillSome(next, wantedOfNext());
+        if (next == null || next == skipped || prepared(next) >= wantedOfNext()) {
+            return false;
+        }
+        if (forces && !reserve.hasFree(segmentSize)) {
+            // The current file may still need that room.
+            skipped = next;
+            return false;
+        }
+        return fillSome(next, wantedOfNext());
     }
 
     /** Allocates a slice, or as much as is synced at once: allocation that is durable already does not slow down the sync of a record. */
@@ -258,7 +293,7 @@ final class SpaceAhead {
     private void reportNoRoom(PreparedFile file) {
         IOException cause = file.failure();
         // A file is closed once the loop has left it.
-        if (cause != null && !(cause instanceof ClosedChannelException)) {
+        if (cause != null && !(cause instanceof ClosedChannelException) && !reserve.onFailure(cause)) {
             noRoom.report(new IOException(file.path() + ": " + cause.getMessage(), cause));
         }
     }

@@ -37,6 +37,10 @@ final class Folder {
         return disk;
     }
 
+    SpareRoom.Owner journal() {
+        return spare.owner();
+    }
+
     Path file(String name) {
         return path.resolve(name);
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class GrowingFile implements Closeable {
     /** Most that a power cut takes from a snapshot that is being received. */
     static final long SYNCED_EACH = 4 << 20;
-    /** What a snapshot leaves on the disk for the log, without which the node would stop. Also more than is written between two looks. */
+    /** What a snapshot leaves on the disk for a log that has no reserve. Also more than is written between two looks. */
     static final long LEFT_FREE = 64 << 20;
 
     private final Folder folder;
@@ -100,7 +100,7 @@ final class GrowingFile implements Closeable {
     private void requireRoom() throws IOException {
         folder.makeRoom(LEFT_FREE);
         long free = disk.freeBytes(path);
-        if (free < LEFT_FREE) {
+        if (free < LEFT_FREE && !folder.journal().survivesFullDisk()) {
             failure = new IOException("the snapshot " + path + " was given up, because " + (free >> 20)
                     + " MiB are free on its disk, which the log needs; make room there");
             requireNoFailure();
@@ -131,6 +131,7 @@ final class GrowingFile implements Closeable {
 
     @Override
     public void close() throws IOException {
+        folder.journal().onWritingEnded();
         channel.close();
     }
 }

@@ -50,6 +50,7 @@ final class KeptSnapshots {
             deleteUnlessRead(old);
         }
         publish();
+        folder.journal().onNewestSnapshot(newestFirst.getFirst().file.toFile().length());
     }
 
     private void publish() {

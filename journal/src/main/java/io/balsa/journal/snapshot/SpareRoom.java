@@ -3,11 +3,30 @@ package io.balsa.journal.snapshot;
 import java.util.function.LongSupplier;
 
 /**
- * Room on the disk that the log takes and can do without. Any thread.
+ * Room on the disk that the journal holds, and gives to a snapshot that needs it. Any thread.
  *
  * @param bytes   how much that is now
  * @param release gives all of it back
  */
-public record SpareRoom(LongSupplier bytes, Runnable release) {
+public record SpareRoom(LongSupplier bytes, Runnable release, Owner owner) {
     static final SpareRoom NONE = new SpareRoom(() -> 0, () -> {});
+
+    /** Of a journal without a reserve. */
+    public SpareRoom(LongSupplier bytes, Runnable release) {
+        this(bytes, release, new Owner() {});
+    }
+
+    /** The journal's side. */
+    public interface Owner {
+        /** Whether the node keeps running if a snapshot takes all free space. */
+        default boolean survivesFullDisk() {
+            return false;
+        }
+
+        /** A snapshot file has stopped growing, so released room may be taken back. */
+        default void onWritingEnded() {}
+
+        /** The length of the newest snapshot, which is a guess at that of the next. */
+        default void onNewestSnapshot(long bytes) {}
+    }
 }

@@ -41,8 +41,10 @@ class FilesAheadTest {
                 .withDurability(durability)
                 .withWriteMode(mode);
         pool = new FilePool(directory, config.poolSize(), SEGMENT);
-        files = new SegmentFiles(directory, new Syncs(ForceFile.DATA), pool);
-        ahead = new FilesAhead(files, pool, Files.createDirectory(files.lifeOf(1)), config, () -> {});
+        Syncs syncs = new Syncs(ForceFile.DATA);
+        files = new SegmentFiles(directory, syncs, pool);
+        DiskReserve reserve = new DiskReserve(config, pool, syncs);
+        ahead = new FilesAhead(files, pool, reserve, Files.createDirectory(files.lifeOf(1)), config, () -> {});
         ahead.start(1);
         await().until(() -> {
             writeFast();

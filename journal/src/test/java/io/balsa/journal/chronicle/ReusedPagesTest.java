@@ -25,7 +25,7 @@ class ReusedPagesTest {
         Arrays.fill(old, (byte) 1);
         Path used = Files.write(directory.resolve("used"), old);
         Path path = directory.resolve("19700101-000001.cq4");
-        ChannelWriter writer = new ChannelWriter(directory, LENGTH);
+        ChannelWriter writer = new ChannelWriter(directory, LENGTH, failure -> false);
         PreparedFile file = PreparedFile.reuse(used, 1, path, LENGTH, false);
         Random random = new Random(1);
         try (writer;

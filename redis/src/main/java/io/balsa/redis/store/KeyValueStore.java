@@ -33,6 +33,7 @@ public final class KeyValueStore implements StateMachine {
     private final KeyspaceCell published = new KeyspaceCell();
     private final Occupancy occupancy;
     private final long codeVersion;
+    private final FreeingRequests freeing = new FreeingRequests();
     /** Of the command that is being applied. */
     private boolean mayOperate = true;
 
@@ -123,7 +124,17 @@ public final class KeyValueStore implements StateMachine {
     public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
         request.wrap(query, offset, length);
         answer.wrap(result);
-        dispatcher.read(request.readByte());
+        byte operation = request.readByte();
+        if (operation == Users.HASH_QUERY) {
+            answer.putInteger(users.users().hash());
+        } else {
+            dispatcher.read(operation);
+        }
+    }
+
+    @Override
+    public boolean freesSpace(DirectBuffer command, int offset, int length) {
+        return freeing.includes(command, offset, length);
     }
 
     /** Maintained with every write, in time that depends on the bytes that it changes. */

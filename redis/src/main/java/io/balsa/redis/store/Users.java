@@ -18,6 +18,9 @@ public final class Users {
     /** A cluster's users until somebody changes them: the default user needs no password and may do everything. */
     public static final Users INITIAL = initial();
 
+    /** A query without operands that answers with {@link #hash}. It is no {@link Operation}, because it never goes through the log. */
+    public static final byte HASH_QUERY = 0x7f;
+
     private final TreeMap<String, User> byName;
     private final long hash;
 
@@ -56,7 +59,7 @@ public final class Users {
     }
 
     /** The users' part of the state hash. It is 0 for {@link #INITIAL}, so that releases without users have the same hash. */
-    long hash() {
+    public long hash() {
         return hash;
     }
 

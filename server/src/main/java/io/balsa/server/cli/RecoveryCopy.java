@@ -58,7 +58,9 @@ final class RecoveryCopy {
 
     /** Only root may read {@code lost+found}. */
     private boolean belongsToNode(Path entry) {
-        return !String.valueOf(entry.getFileName()).startsWith(prefix) && !NewDirectory.isOfTheVolume(entry);
+        String name = String.valueOf(entry.getFileName());
+        // The reserve files hold no data, and a node creates them again.
+        return !name.startsWith(prefix) && !name.startsWith("reserve") && !NewDirectory.isOfTheVolume(entry);
     }
 
     private void copyTree(Path top, Path to) throws IOException {

@@ -76,6 +76,12 @@ public final class KvStateMachine implements StateMachine {
         }
     }
 
+    @Override
+    public boolean freesSpace(DirectBuffer command, int offset, int length) {
+        Request request = parse(command, offset, length);
+        return request != null && !request.values.isEmpty() && request.values.getLast() == null;
+    }
+
     private void put(String key, byte @Nullable [] value) {
         byte[] before = value == null ? values.remove(key) : values.put(key, value);
         hash += hashOf(key, value) - hashOf(key, before);

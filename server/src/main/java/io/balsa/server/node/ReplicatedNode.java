@@ -56,6 +56,11 @@ final class ReplicatedNode implements Replicated {
     }
 
     @Override
+    public boolean hasApplied(long index) {
+        return node.counters().get(Counter.APPLIED_INDEX) >= index;
+    }
+
+    @Override
     public NodeStatus status() {
         return node.status();
     }
@@ -95,6 +100,8 @@ final class ReplicatedNode implements Replicated {
         facts.put("diverged_from", divergence.fromIndex());
         facts.put("diverged_to", divergence.toIndex());
         facts.put("checked_index", divergence.checkedIndex());
+        facts.put("disk_full", node.counters().get(Counter.DISK_FULL) == 0 ? "no" : "yes");
+        facts.put("read_only", node.counters().get(Counter.READ_ONLY) == 0 ? "no" : "yes");
         SecurityFacts.add(facts, credentials, node);
         return facts;
     }

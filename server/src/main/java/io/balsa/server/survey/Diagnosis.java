@@ -113,7 +113,8 @@ final class Diagnosis {
         }
         int id = (int) leader.number("node_id");
         String others = unwell == 0 ? "all members are well" : unwell + " of " + members.size() + " members need help";
-        String summary = "node " + id + " leads in term " + leader.term() + ", " + others;
+        String writes = leader.text("read_only").equals("yes") ? "commands are refused because disks are full, " : "";
+        String summary = "node " + id + " leads in term " + leader.term() + ", " + writes + others;
         return new ClusterReport(unwell == 0, id, leader.term(), commit, summary, reports, tls());
     }
 
@@ -291,6 +292,10 @@ final class Diagnosis {
     }
 
     private static String fullDisk(NodeInfo own) {
+        if (own.text("disk_full").equals("yes")) {
+            return "its disk is full" + (own.text("read_only").equals("yes") ? ", and the cluster is read-only" : "")
+                    + ": make room there, and it recovers without a restart";
+        }
         return hasFullDisk(own)
                 ? "its disk has " + own.number("disk_free") / MIB
                         + " MiB left, less than balsa.snapshots.min-free-space: make room there"
@@ -325,6 +330,9 @@ final class Diagnosis {
         long lag = known < 0 ? Math.max(0, of.lastIndex() - own.lastIndex()) : known;
         long has = of.lastIndex() - lag;
         if (has < committedBefore) {
+            if (own.text("disk_full").equals("yes")) {
+                return "lacks " + lag + " entries";
+            }
             String what = "lacks " + lag + " entries: ";
             if (has + 1 < of.number("first_index")) {
                 return what + "it gets a snapshot, because the leader's log begins later";

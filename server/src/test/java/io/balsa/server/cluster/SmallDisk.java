@@ -36,6 +36,11 @@ public final class SmallDisk implements AutoCloseable {
         }
     }
 
+    /** A path as the processes on the disk see it, for this process. */
+    Path inside(Path path) {
+        return Path.of("/proc/" + holder.pid() + "/root" + path);
+    }
+
     /** The same command, for a process that sees the disk. */
     List<String> on(List<String> command) {
         List<String> all = new ArrayList<>(List.of("nsenter", "-m", "-t", Long.toString(holder.pid())));

@@ -60,6 +60,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             LivesApart::new,
             WholeBatches::new,
             BatchesAgreed::new,
+            ReservesKept::new,
             TrueCallers::new);
 
     private final ClusterView cluster;

@@ -115,12 +115,11 @@ final class ClusterView {
 
     void turned(NodeView node, NodeView.Seen seen, Membership inForce) {
         node.turned(seen, inForce);
-        Terms log = node.journal().written().log();
         if (node.becameLeader()) {
-            leaderships.add(node.id(), seen.term(), log);
+            leaderships.add(node.id(), seen.term(), node.log());
         }
         for (long index = committed.last() + 1; index <= seen.commit(); index++) {
-            committed.add(log.termAt(index), seen.term());
+            committed.add(node.termAt(index), seen.term());
         }
     }
 }

@@ -11,10 +11,9 @@ final class CommittedStays extends Checker {
 
     @Override
     void onTurn(NodeView node) {
-        Terms log = node.journal().written().log();
         Committed committed = cluster.committed();
         for (long index = node.before().commit() + 1; index <= node.now().commit(); index++) {
-            boolean isSame = log.termAt(index) == committed.termAt(index);
+            boolean isSame = node.termAt(index) == committed.termAt(index);
             require(isSame, node, "commits %d, which was committed with term %d", index, committed.termAt(index));
         }
     }

@@ -25,7 +25,7 @@ final class DurableQuorum extends Checker {
     }
 
     private void requireMajority(NodeView leader, List<Member> voters, long index) {
-        long term = leader.journal().written().log().termAt(index);
+        long term = leader.termAt(index);
         int have = 0;
         for (int i = 0; i < voters.size(); i++) {
             int id = voters.get(i).id();

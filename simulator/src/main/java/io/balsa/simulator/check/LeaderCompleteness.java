@@ -16,7 +16,7 @@ final class LeaderCompleteness extends Checker {
         while (index > 0 && committed.seenIn(index) >= node.now().term()) {
             index--;
         }
-        long own = node.journal().written().log().termAt(index);
+        long own = node.termAt(index);
         boolean hasIt = own == committed.termAt(index);
         require(hasIt, node, "is elected without the committed entry %d of term %d", index, committed.termAt(index));
     }

@@ -102,6 +102,30 @@ final class NodeView {
         return journal;
     }
 
+    /** The term of an entry of its log, which may only be in memory while the disk is full; 0 outside of the log. */
+    long termAt(long index) {
+        Terms written = journal.written().log();
+        return index > written.last() && node != null && index <= lastInMemory() ? node.termAt(index) : written.termAt(index);
+    }
+
+    /** Its whole log, with the entries that the journal has not taken yet. */
+    Terms log() {
+        Terms written = journal.written().log();
+        if (lastInMemory() <= written.last()) {
+            return written;
+        }
+        Terms whole = new Terms();
+        whole.set(written);
+        while (whole.last() < lastInMemory()) {
+            whole.append(termAt(whole.last() + 1));
+        }
+        return whole;
+    }
+
+    private long lastInMemory() {
+        return node != null && node.isUp() ? node.lastIndex() : 0;
+    }
+
     Seen before() {
         return before;
     }
@@ -184,13 +208,14 @@ final class NodeView {
 
     /**
      * It took an append in this turn. Only one of a leader whose term is not over, and that fits, verifies anything. After a
-     * truncation in the same turn nobody can tell from its log what fitted before.
+     * truncation in the same turn nobody can tell from its log what fitted before. Nor while entries wait for the journal: then an
+     * append may be taken in part, and a truncation leaves no record.
      */
     void took(SentFrame append) {
         long last = append.lastEntryIndex();
         Terms log = journal.written().log();
         boolean fits = last <= log.last() && log.termAt(append.prevLogIndex()) == append.prevLogTerm();
-        if (append.term() >= before.term() && (fits || hasTruncated)) {
+        if (append.term() >= before.term() && (fits || hasTruncated || lastInMemory() > log.last())) {
             warranted = Math.max(warranted, Math.min(last, append.leaderCommit()));
         }
     }

@@ -14,8 +14,7 @@ final class StateMachineSafety extends Checker {
         long index = command.index();
         requireNoGap(node, index - 1);
         require(index > node.appliedByMachine(), node, "applies %d after %d", index, node.appliedByMachine());
-        Terms log = node.journal().written().log();
-        require(log.termAt(index) == command.term(), node, "applies %d of term %d, not its own", index, command.term());
+        require(node.termAt(index) == command.term(), node, "applies %d of term %d, not its own", index, command.term());
         Ledger.Entry known = cluster.ledger().find(index, command.term());
         boolean isKnown = known != null
                 && cluster.ledger().hashOf(command.buffer(), command.offset(), command.length()) == known.payload
@@ -33,9 +32,8 @@ final class StateMachineSafety extends Checker {
 
     /** Only commands reach the state machine. */
     private void requireNoGap(NodeView node, long upTo) {
-        Terms log = node.journal().written().log();
         for (long index = node.appliedByMachine() + 1; index <= upTo; index++) {
-            Ledger.Entry entry = cluster.ledger().find(index, log.termAt(index));
+            Ledger.Entry entry = cluster.ledger().find(index, node.termAt(index));
             boolean isCommand = entry != null && entry.isCommand;
             require(!isCommand, node, "skips the command at %d on its way to %d", index, upTo);
         }

@@ -66,7 +66,7 @@ final class WholeBatches extends Checker {
         long next = expected.get(node.id());
         if (next != NONE) {
             require(now.applied() < next, node, "is at %d, and left a batch unfinished before %d", now.applied(), next);
-            long term = node.journal().written().log().termAt(now.commit());
+            long term = node.termAt(now.commit());
             Ledger.Batch open = cluster.ledger().batchAt(now.commit(), term);
             boolean isCommitted = open == null || open.lastIndex() == now.commit() || open.firstIndex() >= next;
             require(isCommitted, node, "applies %d of a batch that is committed up to %d only", next - 1, now.commit());

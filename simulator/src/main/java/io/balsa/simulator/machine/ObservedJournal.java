@@ -68,6 +68,11 @@ final class ObservedJournal implements Journal {
     }
 
     @Override
+    public long spareBytes() {
+        return journal.spareBytes();
+    }
+
+    @Override
     public int maxReadyLength() {
         return journal.maxReadyLength();
     }

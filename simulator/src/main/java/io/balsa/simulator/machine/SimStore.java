@@ -39,6 +39,7 @@ public final class SimStore implements RecordStore {
     private final Deque<StoredSegment> pool = new ArrayDeque<>();
 
     private final UnsyncedNames unsynced = new UnsyncedNames();
+    private final SimReserve reserve = new SimReserve();
     private final long[] marks = new long[MARKS];
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
     private int lastMark;
@@ -67,6 +68,10 @@ public final class SimStore implements RecordStore {
     /** Segments that begin from now on are that long. */
     public void segmentSize(int bytes) {
         segmentSize = bytes;
+    }
+
+    public SimReserve reserve() {
+        return reserve;
     }
 
     // What happens to a disk.
@@ -231,6 +236,16 @@ public final class SimStore implements RecordStore {
     }
 
     @Override
+    public boolean isReady(int length) {
+        return reserve.admits(length);
+    }
+
+    @Override
+    public long spareBytes() {
+        return reserve.spareBytes();
+    }
+
+    @Override
     public boolean fits(int length) {
         return current != null && current.fits(length);
     }
@@ -258,6 +273,7 @@ public final class SimStore implements RecordStore {
     @Override
     public void commit(int length) {
         current().commit(length);
+        reserve.use(length);
     }
 
     @Override
@@ -307,6 +323,7 @@ public final class SimStore implements RecordStore {
         StoredSegment deleted = segments.remove(segment);
         unsynced.sync();
         if (deleted != null && current != null) {
+            reserve.giveBack(deleted.length());
             pool.add(deleted);
         }
     }

@@ -25,6 +25,12 @@ public enum Demand {
     EVERY_GAP_TOLD,
     /** Of written plans: {@link DemandAction.ElectWithin}. */
     A_LEADER_ELECTED,
+    /** While a minority has full disks, another node leads, and writes and reads through every node succeed. */
+    A_FULL_MINORITY_STOPS_NOBODY,
+    /** While all disks are full, a write through any node is refused for that reason. */
+    A_FULL_MAJORITY_REFUSES,
+    /** While all disks are full, reads and commands that free space succeed, also after the leader has restarted. */
+    A_FULL_MAJORITY_SERVES,
     /** Although something stays wrong, as all that follow. */
     A_LEADER_STAYS,
     A_MAJORITY_COMMITS,

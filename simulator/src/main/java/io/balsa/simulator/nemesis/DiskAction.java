@@ -50,7 +50,28 @@ public sealed interface DiskAction extends Action {
         }
     }
 
-    /** There is no room for another write. */
+    /** The disk becomes full, and the journal's reserve holds that many bytes of commands. */
+    record RunOutOfSpace(int node, long reserveBytes) implements DiskAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.ifThere(node, victim -> victim.storage().runOutOfSpace(reserveBytes));
+        }
+    }
+
+    /** A full disk has room again. */
+    record FreeSpace(int node) implements DiskAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.ifThere(node, victim -> victim.storage().freeSpace());
+        }
+
+        @Override
+        public boolean repairs() {
+            return true;
+        }
+    }
+
+    /** There is no room for another write, not even in the reserve. */
     record Fill(int node) implements DiskAction {
         @Override
         public boolean perform(Stage stage) {

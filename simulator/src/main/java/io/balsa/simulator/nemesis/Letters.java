@@ -88,6 +88,11 @@ final class Letters implements StateMachine {
     }
 
     @Override
+    public boolean freesSpace(DirectBuffer command, int offset, int length) {
+        return alarms.freesSpace(command, offset, length);
+    }
+
+    @Override
     public long stateHash() {
         long hash = alarms.stateHash();
         for (Map.Entry<Long, Long> session : sent.entrySet()) {

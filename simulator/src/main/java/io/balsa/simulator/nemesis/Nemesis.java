@@ -29,6 +29,7 @@ public final class Nemesis {
     private static final int CLOCKS = 1 << 27;
     private static final int BATCHES = 1 << 28;
     private static final int DIVERGENCES = 48 << 20;
+    private static final int FULL_DISKS = 46 << 20;
     private static final long MIN_GAP_MS = 100;
     private static final long MAX_GAP_MS = 6_000;
     /** Of the plans with a minority, those in which something stays wrong before all is healed. */
@@ -73,7 +74,8 @@ public final class Nemesis {
         plan = hasSessions ? withShortSessions(plan, new Chance(seed).branch(EXPIRY)) : plan;
         plan = new BatchTrouble(new Chance(seed).branch(BATCHES), plan).draw();
         plan = plan.and(NarrowLinks.draw(new Chance(seed).branch(NARROW_LINKS), plan));
-        return new ClockTrouble(new Chance(seed).branch(CLOCKS), plan).draw();
+        plan = new ClockTrouble(new Chance(seed).branch(CLOCKS), plan).draw();
+        return plan.and(FullDisks.draw(new Chance(seed).branch(FULL_DISKS), plan));
     }
 
     /** The plan of a seed with TLS, which most runs switch on under load. */

@@ -44,6 +44,11 @@ record OneStateOnly(StateMachine machine) implements StateMachine {
     }
 
     @Override
+    public boolean freesSpace(DirectBuffer command, int offset, int length) {
+        return machine.freesSpace(command, offset, length);
+    }
+
+    @Override
     public long stateHash() {
         return machine.stateHash();
     }

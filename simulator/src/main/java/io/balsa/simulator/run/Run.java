@@ -127,9 +127,7 @@ public final class Run {
         stage.onBurst(burst -> bursts.perform(burst, stage));
         stage.restartNodes();
         stage.slowSnapshots();
-        for (Plan.Timed timed : plan.actions()) {
-            simulation.at(timed.atMs() * Stage.MS, () -> perform(stage, timed.action()));
-        }
+        plan.actions().forEach(timed -> simulation.at(timed.atMs() * Stage.MS, () -> perform(stage, timed.action())));
         simulation.advance(Duration.ofMillis(parameters.get(Parameter.SAFETY_MS)));
         if (stage.isStanding()) {
             new Standing(stage, load, judge).check();
@@ -138,6 +136,7 @@ public final class Run {
         simulation.tell(() -> "--- everything is healed");
         stage.heal();
         new Liveness(stage, load, judge, stage.slowest()).check();
+        new FullDiskDrill(stage, judge).checkAfter(plan);
         if (!judge.atEnd()) {
             tally.notDecided();
         }

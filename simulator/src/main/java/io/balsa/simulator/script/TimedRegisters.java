@@ -75,6 +75,11 @@ final class TimedRegisters implements StateMachine {
     }
 
     @Override
+    public boolean freesSpace(DirectBuffer command, int offset, int length) {
+        return registers.freesSpace(command, offset, length);
+    }
+
+    @Override
     public long stateHash() {
         return registers.stateHash();
     }

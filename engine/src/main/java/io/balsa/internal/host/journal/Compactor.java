@@ -164,7 +164,8 @@ final class Compactor {
             underlying.purgeBefore(purgedBefore);
             size.purgeBefore(purgedBefore);
         }
-        if (hasMoved || size.bytesFrom(purgedBefore) <= limitBytes()) {
+        // On a full disk, copies would use up the reserve before they free anything.
+        if (hasMoved || underlying.spareBytes() != Journal.UNLIMITED || size.bytesFrom(purgedBefore) <= limitBytes()) {
             phase = Phase.IDLE;
             return;
         }

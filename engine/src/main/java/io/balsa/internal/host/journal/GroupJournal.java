@@ -127,6 +127,12 @@ final class GroupJournal implements Journal {
     }
 
     @Override
+    public long spareBytes() {
+        long spare = shared.underlying().spareBytes();
+        return spare == UNLIMITED ? spare : Math.max(0, spare - shared.writer().bufferedBytes());
+    }
+
+    @Override
     public int maxReadyLength() {
         return shared.maxAppendLength();
     }

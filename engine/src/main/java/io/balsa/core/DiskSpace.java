@@ -1,0 +1,63 @@
+package io.balsa.core;
+
+import io.balsa.api.RoleName;
+import io.balsa.spi.EntryFrame;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node knows about full disks in its cluster. Called as {@link Raft} is.
+ *
+ * @hidden Internal, not part of the API.
+ */
+public final class DiskSpace {
+    private final RaftState state;
+    private final Roles roles;
+
+    DiskSpace(RaftState state, Roles roles) {
+        this.state = state;
+        this.roles = roles;
+    }
+
+    /** Whether this node's own disk is full. */
+    public boolean isFull() {
+        return state.log.isDiskFull();
+    }
+
+    /** The same of any member. Only a leader knows it of the others. */
+    public boolean isFull(int member) {
+        Progress peer = peer(member);
+        return member == state.nodeId ? isFull() : peer != null && peer.isDiskFull();
+    }
+
+    /** Whether this node leads, and sends that member neither entries nor snapshots because its disk is full. */
+    public boolean isPaused(int member) {
+        Progress peer = peer(member);
+        return peer != null && peer.isPaused;
+    }
+
+    /** Whether this node leads, and no majority has room (Rule 47). */
+    public boolean isReadOnly() {
+        return isLeader() && roles.leader.space().isReadOnly();
+    }
+
+    /** Leader: whether the reserves can hold an entry with a payload of that length. */
+    public boolean fits(int payloadLength) {
+        return roles.leader.space().fits(EntryFrame.frameLength(payloadLength));
+    }
+
+    /**
+     * The longest batch that senders should make; 0 for none. While the cluster is read-only each command is accepted or refused by itself,
+     * so the leader asks for single commands, although it still takes batches that are on their way.
+     */
+    public int advisedBatchLength() {
+        return isLeader() ? roles.leader.advisedBatchLength() : roles.follower.maxBatchLength();
+    }
+
+    private @Nullable Progress peer(int member) {
+        return isLeader() ? roles.leader.progress().find(member) : null;
+    }
+
+    private boolean isLeader() {
+        return roles.present() == RoleName.LEADER;
+    }
+}

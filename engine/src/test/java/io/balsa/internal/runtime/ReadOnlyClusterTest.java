@@ -1,0 +1,37 @@
+package io.balsa.internal.runtime;
+
+import java.util.List;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.api.Outcome;
+import io.balsa.api.Reason;
+import io.balsa.node.Counter;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Each release is refused with a reason that it knows. */
+class ReadOnlyClusterTest {
+    @ParameterizedTest
+    @CsvSource({"7, BUSY", "8, DISK_FULL"})
+    void aForwardedCommandIsRefusedDefinitely(int version, Reason reason) {
+        TurnedCluster cluster = new TurnedCluster(3);
+        List<TurnedCluster.Node> all = List.copyOf(cluster.nodes.values());
+ List<TurnedCluster.Node> full = all.subList(0, 2);
+ cluster.kill(all.getLast());
+ cluster.aroundTransports = EarlierRelease.speaking(version);
+        TurnedCluster.Node sender = cluster.start(3);
+        
+        sender.loop.raft().members().declineLeadership();
+        cluster.until("a leader", () -> sender.loop.raft().commitIndex() > 0);
+        TurnedCluster.Node leader = cluster.leader();
+
+        full.forEach(node -> node.journal.spareBytes(1 << 20));
+        cluster.until("read-only", () -> cluster.leader().count(Counter.READ_ONLY) == 1);
+        CompletableFuture<Outcome> outcome = sender.add(1);
+        cluster.until("an outcome", outcome::isDone);
+
+        assertThat(outcome.join()).isEqualTo(new Outcome.NotAppended(reason));
+        assertThat(leader.count(Counter.DISK_FULL)).isOne();
+    }
+}
