@@ -75,13 +75,58 @@ groups:
           summary: "{{ $labels.instance }} cannot write snapshots, so its log grows"
           action: "Its log says why; most often the disk is full."
 
+      - alert: BalsaSnapshotDamaged
+        # Not increase(), which would miss what a node found at its start. The alert ends when the node is restarted.
+        expr: balsa_snapshots_damaged_total > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has found {{ $value }} damaged or missing snapshots since it started"
+          action: "The node replaces them by itself. Check its disk, and that no job deletes its files."
+
+      - alert: BalsaSnapshotNotRepaired
+        expr: balsa_snapshots_damaged_total - balsa_snapshots_repaired_total + balsa_state_missing_index > 0
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has not replaced a lost snapshot for 10 minutes"
+          action: "Its log says why, and which entries are gone if no member has a copy: see docs/scrubbing.md."
+
+      - alert: BalsaReplicaDiverged
+        expr: increase(balsa_divergence_detected_total[1h]) + balsa_divergence_fenced > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "the state machine of {{ $labels.instance }} has diverged from the majority's"
+          action: "It is fenced and repaired by itself. Its log names the entries: find what is not deterministic, see docs/divergence.md."
+
+      - alert: BalsaReplicasDisagree
+        expr: balsa_divergence_disputed > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} differs from another member, and no majority agrees with either"
+          action: "Nothing is fenced or overwritten, so clients may get different answers: see docs/divergence.md."
+
       - alert: BalsaDiskNearlyFull
         expr: balsa_disk_free_bytes < balsa_disk_free_limit_bytes
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B left on the disk of its log, and ends when that is full"
+          summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B left on the disk of its log, and stores no more entries when that is full"
           action: "Make room there, or put balsa.journal.directory on a larger disk."
+
+      - alert: BalsaDiskFull
+        expr: balsa_disk_full > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "the disk of {{ $labels.instance }} is full"
+          action: "Make room there. The node resumes by itself: see docs/full-disk.md."
+
+      - alert: BalsaReadOnly
+        expr: max by (job) (balsa_read_only) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} refuses commands, because no majority has room on its disk"
+          action: "Make room on the disks that balsa status names. Writes resume by themselves."
 
       - alert: BalsaMemoryNearlyFull
         expr: balsa_redis_memory_used_bytes / balsa_redis_memory_limit_bytes > 0.9

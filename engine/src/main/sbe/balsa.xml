@@ -178,7 +178,7 @@
     </sbe:message>
 
     <sbe:message name="SnapshotOffer" id="7" description="A snapshot that the sender has: the leader's log begins after what the receiver needs, or is much longer than this">
-        <field name="term" id="1" type="int64" description="Of the leader"/>
+        <field name="term" id="1" type="int64" description="Of the sender: the leader, or any member that answers SnapshotWanted"/>
         <field name="index" id="2" type="int64" description="Last index that the snapshot reflects"/>
         <field name="indexTerm" id="3" type="int64" description="Term of the entry at that index"/>
         <field name="snapshotId" id="4" type="int64" description="Drawn when it was written"/>
@@ -200,6 +200,18 @@
         <field name="snapshotId" id="1" type="int64"/>
         <field name="position" id="2" type="int64" description="Of the first byte"/>
         <data name="bytes" id="3" type="varDataEncoding" description="None: the sender does not have this snapshot any more"/>
+    </sbe:message>
+
+    <sbe:message name="SnapshotWanted" id="54" sinceVersion="8" description="To all members, from one that has no snapshot of what precedes its log; answered by SnapshotOffer">
+        <field name="term" id="1" type="int64" description="Of the sender"/>
+        <field name="leastIndex" id="2" type="int64" description="That the snapshot must reach"/>
+        <field name="committedIndex" id="3" type="int64" description="Of the last entry that the sender has purged"/>
+        <field name="committedTerm" id="4" type="int64" description="Of that entry"/>
+        <field name="history" id="40" type="int64" sinceVersion="8"/>
+    </sbe:message>
+
+    <sbe:message name="SnapshotUnavailable" id="55" sinceVersion="8" description="Answers SnapshotWanted: the sender's log lacks the committed entry">
+        <field name="lastIndex" id="1" type="int64" description="Up to which the sender's state and log may reach"/>
     </sbe:message>
 
     <!-- From clients to nodes, and from followers to the leader -->

@@ -100,7 +100,7 @@ tests:
       - eval_time: 2m
         alertname: BalsaDiskNearlyFull
         exp_alerts: [ { exp_labels: { job: balsa, instance: a, severity: critical }, exp_annotations: {
-          summary: "a has 1.5GiB left on the disk of its log, and ends when that is full",
+          summary: "a has 1.5GiB left on the disk of its log, and stores no more entries when that is full",
           action: "Make room there, or put balsa.journal.directory on a larger disk." } } ]
 
   - name: one certificate expires in ten days, one in a hundred, and one node has none
@@ -115,3 +115,63 @@ tests:
         exp_alerts: [ { exp_labels: { job: balsa, instance: a, severity: warning }, exp_annotations: {
           summary: "the certificate of a, or its authority, expires in 10d 0h 0m 0s",
           action: "Renew it; the node reloads the files. balsa doctor says which of the two it is." } } ]
+
+  - name: one node has replaced its snapshots, and one waits for another member's
+    interval: 1m
+    input_series:
+      - { series: 'balsa_snapshots_damaged_total{job="balsa", instance="a"}', values: "2x15" }
+      - { series: 'balsa_snapshots_repaired_total{job="balsa", instance="a"}', values: "2x15" }
+      - { series: 'balsa_state_missing_index{job="balsa", instance="a"}', values: "0x15" }
+      - { series: 'balsa_snapshots_damaged_total{job="balsa", instance="b"}', values: "0 0 1x13" }
+      - { series: 'balsa_snapshots_repaired_total{job="balsa", instance="b"}', values: "0x15" }
+      - { series: 'balsa_state_missing_index{job="balsa", instance="b"}', values: "0 0 40x13" }
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: BalsaSnapshotDamaged
+        exp_alerts: [ { exp_labels: { job: balsa, instance: a, severity: warning }, exp_annotations: {
+          summary: "a has found 2 damaged or missing snapshots since it started",
+          action: "The node replaces them by itself. Check its disk, and that no job deletes its files." } } ]
+      - eval_time: 13m
+        alertname: BalsaSnapshotNotRepaired
+        exp_alerts: [ { exp_labels: { job: balsa, instance: b, severity: critical }, exp_annotations: {
+          summary: "b has not replaced a lost snapshot for 10 minutes",
+          action: "Its log says why, and which entries are gone if no member has a copy: see docs/scrubbing.md." } } ]
+
+  - name: one node diverges and is repaired between two scrapes, and another is in a dispute
+    interval: 1m
+    input_series:
+      - { series: 'balsa_divergence_detected_total{job="balsa", instance="a"}', values: "0 0 1x5" }
+      - { series: 'balsa_divergence_fenced{job="balsa", instance="a"}', values: "0x7" }
+      - { series: 'balsa_divergence_detected_total{job="balsa", instance="b"}', values: "0x7" }
+      - { series: 'balsa_divergence_fenced{job="balsa", instance="b"}', values: "0x7" }
+      - { series: 'balsa_divergence_disputed{job="balsa", instance="b"}', values: "1x7" }
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: BalsaReplicaDiverged
+        exp_alerts: [ { exp_labels: { job: balsa, instance: a, severity: critical }, exp_annotations: {
+          summary: "the state machine of a has diverged from the majority's",
+          action: "It is fenced and repaired by itself. Its log names the entries: find what is not deterministic, see docs/divergence.md." } } ]
+      - eval_time: 5m
+        alertname: BalsaReplicasDisagree
+        exp_alerts: [ { exp_labels: { job: balsa, instance: b, severity: critical }, exp_annotations: {
+          summary: "b differs from another member, and no majority agrees with either",
+          action: "Nothing is fenced or overwritten, so clients may get different answers: see docs/divergence.md." } } ]
+
+  - name: the disk of the leader is full, and no majority has room
+    interval: 1m
+    input_series:
+      - { series: 'balsa_disk_full{job="balsa", instance="a"}', values: "1x3" }
+      - { series: 'balsa_disk_full{job="balsa", instance="b"}', values: "0x3" }
+      - { series: 'balsa_read_only{job="balsa", instance="a"}', values: "1x3" }
+      - { series: 'balsa_read_only{job="balsa", instance="b"}', values: "0x3" }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: BalsaDiskFull
+        exp_alerts: [ { exp_labels: { job: balsa, instance: a, severity: critical }, exp_annotations: {
+          summary: "the disk of a is full",
+          action: "Make room there. The node resumes by itself: see docs/full-disk.md." } } ]
+      - eval_time: 2m
+        alertname: BalsaReadOnly
+        exp_alerts: [ { exp_labels: { job: balsa, severity: critical }, exp_annotations: {
+          summary: "balsa refuses commands, because no majority has room on its disk",
+          action: "Make room on the disks that balsa status names. Writes resume by themselves." } } ]

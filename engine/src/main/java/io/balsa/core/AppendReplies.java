@@ -69,7 +69,7 @@ final class AppendReplies {
 
     /** Sends what is owed and may be told by now. The acceptance goes first, because a refusal voids what was sent before it. */
     void send(long verifiedIndex) {
-        if (acceptanceOwed) {
+        if (acceptanceOwed && state.log.isResetDurable()) {
             accept(verifiedIndex);
         }
         if (refusedIndex <= state.commitIndex()) {

@@ -16,7 +16,6 @@ final class Invariants {
     Invariants(RaftState state, Roles roles) {
         this.state = state;
         this.roles = roles;
-        appliedIndex = state.commitIndex();
     }
 
     /** The state machine reflects the log up to {@code index}. */

@@ -131,6 +131,11 @@ public final class Members {
         state.isStopping = true;
     }
 
+    /** Rule 45: this node does not campaign while it has no state. */
+    public void onStateLost(boolean isLost) {
+        state.isStateLost = isLost;
+    }
+
     /** The member that this leader told to campaign a moment ago, or 0. */
     public int successor() {
         return roles.leader.transfer().expected();

@@ -19,6 +19,7 @@ import io.balsa.internal.wire.Outbox;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.ReceivedFrame.Speaker;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.Plausible;
 import io.balsa.spi.SnapshotHead;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -383,6 +384,30 @@ public final class Raft {
      */
     public boolean admitsSnapshot(long index, long term) {
         return state.committedLog.admits(state.leaderId(), index, term) && state.history.isStored();
+    }
+
+    /**
+     * Rule 45: a member in that term says that an entry is committed. A later term is entered first, because the leader of an earlier one may
+     * not have the entry.
+     *
+     * @return whether this log holds the entry, in a durable term that is no earlier
+     */
+    public boolean holdsCommitted(long memberTerm, long index, long term) {
+        if (memberTerm > state.term() && Plausible.isTerm(memberTerm, state.term())) {
+            role = roles.follower.enterTerm(memberTerm, 0, 0);
+        }
+        return memberTerm <= state.term()
+                && isTermDurable()
+                && index >= firstIndex() - 1
+                && index <= lastIndex()
+                && termAt(index) == term;
+    }
+
+    /** After {@link #holdsCommitted}. A leader, and a candidate that is about to be one, commit only by counting. */
+    public void learnCommitted(long index) {
+        if (role == roles.follower || candidacy.isPreVote()) {
+            state.commitTo(index);
+        }
     }
 
     /** What a snapshot stands for that reflects the log up to this index, which is committed. */

@@ -42,6 +42,8 @@ final class RaftLog {
 
     private long writtenPosition;
     private long durablePosition;
+    /** The position after the last {@link #beginAfter}. */
+    private long resetPosition;
     /** A purge is the last thing that was written, at a position that nobody waits for. */
     private boolean isPurgeLast;
     /** Something was written since the journal was last told to make all durable. */
@@ -309,6 +311,7 @@ final class RaftLog {
      */
     void beginAfter(SnapshotHead head) {
         wrote(journal.beginAfter(head));
+        resetPosition = writtenPosition;
         flush();
         marks.clear();
         batchIndex = batchIndex == 0 ? 0 : NO_BATCH;
@@ -320,6 +323,11 @@ final class RaftLog {
         writtenIndex = lastIndex;
         durableIndex = lastIndex;
         reachTime(head.clusterTimeMs());
+    }
+
+    /** Until then only the snapshot holds what the log claims, and a crash together with damage to that would take it back. */
+    boolean isResetDurable() {
+        return durablePosition >= resetPosition;
     }
 
     /** Gives back the log before an index, as far as whole files of the journal end before it. */

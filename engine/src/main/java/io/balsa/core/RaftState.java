@@ -62,6 +62,9 @@ final class RaftState {
     /** Its state machine has diverged (Rule 49). It leads only if no other can, and only until another has its log. */
     boolean isFenced;
 
+    /** The state machine waits for another member's snapshot (Rule 45). */
+    boolean isStateLost;
+
     /** Version of the schema that a new member must speak to read this log; 0 for any. */
     int leastVersion;
 
@@ -210,6 +213,7 @@ final class RaftState {
         return !isStopping
                 && own.mayVote()
                 && bootstrap.isAllowed()
+                && !isStateLost
                 && isNeeded()
                 && log.takes(EntryFrame.frameLength(openingLength));
     }

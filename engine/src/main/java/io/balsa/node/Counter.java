@@ -65,5 +65,11 @@ public enum Counter {
     /** Queries that this node passed to the leader, because its disk is full and its log is behind. */
     QUERIES_FORWARDED,
     /** Gauge: the last index that the state machine reflects. Unlike the status, it can be read on the event loop. */
-    APPLIED_INDEX
+    APPLIED_INDEX,
+    /** Snapshots that were found damaged or missing. */
+    SNAPSHOTS_DAMAGED,
+    /** Those of them that an intact snapshot has replaced or covers. */
+    SNAPSHOTS_REPAIRED,
+    /** Gauge: the index up to which this node has lost its state and waits for another member's snapshot; 0 while it has its state. */
+    MISSING_STATE_INDEX
 }

@@ -165,6 +165,24 @@ public interface Journal extends AutoCloseable {
         throw new UnsupportedOperationException("this journal cannot begin anew behind a snapshot");
     }
 
+    /**
+     * Bytes that scrubbing has read from the journal and the snapshots. Any thread.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default long scrubbedBytes() {
+        return 0;
+    }
+
+    /**
+     * Completed passes of the scrub. Any thread.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default long scrubPasses() {
+        return 0;
+    }
+
     /** Lowest index held now. */
     default long firstIndex() {
         return recovered().firstIndex();

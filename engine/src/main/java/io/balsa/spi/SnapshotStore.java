@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +69,30 @@ public interface SnapshotStore extends Closeable {
      * @param length total length in bytes
      */
     Receiving receive(SnapshotHead head, long length) throws IOException;
+
+    /**
+     * The indexes of the snapshots that were set aside since this store was opened, also by the opening itself. Does not block.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default List<Long> rejectedIndexes() {
+        return List.of();
+    }
+
+    /**
+     * Reads every snapshot, also those of a host's groups, from the disk itself where possible. Failures go to {@link #onDamage}.
+     *
+     * @param pace is given the length of each read before it is made. It may block, or throw to end the scrub
+     * @hidden Internal, not part of the API.
+     */
+    default void scrub(IntConsumer pace) {}
+
+    /**
+     * Sets the listener for snapshots that {@link #scrub} cannot read. It runs on the scrubbing thread, and does not block.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default void onDamage(BiConsumer<SnapshotHead, IOException> listener) {}
 
     /**
      * Opens the stores of a host's groups that have any files, and returns their ids, ascending. Called once, before {@link #ofGroup}.

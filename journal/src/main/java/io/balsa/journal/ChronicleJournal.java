@@ -3,6 +3,7 @@ package io.balsa.journal;
 import io.balsa.config.BalsaConfig;
 import io.balsa.journal.chronicle.ChronicleRecordStore;
 import io.balsa.journal.chronicle.NewDirectory;
+import io.balsa.journal.scrub.ScrubConfig;
 import io.balsa.journal.snapshot.SnapshotFiles;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
@@ -28,7 +29,10 @@ public final class ChronicleJournal {
      */
     public static Journal open(NodeIdentity identity, BalsaConfig config) {
         check(config, identity.groupId() == HOST_GROUP_ID ? HOST_OVERHEAD : 0);
-        return open(identity, config.section(JournalConfig.class));
+        ScrubConfig scrub = config.section(ScrubConfig.class);
+        RecordJournal journal = openRecords(identity, config.section(JournalConfig.class));
+        journal.scrubber().start(identity.nodeId(), scrub);
+        return journal;
     }
 
     /**
@@ -67,6 +71,12 @@ public final class ChronicleJournal {
      *     room; the message names the directory
      */
     public static Journal open(NodeIdentity identity, JournalConfig config) {
+        RecordJournal journal = openRecords(identity, config);
+        journal.scrubber().start(identity.nodeId(), ScrubConfig.DEFAULT);
+        return journal;
+    }
+
+    private static RecordJournal openRecords(NodeIdentity identity, JournalConfig config) {
         preload();
         NewDirectory.requireNoneBegun(config.directory());
         ChronicleRecordStore store = ChronicleRecordStore.open(config, identity.nodeId());

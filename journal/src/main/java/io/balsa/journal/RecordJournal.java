@@ -17,6 +17,7 @@ import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -55,6 +56,7 @@ public final class RecordJournal implements Journal {
     private final ColdReads reads;
     private final Purge purge;
     private final KeptNotes notes;
+    private final Scrubber scrubber;
 
     private final Recovered recovered;
     private final EntryFrame frame = new EntryFrame();
@@ -110,6 +112,9 @@ public final class RecordJournal implements Journal {
         this.nextSegment = recovery.nextSegment();
         // An open that was cut short may have used up lower numbers.
         this.lowestSegment = segment == 0 ? nextSegment : recovery.lowestSegment();
+        this.scrubber =
+                new Scrubber(store, this.snapshots, (damaged, what) -> LOG.log(System.Logger.Level.ERROR, what));
+        scrubber.onRecovered(recovery.parts(), lowestSegment);
         this.salt = recovery.salt().isNone() ? Salt.from(store.newSalt()) : recovery.salt();
         this.writer =
                 new RecordWriter(store, salt, recovery.position(), segment == 0 ? seedOf(identity) : recovery.chain());
@@ -123,6 +128,7 @@ public final class RecordJournal implements Journal {
         this.purge = new Purge(store, threads, commit::segmentEnds);
         this.notes = new KeptNotes(store, threads, commit::fail);
         this.reported = writer.position();
+        scrubber.onDurable(reported);
         threads.start(commit);
     }
 
@@ -324,6 +330,7 @@ public final class RecordJournal implements Journal {
     private void beginSegment(long previousSegment, long durable) {
         store.begin(nextSegment);
         segmentBeganAt = writer.position();
+        scrubber.segmentBegins(nextSegment, writer.position());
         new SegmentStart(nextSegment, previousSegment, lowestSegment, incarnation, pageCache)
                 .write(writer, identity, state, durable);
         segment = nextSegment++;
@@ -369,6 +376,7 @@ public final class RecordJournal implements Journal {
         long durable = durable();
         if (durable > reported) {
             reported = durable;
+            scrubber.onDurable(durable);
             events.onDurable(durable);
             count++;
         }
@@ -444,6 +452,7 @@ public final class RecordJournal implements Journal {
             lowestSegment = nextSegment;
             beginSegment(SegmentStart.NONE, durable());
             index.purgeBelow(segment);
+            scrubber.purgeBelow(segment);
             commit.segmentBegins(segment);
             purge.after(markWritten(), held, segment);
             return writer.position();
@@ -472,6 +481,7 @@ public final class RecordJournal implements Journal {
             purgeRecord.wrap(writer.buffer(), body).index(beforeIndex).lowestSegment(lowest);
             lowestSegment = lowest;
             index.purgeBelow(lowest);
+            scrubber.purgeBelow(lowest);
             state.purgeBefore(index.firstIndexFrom(lowest));
             purge.after(seal(RecordType.PURGE), held, lowest);
         } catch (RuntimeException | InternalError cause) {
@@ -491,6 +501,25 @@ public final class RecordJournal implements Journal {
                 throw failed(cause);
             }
         }
+    }
+
+    Scrubber scrubber() {
+        return scrubber;
+    }
+
+    /** One pass over all that is durable, on the caller's thread: for the simulator and tests. Between two turns. */
+    public void scrub(IntConsumer pace) {
+        scrubber.run(durable(), pace);
+    }
+
+    @Override
+    public long scrubbedBytes() {
+        return scrubber.bytes();
+    }
+
+    @Override
+    public long scrubPasses() {
+        return scrubber.passes();
     }
 
     private JournalException failed(Throwable cause) {
@@ -547,6 +576,7 @@ public final class RecordJournal implements Journal {
     }
 
     private void closeSnapshots() {
+        scrubber.stop();
         try {
             if (snapshots != null) {
                 snapshots.close();

@@ -4,6 +4,7 @@ import io.balsa.spi.Journal;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.function.IntConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,11 @@ public interface RecordStore extends AutoCloseable {
     /** Whether {@link #begin} would neither wait nor fail for lack of space. */
     default boolean canBegin() {
         return true;
+    }
+
+    /** As {@link #read}, from the disk itself where possible. {@code pace} is given the length of each read before it is made. */
+    default SegmentBytes readDirect(long segment, IntConsumer pace) throws IOException {
+        return read(segment);
     }
 
     /** Begins a segment, which must not exist; claims go there from now on. */

@@ -255,6 +255,11 @@ final class Recovery implements StreamWalk.Visitor {
         return state;
     }
 
+    /** The segments that were replayed. */
+    List<StreamWalk.Part> parts() {
+        return walk.parts();
+    }
+
     EntryIndex index() {
         return index;
     }

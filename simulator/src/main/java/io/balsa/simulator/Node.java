@@ -8,6 +8,7 @@ import io.balsa.api.RemovedException;
 import io.balsa.api.RoleName;
 import io.balsa.core.Raft;
 import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.node.Counter;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.EventQueue;
 import io.balsa.simulator.machine.PageCache;
@@ -107,6 +108,15 @@ public final class Node {
     public void takeSnapshot() {
         simulation.note("node %d is to take a snapshot", id);
         host.takeSnapshot();
+    }
+
+    /** Runs one pass of the scrub over its journal and snapshots now. Nothing when it is down. */
+    public void scrub() {
+        Process process = host.process();
+        if (isUp() && process != null) {
+            simulation.note("node %d scrubs its disk", id);
+            process.scrub();
+        }
     }
 
     /** Pauses the process for the given time, like a long garbage collection. */
@@ -299,6 +309,22 @@ public final class Node {
     public long appliedIndex() {
         Process process = host.process();
         return process == null ? 0 : process.loop().appliedIndex();
+    }
+
+    /** Whether it has lost its state, and waits for another member's snapshot. */
+    public boolean isMissingState() {
+        return count(Counter.MISSING_STATE_INDEX) > 0;
+    }
+
+    /** How many snapshots it has found damaged or missing since it started. */
+    public long damagedSnapshotCount() {
+        return count(Counter.SNAPSHOTS_DAMAGED);
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public long count(Counter counter) {
+        NodeLoop loop = loop();
+        return loop == null ? 0 : loop.counters().get(counter);
     }
 
     /** The configuration in force; the initial one before it ever started. */

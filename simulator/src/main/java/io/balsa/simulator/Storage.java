@@ -224,6 +224,31 @@ public final class Storage {
         return snapshots.deleteNewest();
     }
 
+    /** Changes one bit in each snapshot. @return false when there is none */
+    public boolean damageAllSnapshots() {
+        return snapshots.loseAll(false);
+    }
+
+    /** Deletes the files of all snapshots. A node that runs still lists them. @return false when there is none */
+    public boolean deleteAllSnapshots() {
+        return snapshots.loseAll(true);
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public boolean hasLostSnapshots() {
+        return snapshots.hasLostAll();
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public boolean wasSnapshotHarmed() {
+        return snapshots.wasHarmed();
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public int harmedSnapshotCount() {
+        return snapshots.harmedCount();
+    }
+
     /** Nothing fails from now on, and nothing stalls; what is damaged stays so. */
     public void heal() {
         faults.heal();

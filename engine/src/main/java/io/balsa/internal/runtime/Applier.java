@@ -78,7 +78,9 @@ final class Applier {
         this.answers = answers;
         this.divergence = divergence;
         this.share = new TimeBudget(context.clock(), context.raftConfig().electionTimeoutNs());
-        this.appliedIndex = restored == null ? context.raft().firstIndex() - 1 : restored.index();
+        this.appliedIndex = restored != null
+                ? restored.index()
+                : service.isDiscarded() ? 0 : context.raft().firstIndex() - 1;
         this.wholeIndex = appliedIndex;
         this.clusterTimeMs = restored == null ? 0 : restored.clusterTimeMs();
         onRestored();

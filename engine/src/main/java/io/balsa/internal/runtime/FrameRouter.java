@@ -14,6 +14,8 @@ import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
+import io.balsa.codec.SnapshotUnavailableDecoder;
+import io.balsa.codec.SnapshotWantedDecoder;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.core.Raft;
 import io.balsa.internal.divergence.DivergenceMonitor;
@@ -122,6 +124,7 @@ final class FrameRouter implements TransportHandler {
             case SnapshotOfferDecoder.TEMPLATE_ID,
                     SnapshotRequestDecoder.TEMPLATE_ID,
                     SnapshotChunkDecoder.TEMPLATE_ID -> onSnapshot(frame);
+            case SnapshotWantedDecoder.TEMPLATE_ID, SnapshotUnavailableDecoder.TEMPLATE_ID -> onSnapshot(frame);
             case ReadmissionDecoder.TEMPLATE_ID, ReadmissionReplyDecoder.TEMPLATE_ID ->
                 raft.members().onReadmission(received, frame);
             case AppendReplyDecoder.TEMPLATE_ID, VoteReplyDecoder.TEMPLATE_ID -> {
@@ -168,6 +171,8 @@ final class FrameRouter implements TransportHandler {
                 snapshots.onOffer(received.sender(), snapshotOffer.wrap(frame, body, block, received.version()));
             case SnapshotRequestDecoder.TEMPLATE_ID ->
                 snapshots.onRequest(received.sender(), snapshotRequest.wrap(frame, body, block, received.version()));
+            case SnapshotWantedDecoder.TEMPLATE_ID, SnapshotUnavailableDecoder.TEMPLATE_ID ->
+                snapshots.onLostState(received, frame);
             default -> snapshots.onChunk(received.sender(), snapshotChunk.wrap(frame, body, block, received.version()));
         }
     }

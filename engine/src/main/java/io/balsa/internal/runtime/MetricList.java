@@ -46,6 +46,7 @@ final class MetricList {
         snapshots();
         divergence();
         disk();
+        scrub();
         clocks();
         turns();
         times();
@@ -158,6 +159,10 @@ final class MetricList {
         count("balsa.snapshots", "Snapshots written.", Counter.SNAPSHOTS);
         count("balsa.snapshots.failed", "Snapshots that could not be written.", Counter.SNAPSHOT_FAILURES);
         count("balsa.snapshots.installed", "Snapshots taken over from other members.", Counter.SNAPSHOTS_INSTALLED);
+        count("balsa.snapshots.damaged", "Snapshots found damaged or missing.", Counter.SNAPSHOTS_DAMAGED);
+        count("balsa.snapshots.repaired", "Those that an intact snapshot covers again.", Counter.SNAPSHOTS_REPAIRED);
+        String missing = "Index up to which the node waits for another member's snapshot; 0 while it has its state.";
+        gauge("balsa.state.missing.index", "", missing, Counter.MISSING_STATE_INDEX);
         gauge("balsa.snapshot.index", "", "Last index in the newest snapshot.", NO_TAGS, loop.snapshotIndex());
     }
 
@@ -178,6 +183,13 @@ final class MetricList {
                 "balsa.queries.forwarded",
                 "Queries passed to the leader because the disk is full.",
                 Counter.QUERIES_FORWARDED);
+    }
+
+    private void scrub() {
+        count("balsa.scrub.passes", "Completed passes of the scrub.", NO_TAGS, loop.journal.scrubPasses());
+        String help = "Read by the scrub from the journal and the snapshots.";
+        values.add(new Metric(
+                Metric.Kind.COUNTER, "balsa.scrub.read", "bytes", help, NO_TAGS, loop.journal.scrubbedBytes()));
     }
 
     private void turns() {

@@ -99,7 +99,7 @@ public final class NodeLoop implements Loop, JournalEvents {
     private final Resignation resignation;
 
     private final Admission admission;
-    private final Journal journal;
+    final Journal journal;
     private final Transport transport;
     private final LimitsConfig limits;
 

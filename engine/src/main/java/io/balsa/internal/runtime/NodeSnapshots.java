@@ -3,13 +3,17 @@ package io.balsa.internal.runtime;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
+import io.balsa.codec.SnapshotUnavailableDecoder;
+import io.balsa.codec.SnapshotWantedDecoder;
 import io.balsa.core.Raft;
 import io.balsa.internal.divergence.Snapshots;
 import io.balsa.internal.eventloop.BackgroundTasks;
+import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.snapshot.DivergedSnapshots;
 import io.balsa.internal.snapshot.FullDiskSnapshots;
+import io.balsa.internal.snapshot.LostState;
 import io.balsa.internal.snapshot.SnapshotFetch;
 import io.balsa.internal.snapshot.SnapshotOffers;
 import io.balsa.internal.snapshot.SnapshotSetup;
@@ -17,6 +21,7 @@ import io.balsa.internal.snapshot.SnapshotSource;
 import io.balsa.internal.snapshot.SnapshotTaker;
 import io.balsa.internal.snapshot.UsableSnapshots;
 import io.balsa.internal.statemachine.Service;
+import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.metrics.FlightEvents;
 import io.balsa.node.Counter;
 import io.balsa.spi.SnapshotHead;
@@ -25,6 +30,7 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Snapshots in the turn of a node: when one is taken, what of the log may go, and who needs one or gives one. Loop thread. */
@@ -48,7 +54,12 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
     private final SnapshotFetch fetch;
     // One object for all turns, so that a turn allocates nothing.
     private final Supplier<SnapshotHead> position = this::position;
+    private final UsableSnapshots usable;
     private long purgedBefore = 1;
+    /** Null unless this node has no state. */
+    private @Nullable LostState lost;
+    /** When a snapshot may next be taken for a member that has lost its state. */
+    private long helpsAtNs = Long.MIN_VALUE;
 
     /** Null while the disk has room. */
     private @Nullable FullDiskSnapshots whileFull;
@@ -61,7 +72,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
         store = setup.store();
         long heartbeatNs = context.raftConfig().heartbeatIntervalNs();
         tasks = new BackgroundTasks(setup.elsewhere());
-        UsableSnapshots usable = new UsableSnapshots(store, tasks);
+        usable = new UsableSnapshots(store, tasks);
         taker = new SnapshotTaker(store, service, tasks, setup.config(), usable);
         source = new SnapshotSource(
                 store,
@@ -77,10 +88,24 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
                 service,
                 tasks,
                 context.links(),
+                usable,
                 this,
                 heartbeatNs,
                 PATIENCE * context.raftConfig().electionTimeoutNs());
         applier.divergence.repairWith(this);
+        if (service.isDiscarded()) {
+            onStateLost();
+        }
+    }
+
+    @Override
+    public void onStateLost() {
+        if (lost == null) {
+            long heartbeatNs = context.raftConfig().heartbeatIntervalNs();
+            lost = new LostState(context.raft(), context.links(), heartbeatNs, applier.appliedIndex());
+            usable.onStateLost(lost.leastIndex());
+            context.counters().set(Counter.MISSING_STATE_INDEX, lost.leastIndex());
+        }
     }
 
     BackgroundTasks tasks() {
@@ -140,13 +165,18 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
         if (context.raft().isTermDurable()) {
             // A snapshot may be durable before the log that it reflects, but never before the term of its last entry
             // (Rule 1).
-            taker.poll(nowNs, turnPercent(), position);
+            taker.poll(nowNs, turnPercent(), applier.appliedIndex(), position);
         }
         source.poll(nowNs);
         fetch.poll(nowNs);
         if (!service.isFenced()) {
             offers.poll(context.raft(), nowNs);
         }
+        if (lost != null) {
+            lost.poll(nowNs);
+        }
+        context.counters().set(Counter.SNAPSHOTS_DAMAGED, usable.lostCount());
+        context.counters().set(Counter.SNAPSHOTS_REPAIRED, usable.repairedCount());
         context.counters().set(Counter.SNAPSHOTS, taker.writtenCount());
         context.counters().set(Counter.SNAPSHOT_FAILURES, taker.failedCount());
         purge();
@@ -163,9 +193,9 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
         whileFull.poll(nowNs, applier.appliedIndex());
     }
 
-    /** Whether no snapshot is being sent or fetched. One that is being written needs no turn until it is done. */
+    /** Whether no snapshot is being sent, fetched or replaced. One that is being written needs no turn until it is done. */
     boolean isIdle() {
-        return source.isIdle() && fetch.isIdle();
+        return source.isIdle() && fetch.isIdle() && lost == null && !taker.isReplacing();
     }
 
     /** Nodes write one after the other, so that most of them are undisturbed at any time, and the leader last. */
@@ -193,13 +223,67 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
     }
 
     /** What is fetched may end with an entry of this term, and so the term is durable first (Rule 1). */
-    void onOffer(int leader, SnapshotOfferDecoder offer) {
+    void onOffer(int member, SnapshotOfferDecoder offer) {
         Raft raft = context.raft();
-        boolean isOfLeader = offer.term() == raft.term() && raft.isTermDurable() && leader == context.leaderId();
+        if (lost != null) {
+            if (offer.index() < lost.leastIndex()) {
+                return;
+            }
+            lost.onOffer(member);
+            if (raft.holdsCommitted(offer.term(), offer.index(), offer.indexTerm())) {
+                fetch.onOffer(member, offer, context.clock().nowNs());
+                return;
+            }
+        }
+        boolean isOfLeader = offer.term() == raft.term() && raft.isTermDurable() && member == context.leaderId();
         if (isOfLeader
                 && applier.divergence.acceptsSnapshots()
                 && raft.admitsSnapshot(offer.index(), offer.indexTerm())) {
-            fetch.onOffer(leader, offer, context.clock().nowNs());
+            fetch.onOffer(member, offer, context.clock().nowNs());
+        }
+    }
+
+    /** A {@code SnapshotWanted} or a {@code SnapshotUnavailable} (Rule 45). Both are rare, and so may allocate. */
+    void onLostState(ReceivedFrame received, DirectBuffer frame) {
+        int body = received.bodyOffset();
+        int block = received.blockLength();
+        int version = received.version();
+        if (HistoryId.differ(context.raft().envelope().history().id(), received.history())) {
+            return;
+        }
+        if (received.template() == SnapshotWantedDecoder.TEMPLATE_ID) {
+            onWanted(received.sender(), new SnapshotWantedDecoder().wrap(frame, body, block, version));
+        } else if (lost != null) {
+            long lastIndex = new SnapshotUnavailableDecoder()
+                    .wrap(frame, body, block, version)
+                    .lastIndex();
+            lost.onUnavailable(received.sender(), lastIndex);
+        }
+    }
+
+    private void onWanted(int member, SnapshotWantedDecoder wanted) {
+        Raft raft = context.raft();
+        long committed = wanted.committedIndex();
+        if (lost != null) {
+            lost.onWanted(member, wanted.leastIndex());
+            return;
+        }
+        if (raft.holdsCommitted(wanted.term(), committed, wanted.committedTerm())) {
+            raft.learnCommitted(committed);
+        }
+        // The snapshots of a fenced node may hold its wrong state.
+        if (!raft.isTermDurable() || service.isFenced() || offers.offerFrom(raft, member, wanted.leastIndex())) {
+            return;
+        }
+        long nowNs = context.clock().nowNs();
+        if (applier.appliedIndex() >= wanted.leastIndex()) {
+            if (nowNs >= helpsAtNs && !taker.isWriting()) {
+                helpsAtNs = nowNs + context.raftConfig().electionTimeoutNs();
+                taker.want();
+            }
+        } else if (committed > raft.commitIndex()
+                && (committed > raft.lastIndex() || raft.termAt(committed) != wanted.committedTerm())) {
+            offers.refuse(member, Math.min(raft.lastIndex(), committed - 1));
         }
     }
 
@@ -230,6 +314,11 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
         context.raft().install(head);
         state.run();
         applier.install(head);
+        if (lost != null) {
+            lost.end(head.index());
+            lost = null;
+            context.counters().set(Counter.MISSING_STATE_INDEX, 0);
+        }
         context.counters().add(Counter.SNAPSHOTS_INSTALLED, 1);
         new FlightEvents(context.raft().envelope().nodeId()).installed(head.index());
     }

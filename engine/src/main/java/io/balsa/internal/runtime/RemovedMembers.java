@@ -10,6 +10,7 @@ import io.balsa.codec.ReadmissionReplyDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
+import io.balsa.codec.SnapshotWantedDecoder;
 import io.balsa.core.Raft;
 
 /**
@@ -40,6 +41,7 @@ final class RemovedMembers {
             case RequestsDecoder.TEMPLATE_ID,
                     ReadIndexRequestDecoder.TEMPLATE_ID,
                     SnapshotRequestDecoder.TEMPLATE_ID,
+                    SnapshotWantedDecoder.TEMPLATE_ID,
                     ReadmissionDecoder.TEMPLATE_ID,
                     ReadmissionReplyDecoder.TEMPLATE_ID -> false;
             case AppendEntriesDecoder.TEMPLATE_ID, CampaignNowDecoder.TEMPLATE_ID, ReadIndexReplyDecoder.TEMPLATE_ID ->

@@ -9,6 +9,7 @@ import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.platform.ProcessErrors;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
@@ -46,6 +47,7 @@ public final class SnapshotFetch {
     private final Service service;
     private final BackgroundTasks tasks;
     private final Links links;
+    private final UsableSnapshots usable;
     private final Target target;
     private final long retryNs;
     private final long patienceNs;
@@ -87,6 +89,9 @@ public final class SnapshotFetch {
 
         /** The state machine takes the state over with {@code state}, and the log goes on behind the snapshot. */
         void install(SnapshotHead head, Runnable state);
+
+        /** The state was discarded for a snapshot that then turned out to be damaged or gone. */
+        void onStateLost();
     }
 
     /**
@@ -98,6 +103,7 @@ public final class SnapshotFetch {
             Service service,
             BackgroundTasks tasks,
             Links links,
+            UsableSnapshots usable,
             Target target,
             long retryNs,
             long patienceNs) {
@@ -105,13 +111,14 @@ public final class SnapshotFetch {
         this.service = service;
         this.tasks = tasks;
         this.links = links;
+        this.usable = usable;
         this.target = target;
         this.retryNs = retryNs;
         this.waitNs = retryNs;
         this.patienceNs = patienceNs;
     }
 
-    /** The leader has a snapshot, and this node needs one. */
+    /** A member, usually the leader, has a snapshot, and this node needs one. */
     public void onOffer(int leader, SnapshotOfferDecoder offer, long nowNs) {
         long index = offer.index();
         Fetched present = fetched;
@@ -273,13 +280,31 @@ public final class SnapshotFetch {
         }
         state = State.BUSY;
         service.discardState();
-        tasks.submit(() -> SnapshotRestore.restore(store, head, service), restored -> install(present, restored), e -> {
+        tasks.submit(() -> restoreOrReject(head), restored -> install(present, restored), e -> {
             ProcessErrors.rethrow(e);
+            if (UsableSnapshots.isLoss(e)) {
+                failed(e);
+                target.onStateLost();
+                return;
+            }
             throw new IllegalStateException(
                     "the state machine discarded its state and could not read the snapshot at index " + head.index()
                             + " (" + e + "). Nothing is lost: remove the cause, and start the node again",
                     e);
         });
+    }
+
+    private Runnable restoreOrReject(SnapshotHead head) throws IOException {
+        try {
+            return SnapshotRestore.restore(store, head, service);
+        } catch (IOException failure) {
+            if (UsableSnapshots.isLoss(failure)) {
+                usable.onFailure(head, failure);
+            } else if (store.list().stream().noneMatch(head::isSame)) {
+                throw new DamagedSnapshotException("it was set aside meanwhile: " + failure.getMessage());
+            }
+            throw failure;
+        }
     }
 
     /** Asks, and asks again. Once a turn. */

@@ -2,6 +2,7 @@ package io.balsa.internal.snapshot;
 
 import io.balsa.api.Member;
 import io.balsa.codec.SnapshotOfferEncoder;
+import io.balsa.codec.SnapshotUnavailableEncoder;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.core.Raft;
 import io.balsa.internal.eventloop.BackgroundTasks;
@@ -96,6 +97,14 @@ public final class SnapshotOffers {
         }
         offer(raft, member, newest);
         return true;
+    }
+
+    /** Tells a member that has lost its state where the log ends from which this node could make one. */
+    public void refuse(int member, long lastIndex) {
+        Link link = links.to(member);
+        link.envelope(frame, SnapshotUnavailableEncoder.TEMPLATE_ID, SnapshotUnavailableEncoder.BLOCK_LENGTH);
+        SnapshotUnavailableEncoder reply = new SnapshotUnavailableEncoder().wrap(frame, Envelope.LENGTH);
+        link.send(frame, 0, reply.lastIndex(lastIndex).limit());
     }
 
     private void offerIfShorter(Raft raft, int member, SnapshotHead newest) {

@@ -19,8 +19,9 @@ public final class SnapshotRestore {
      * Restores the newest snapshot that is whole; one that is not is moved out of the way.
      *
      * @param firstIndex of the log behind which it goes on
-     * @return what the state machine reflects now; null when there is no whole snapshot: it is as it was
-     * @throws IllegalStateException when the log begins after what can be restored, or a snapshot that is not damaged cannot be read
+     * @return what the state machine reflects now; null when there is no whole snapshot: it is as it was. If the log does not begin at 1, the
+     *     service then has no state until it gets another member's snapshot ({@link LostState})
+     * @throws IllegalStateException when a snapshot that is not damaged cannot be read
      */
     public static @Nullable SnapshotHead newest(SnapshotStore store, long firstIndex, Service service) {
         for (SnapshotHead head : store.list()) {
@@ -40,9 +41,7 @@ public final class SnapshotRestore {
             }
         }
         if (firstIndex > 1) {
-            throw new IllegalStateException("the log begins at index " + firstIndex
-                    + ", and no snapshot of what came before can be read. Put the newest data directory back; when"
-                    + " that is lost, docs/recovery.md says how to begin anew with an empty one");
+            service.awaitState();
         }
         return null;
     }
@@ -51,17 +50,6 @@ public final class SnapshotRestore {
     static Runnable restore(SnapshotStore store, SnapshotHead head, Service service) throws IOException {
         try (SnapshotStore.Content content = store.open(head)) {
             return service.restore(content);
-        }
-    }
-
-    /** Reads a snapshot that may be damaged, and moves it out of the way when it is. @return whether it is well */
-    static boolean check(SnapshotStore store, SnapshotHead head) throws IOException {
-        try {
-            verify(store, head);
-            return true;
-        } catch (DamagedSnapshotException damage) {
-            reject(store, head, damage);
-            return false;
         }
     }
 
@@ -80,8 +68,7 @@ public final class SnapshotRestore {
     private static void reject(SnapshotStore store, SnapshotHead head, IOException damaged) {
         LOG.log(
                 System.Logger.Level.ERROR,
-                "the snapshot at index " + head.index() + " cannot be read; the one before is taken, and the log: "
-                        + damaged.getMessage(),
+                "the snapshot at index " + head.index() + " is damaged, and is not used: " + damaged.getMessage(),
                 damaged);
         try {
             store.reject(head);

@@ -6,6 +6,7 @@ import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
@@ -166,11 +167,16 @@ public final class SnapshotSource {
         }
     }
 
+    /** @return false if it is damaged */
     private boolean check(SnapshotHead head) throws IOException {
         try {
-            return SnapshotRestore.check(store, head);
+            SnapshotRestore.verify(store, head);
+            return true;
         } catch (IOException failure) {
             usable.onFailure(head, failure);
+            if (failure instanceof DamagedSnapshotException) {
+                return false;
+            }
             throw failure;
         }
     }

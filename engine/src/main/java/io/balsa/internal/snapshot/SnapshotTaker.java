@@ -85,12 +85,12 @@ public final class SnapshotTaker {
      * @param percent  of the log that is due, for nodes that take turns: 100 or more
      * @param position where the state machine stands; asked only when a snapshot is taken
      */
-    public void poll(long nowNs, int percent, Supplier<SnapshotHead> position) {
+    public void poll(long nowNs, int percent, long appliedIndex, Supplier<SnapshotHead> position) {
         if (!isStarted) {
             isStarted = true;
             newestAtNs = nowNs;
         }
-        if (usable.poll(nowNs)) {
+        if (usable.poll(nowNs, isWriting || service.isDiscarded() ? 0 : appliedIndex)) {
             isWanted = true;
         }
         if (isWriting || isWithout || !service.isBetweenEntries() || isPaused && nowNs - pausedUntilNs < 0) {
@@ -196,6 +196,11 @@ public final class SnapshotTaker {
     /** False once the state machine has declined to give one. */
     public boolean isSupported() {
         return !isWithout;
+    }
+
+    /** Whether a lost snapshot is still to be replaced, which takes turns of the loop. */
+    public boolean isReplacing() {
+        return !isWithout && usable.isReplacementPending();
     }
 
     /** How many snapshots were written. */

@@ -22,12 +22,20 @@ public final class UsableSnapshots {
     /** A disk that takes snapshots and returns none must not be kept busy. */
     private static final long REPLACE_INTERVAL_NS = 10_000_000_000L;
 
+    /** The same while no snapshot is left, so that the node could not restart by itself. */
+    private static final long URGENT_INTERVAL_NS = 1_000_000_000L;
+
     private final SnapshotStore store;
     private final BackgroundTasks tasks;
     /** These stay in the store, because the cause may pass: too many open files, for instance. */
     private volatile List<SnapshotHead> unreadable = List.of();
 
     private volatile boolean needsReplacement;
+    /** Snapshots that were found damaged or missing, and the highest index among them. The index is raised first. */
+    private volatile long lostCount;
+
+    private volatile long lostIndex;
+    private long repairedCount;
     private boolean isStarted;
     private boolean isProbing;
     private long probedAtNs;
@@ -36,10 +44,55 @@ public final class UsableSnapshots {
     public UsableSnapshots(SnapshotStore store, BackgroundTasks tasks) {
         this.store = store;
         this.tasks = tasks;
+        store.rejectedIndexes().forEach(this::countLoss);
+        store.onDamage(this::onScrubbed);
     }
 
-    /** Once a turn. @return whether a snapshot is to be taken in the place of a lost one */
-    public boolean poll(long nowNs) {
+    /** The result of the task wakes a sleeping loop. Any thread. */
+    private void onScrubbed(SnapshotHead head, IOException failure) {
+        tasks.submit(
+                () -> {
+                    onFailure(head, failure);
+                    return head;
+                },
+                handled -> {},
+                e -> Warnings.warn(LOG, "a damaged snapshot could not be set aside: " + e, e));
+    }
+
+    private synchronized void countLoss(long index) {
+        lostIndex = Math.max(lostIndex, index);
+        lostCount = lostCount + 1;
+    }
+
+    /** The state up to that index is lost. Snapshots that were deleted before the start show only in this way. */
+    public void onStateLost(long index) {
+        if (index > lostIndex) {
+            countLoss(index);
+        }
+    }
+
+    /** How many snapshots were found damaged or missing. */
+    public long lostCount() {
+        return lostCount;
+    }
+
+    /** How many of them an intact snapshot covers by now. */
+    public long repairedCount() {
+        return repairedCount;
+    }
+
+    /** Whether a snapshot has yet to be taken in the place of a lost one. */
+    boolean isReplacementPending() {
+        return needsReplacement || repairedCount != lostCount;
+    }
+
+    /**
+     * Once a turn.
+     *
+     * @param reachableIndex what a snapshot would reflect if it were taken now; 0 if none can be
+     * @return whether a snapshot is to be taken in the place of a lost one
+     */
+    boolean poll(long nowNs, long reachableIndex) {
         if (!isStarted) {
             isStarted = true;
             probedAtNs = nowNs;
@@ -49,7 +102,16 @@ public final class UsableSnapshots {
             probedAtNs = nowNs;
             probeElsewhere();
         }
-        if (!needsReplacement || nowNs - replacedAtNs < REPLACE_INTERVAL_NS) {
+        if (!isReplacementPending()) {
+            return false;
+        }
+        long lost = lostCount;
+        SnapshotHead newest = newest();
+        if (newest != null && newest.index() >= lostIndex) {
+            repairedCount = lost;
+        }
+        boolean isDue = needsReplacement || (repairedCount != lost && reachableIndex >= lostIndex);
+        if (!isDue || nowNs - replacedAtNs < (newest == null ? URGENT_INTERVAL_NS : REPLACE_INTERVAL_NS)) {
             return false;
         }
         needsReplacement = false;
@@ -126,7 +188,7 @@ public final class UsableSnapshots {
         NoSuchFileException missing = causeOf(failure, NoSuchFileException.class);
         String which = "the snapshot at index " + head.index();
         if (missing != null) {
-            String advice = "; a new one is taken. Do not delete snapshots: a node cannot start without them";
+            String advice = "; a new one is taken. Do not delete snapshots: a node needs them to restart";
             Warnings.warn(LOG, which + " is gone (" + missing.getFile() + ")" + advice, failure);
             reject(head);
         } else if (causeOf(failure, DamagedSnapshotException.class) != null) {
@@ -141,14 +203,18 @@ public final class UsableSnapshots {
     }
 
     private void reject(SnapshotHead head) {
+        boolean isNews = true;
         try {
             store.reject(head);
         } catch (IOException failure) {
-            mark(head, true);
+            isNews = mark(head, true);
             // A file that is gone cannot be moved, and need not be.
             if (causeOf(failure, NoSuchFileException.class) == null) {
                 Warnings.warn(LOG, "a snapshot could not be moved out of the way: " + failure.getMessage(), failure);
             }
+        }
+        if (isNews) {
+            countLoss(head.index());
         }
     }
 
@@ -159,6 +225,12 @@ public final class UsableSnapshots {
         Stream<SnapshotHead> others = unreadable.stream().filter(other -> !other.isSame(head) && isAmong(kept, other));
         unreadable = (isUnreadable ? Stream.concat(others, Stream.of(head)) : others).toList();
         return isNews;
+    }
+
+    /** Whether the failure shows that a snapshot is damaged or gone, and not only unreadable for now. */
+    static boolean isLoss(Throwable failure) {
+        return causeOf(failure, DamagedSnapshotException.class) != null
+                || causeOf(failure, NoSuchFileException.class) != null;
     }
 
     /** The failure, or its first cause, of that type; null for none. */

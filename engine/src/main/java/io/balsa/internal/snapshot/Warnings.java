@@ -2,13 +2,22 @@ package io.balsa.internal.snapshot;
 
 import io.balsa.internal.eventloop.BackgroundTasks;
 import java.io.Closeable;
+import org.jspecify.annotations.Nullable;
 
 /** Logs failures of snapshot work from a thread of its own: a logger may wait for a disk, and the loop must not. Any thread. */
 final class Warnings {
     private Warnings() {}
 
-    static void warn(System.Logger log, String message, Throwable cause) {
+    static void warn(System.Logger log, String message, @Nullable Throwable cause) {
         Thread.startVirtualThread(() -> log.log(System.Logger.Level.WARNING, message, cause));
+    }
+
+    static void error(System.Logger log, String message) {
+        Thread.startVirtualThread(() -> log.log(System.Logger.Level.ERROR, message));
+    }
+
+    static void info(System.Logger log, String message) {
+        Thread.startVirtualThread(() -> log.log(System.Logger.Level.INFO, message));
     }
 
     /** Closes a file off the loop, and warns when that fails. */

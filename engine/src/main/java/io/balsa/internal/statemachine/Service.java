@@ -439,6 +439,11 @@ public final class Service implements Effects {
         return stateMachine.canRestoreBeside(snapshotBytes);
     }
 
+    /** The state that precedes the log is lost. Nothing is applied or read until a snapshot is in place. */
+    public void awaitState() {
+        isDiscarded = true;
+    }
+
     /** Makes room for {@link #restore}, which must follow. */
     public void discardState() {
         isDiscarded = true;

@@ -22,6 +22,8 @@ import io.balsa.codec.RequestsDecoder.RequestDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
+import io.balsa.codec.SnapshotUnavailableDecoder;
+import io.balsa.codec.SnapshotWantedDecoder;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.codec.VoteRequestDecoder;
 import io.balsa.codec.WelcomeDecoder;
@@ -215,6 +217,7 @@ public final class ReceivedFrame {
             case ReadIndexRequestDecoder.TEMPLATE_ID -> ReadIndexRequestDecoder.historyEncodingOffset();
             case ReadIndexReplyDecoder.TEMPLATE_ID -> ReadIndexReplyDecoder.historyEncodingOffset();
             case SnapshotOfferDecoder.TEMPLATE_ID -> SnapshotOfferDecoder.historyEncodingOffset();
+            case SnapshotWantedDecoder.TEMPLATE_ID -> SnapshotWantedDecoder.historyEncodingOffset();
             case IntroductionDecoder.TEMPLATE_ID -> IntroductionDecoder.historyEncodingOffset();
             case ReadmissionDecoder.TEMPLATE_ID -> ReadmissionDecoder.historyEncodingOffset();
             case WelcomeDecoder.TEMPLATE_ID -> WelcomeDecoder.historyEncodingOffset();
@@ -236,6 +239,8 @@ public final class ReceivedFrame {
             case SnapshotOfferDecoder.TEMPLATE_ID -> SnapshotOfferDecoder.BLOCK_LENGTH;
             case SnapshotRequestDecoder.TEMPLATE_ID -> SnapshotRequestDecoder.BLOCK_LENGTH;
             case SnapshotChunkDecoder.TEMPLATE_ID -> SnapshotChunkDecoder.BLOCK_LENGTH;
+            case SnapshotWantedDecoder.TEMPLATE_ID -> SnapshotWantedDecoder.BLOCK_LENGTH;
+            case SnapshotUnavailableDecoder.TEMPLATE_ID -> SnapshotUnavailableDecoder.BLOCK_LENGTH;
             case IntroductionDecoder.TEMPLATE_ID -> IntroductionDecoder.BLOCK_LENGTH;
             case CampaignNowDecoder.TEMPLATE_ID -> CampaignNowDecoder.BLOCK_LENGTH;
             case CheckReportDecoder.TEMPLATE_ID -> CheckReportDecoder.BLOCK_LENGTH;

@@ -257,21 +257,6 @@ class NodeSnapshotsTest {
     }
 
     @Test
-    void withoutASnapshotOfWhatWasPurgedANodeDoesNotStart() throws Exception {
-        add(cluster.leader(), 400);
-        cluster.turns(100);
-        Node follower = cluster.follower();
-        cluster.kill(follower);
-        for (SnapshotHead head : cluster.store(follower.id).list()) {
-            cluster.store(follower.id).damage(head);
-        }
-
-        assertThatThrownBy(() -> cluster.start(follower.id))
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("no snapshot of what came before");
-    }
-
-    @Test
     void aWholeSnapshotThatTheStateMachineCannotReadStays() throws Exception {
         MemorySnapshotStore store = new MemorySnapshotStore();
         SnapshotHead head = new SnapshotHead(5, 1, 0, 1, new byte[0], 7);

@@ -1,11 +1,11 @@
 package io.balsa.internal.runtime;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.node.Counter;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,11 +17,11 @@ class ReadOnlyClusterTest {
     void aForwardedCommandIsRefusedDefinitely(int version, Reason reason) {
         TurnedCluster cluster = new TurnedCluster(3);
         List<TurnedCluster.Node> all = List.copyOf(cluster.nodes.values());
- List<TurnedCluster.Node> full = all.subList(0, 2);
- cluster.kill(all.getLast());
- cluster.aroundTransports = EarlierRelease.speaking(version);
+        List<TurnedCluster.Node> full = all.subList(0, 2);
+        cluster.kill(all.getLast());
+        cluster.aroundTransports = EarlierRelease.speaking(version);
         TurnedCluster.Node sender = cluster.start(3);
-        
+
         sender.loop.raft().members().declineLeadership();
         cluster.until("a leader", () -> sender.loop.raft().commitIndex() > 0);
         TurnedCluster.Node leader = cluster.leader();

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -147,11 +148,20 @@ public final class ChronicleRecordStore implements RecordStore {
 
     @Override
     public SegmentBytes read(long segment) throws IOException {
+        return new CycleFile(pathOf(segment));
+    }
+
+    @Override
+    public SegmentBytes readDirect(long segment, IntConsumer pace) throws IOException {
+        return new DirectSegment(pathOf(segment), pace);
+    }
+
+    private Path pathOf(long segment) throws NoSuchFileException {
         Path path = files.find(segment);
         if (path == null) {
             throw new NoSuchFileException(nameOf(segment));
         }
-        return new CycleFile(path);
+        return path;
     }
 
     @Override

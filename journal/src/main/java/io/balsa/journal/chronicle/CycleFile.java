@@ -128,11 +128,17 @@ final class CycleFile implements SegmentBytes {
 
     @Override
     public int recordAt(int from) {
+        return recordAt(this, from);
+    }
+
+    /** {@link SegmentBytes#recordAt} for any view of a cycle file. */
+    static int recordAt(SegmentBytes file, int from) {
         int record = from == 0 ? FIRST_RECORD : from + GAP;
-        if (record > length - Integer.BYTES) {
+        if (record > file.length() - Integer.BYTES) {
             return NONE;
         }
-        int at = load(record - GAP, GAP + Integer.BYTES);
+        int at = file.load(record - GAP, GAP + Integer.BYTES);
+        DirectBuffer buffer = file.buffer();
         int header = buffer.getInt(at);
         boolean untouched = header == 0 && buffer.getInt(at + GAP) == 0;
         return untouched || header == END_OF_DATA ? NONE : record;

@@ -1,5 +1,6 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.journal.scrub.DirectFile;
 import io.balsa.spi.SnapshotHead;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,7 +10,7 @@ import java.nio.file.Path;
 /** Reads a snapshot block by block, and checks each before anything of it is used. One thread. */
 final class BlockReader {
     private final Path file;
-    private final FileChannel channel;
+    private final Source channel;
     private final long start;
     private final long maxLength;
     private final ByteBuffer block = SnapshotFormat.buffer();
@@ -18,6 +19,45 @@ final class BlockReader {
     private long blocks;
     private long offset;
 
+    /** What is needed of a {@link FileChannel}. */
+    private interface Source {
+        int read(ByteBuffer into, long position) throws IOException;
+
+        long size() throws IOException;
+    }
+
+    private record Cached(FileChannel channel) implements Source {
+        @Override
+        public int read(ByteBuffer into, long position) throws IOException {
+            return channel.read(into, position);
+        }
+
+        @Override
+        public long size() throws IOException {
+            return channel.size();
+        }
+    }
+
+    private record Direct(DirectFile file) implements Source {
+        @Override
+        public int read(ByteBuffer into, long position) throws IOException {
+            ByteBuffer bytes = file.read(position, into.remaining());
+            int count = bytes.remaining();
+            into.put(bytes);
+            return count == 0 ? -1 : count;
+        }
+
+        @Override
+        public long size() {
+            return file.size();
+        }
+    }
+
+    /** Reads the preamble of a whole file, past the page cache. */
+    BlockReader(Path file, DirectFile direct) throws IOException {
+        this(file, new Direct(direct), 0, Long.MAX_VALUE);
+    }
+
     /** Reads the preamble of a whole file. */
     BlockReader(Path file, FileChannel channel) throws IOException {
         this(file, channel, 0, Long.MAX_VALUE);
@@ -25,6 +65,10 @@ final class BlockReader {
 
     /** Reads the preamble of a snapshot that lies within a file. It ends with the file at the latest. */
     BlockReader(Path file, FileChannel channel, long start, long maxLength) throws IOException {
+        this(file, new Cached(channel), start, maxLength);
+    }
+
+    private BlockReader(Path file, Source channel, long start, long maxLength) throws IOException {
         this.start = start;
         this.maxLength = maxLength;
         this.file = file;

@@ -34,7 +34,13 @@ final class Failures {
                 cause);
     }
 
+    /** A sector that the disk cannot return counts as damage. Java reports EIO only by its message. */
     static IOException reading(Path file, long offset, IOException cause) {
+        if ("Input/output error".equals(cause.getMessage())) {
+            DamagedSnapshot damage = new DamagedSnapshot(file, offset, "the disk reports an I/O error");
+            damage.initCause(cause);
+            return damage;
+        }
         return new IOException(
                 "the snapshot " + file + " could not be read at offset " + offset + " (" + FileErrors.describe(cause)
                         + "); check the disk under it",

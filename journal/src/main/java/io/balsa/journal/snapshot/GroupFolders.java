@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -53,6 +54,11 @@ final class GroupFolders {
     /** Makes no system call. */
     SnapshotFiles store(int groupId) {
         return stores.computeIfAbsent(groupId, id -> new SnapshotFiles(folder(id), null));
+    }
+
+    /** A live view. */
+    Collection<SnapshotFiles> stores() {
+        return stores.values();
     }
 
     Folder folder(int groupId) {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The whole snapshots: the two newest, and older ones for as long as somebody reads them. Any thread. */
 final class KeptSnapshots {
@@ -82,6 +83,16 @@ final class KeptSnapshots {
         newestFirst.remove(kept);
         publish();
         folder.setAside(kept.file, ending);
+    }
+
+    /** Null if it is not kept any more. */
+    synchronized @Nullable Path fileOf(SnapshotHead head) {
+        for (Kept kept : newestFirst) {
+            if (kept.head.isSame(head)) {
+                return kept.file;
+            }
+        }
+        return null;
     }
 
     private Kept find(SnapshotHead head) throws IOException {

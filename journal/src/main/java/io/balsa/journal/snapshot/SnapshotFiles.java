@@ -1,6 +1,7 @@
 package io.balsa.journal.snapshot;
 
 import io.balsa.journal.errors.FileErrors;
+import io.balsa.journal.scrub.DirectFile;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.SnapshotHead;
@@ -12,7 +13,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The snapshots of a node, in the folder {@code snapshots} of its data directory. {@link SnapshotFormat} describes the files. */
@@ -30,6 +34,8 @@ public final class SnapshotFiles implements SnapshotStore {
     private @Nullable SnapshotWriter written;
     private @Nullable ReceivedSnapshot received;
     private volatile boolean isClosed;
+    private volatile List<Long> rejectedIndexes = List.of();
+    private volatile @Nullable BiConsumer<SnapshotHead, IOException> damageListener;
 
     SnapshotFiles(Folder folder, @Nullable GroupFolders groups) {
         this.groups = groups;
@@ -142,8 +148,9 @@ public final class SnapshotFiles implements SnapshotStore {
             try {
                 kept.add(headOf(file), file);
             } catch (DamagedSnapshot damage) {
-                LOG.log(System.Logger.Level.WARNING, "{0}. An older snapshot takes its place", damage.getMessage());
+                LOG.log(System.Logger.Level.WARNING, "{0}. It is set aside and replaced", damage.getMessage());
                 folder.reject(file);
+                noteRejected(SnapshotName.index(file));
             }
         }
         kept.heads().stream().findFirst().ifPresent(this::deleteOutdated);
@@ -242,11 +249,61 @@ public final class SnapshotFiles implements SnapshotStore {
     @Override
     public void reject(SnapshotHead head) throws IOException {
         kept.setAside(head, SnapshotName.REJECTED);
+        noteRejected(head.index());
     }
 
     @Override
     public void keepAsEvidence(SnapshotHead head) throws IOException {
         kept.setAside(head, SnapshotName.DIVERGED);
+    }
+
+    private synchronized void noteRejected(long index) {
+        // A file with a foreign name was never a snapshot of this node.
+        if (index != Long.MAX_VALUE) {
+            rejectedIndexes =
+                    Stream.concat(rejectedIndexes.stream(), Stream.of(index)).toList();
+        }
+    }
+
+    @Override
+    public List<Long> rejectedIndexes() {
+        return rejectedIndexes;
+    }
+
+    @Override
+    public void onDamage(BiConsumer<SnapshotHead, IOException> listener) {
+        damageListener = listener;
+    }
+
+    @Override
+    public void scrub(IntConsumer pace) {
+        for (SnapshotHead head : list()) {
+            try {
+                scrub(head, pace);
+            } catch (IOException failure) {
+                BiConsumer<SnapshotHead, IOException> listener = damageListener;
+                if (listener != null && !isClosed && kept.fileOf(head) != null) {
+                    listener.accept(head, failure);
+                }
+            }
+        }
+        if (groups != null) {
+            groups.stores().forEach(group -> group.scrub(pace));
+        }
+    }
+
+    /** Gives up a snapshot that newer ones replace meanwhile, so that a slow scrub does not hold its disk space. */
+    private void scrub(SnapshotHead head, IntConsumer pace) throws IOException {
+        Path file = kept.fileOf(head);
+        if (file == null) {
+            return;
+        }
+        try (DirectFile direct = DirectFile.open(file, pace)) {
+            BlockReader blocks = SnapshotInUse.afterHead(new BlockReader(file, direct), file, head);
+            while (kept.fileOf(head) != null && blocks.next() != SnapshotFormat.END) {
+                continue;
+            }
+        }
     }
 
     @Override

@@ -44,7 +44,11 @@ final class SnapshotInUse implements SnapshotStore.Sending {
 
     /** Reads the preamble and the head, which must say the same as another in every field. */
     BlockReader blocksAfter(SnapshotHead expected) throws IOException {
-        BlockReader blocks = blocks();
+        return afterHead(blocks(), file, expected);
+    }
+
+    /** As {@link #blocksAfter}, with a reader that has read the preamble. */
+    static BlockReader afterHead(BlockReader blocks, Path file, SnapshotHead expected) throws IOException {
         if (!areEqual(blocks.head(), expected)) {
             throw new DamagedSnapshot(file, SnapshotFormat.PREAMBLE_LENGTH, "its head is that of another snapshot");
         }

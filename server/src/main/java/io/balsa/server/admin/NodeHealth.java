@@ -52,6 +52,9 @@ final class NodeHealth implements Health {
         if (status.divergence().state() == NodeStatus.Divergence.State.FENCED) {
             return "the node's state differs from the majority's, and is being replaced; its log says more";
         }
+        if (node.counters().get(Counter.MISSING_STATE_INDEX) > 0) {
+            return "the node has lost its state, and waits for a snapshot from another member";
+        }
         if (status.leaderId() == 0) {
             return "there is no leader, or this node does not hear it";
         }

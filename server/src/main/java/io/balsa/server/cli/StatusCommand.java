@@ -4,6 +4,7 @@ import io.balsa.server.console.Table;
 import io.balsa.server.host.HostsStatus;
 import io.balsa.server.survey.ClusterReport;
 import io.balsa.server.survey.MemberReport;
+import io.balsa.server.survey.StorageReport;
 import io.balsa.server.survey.Survey;
 import io.balsa.server.survey.TlsReport;
 import java.io.PrintWriter;
@@ -74,7 +75,26 @@ final class StatusCommand implements Callable<Integer> {
                     member.id() == report.leader() ? "-" : heard(member.silentMs()),
                     member.isWell() ? "ok" : member.note());
         }
-        return report.summary() + "\n\n" + table + tls(report.tls());
+        return report.summary() + "\n\n" + table + storage(report.storage()) + tls(report.tls());
+    }
+
+    /** Empty if no member has found damage. */
+    private static String storage(List<StorageReport> members) {
+        if (members.stream().noneMatch(StorageReport::foundDamage)) {
+            return "";
+        }
+        Table table = new Table("id", "journal damage", "damaged snapshots");
+        for (StorageReport member : members) {
+            table.row(
+                    member.id(),
+                    repairs(member.journalDamaged(), member.journalRepaired()),
+                    repairs(member.snapshotsDamaged(), member.snapshotsRepaired()));
+        }
+        return "\n" + table;
+    }
+
+    private static String repairs(long found, long repaired) {
+        return found == 0 ? "none" : found + " found, " + repaired + " repaired";
     }
 
     /** Empty if no member uses TLS. */

@@ -12,6 +12,7 @@ import java.util.List;
  * @param summary     one sentence
  * @param members     by id
  * @param tls         of the members that answer, by id
+ * @param storage     of the same members
  */
 public record ClusterReport(
         boolean isWell,
@@ -20,9 +21,11 @@ public record ClusterReport(
         long commitIndex,
         String summary,
         List<MemberReport> members,
-        List<TlsReport> tls) {
+        List<TlsReport> tls,
+        List<StorageReport> storage) {
     public ClusterReport {
         members = List.copyOf(members);
         tls = List.copyOf(tls);
+        storage = List.copyOf(storage);
     }
 }

@@ -109,13 +109,13 @@ final class Diagnosis {
                                     ? "takes no more clients; "
                                     : "does not answer clients; ")
                             + unwell + " of " + members.size() + " members need help";
-            return new ClusterReport(false, followed, term, commit, summary, reports, tls());
+            return new ClusterReport(false, followed, term, commit, summary, reports, tls(), storage());
         }
         int id = (int) leader.number("node_id");
         String others = unwell == 0 ? "all members are well" : unwell + " of " + members.size() + " members need help";
         String writes = leader.text("read_only").equals("yes") ? "commands are refused because disks are full, " : "";
         String summary = "node " + id + " leads in term " + leader.term() + ", " + writes + others;
-        return new ClusterReport(unwell == 0, id, leader.term(), commit, summary, reports, tls());
+        return new ClusterReport(unwell == 0, id, leader.term(), commit, summary, reports, tls(), storage());
     }
 
     /** Id of a leader that works and does not answer this question; 0 for none. A majority has to name it, itself included. */
@@ -142,6 +142,13 @@ final class Diagnosis {
         return answers.values().stream()
                 .map(TlsReport::of)
                 .sorted(Comparator.comparingInt(TlsReport::id))
+                .toList();
+    }
+
+    private List<StorageReport> storage() {
+        return answers.values().stream()
+                .map(StorageReport::of)
+                .sorted(Comparator.comparingInt(StorageReport::id))
                 .toList();
     }
 
@@ -207,7 +214,12 @@ final class Diagnosis {
         NodeInfo own = answers.get(member.id());
         String note = own == null
                 ? silent(member)
-                : Stream.of(note(member, own), fullDisk(own), ClockNotes.of(own, leader), DivergenceNotes.of(own))
+                : Stream.of(
+                                StorageReport.of(own).note(),
+                                note(member, own),
+                                fullDisk(own),
+                                ClockNotes.of(own, leader),
+                                DivergenceNotes.of(own))
                         .filter(text -> !text.isEmpty())
                         .collect(Collectors.joining("; "));
         return new MemberReport(
@@ -341,7 +353,7 @@ final class Diagnosis {
                     ? what + "its disk is slow"
                     : what + "it gets what it missed";
         }
-        return own.appliedIndex() < committedBefore
+        return own.appliedIndex() < committedBefore && StorageReport.of(own).missingStateIndex() == 0
                 ? "has the log, and applies it: " + own.appliedIndex() + " of " + of.commitIndex() + " entries are done"
                 : "";
     }

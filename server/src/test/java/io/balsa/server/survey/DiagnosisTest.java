@@ -61,6 +61,22 @@ class DiagnosisTest {
     }
 
     @Test
+    void damageIsReportedAndNeedsHelpOnlyUntilItIsRepaired() {
+        Map<String, String> fields = new HashMap<>(Map.of("node_id", "2", "role", "follower", "term", "1"));
+        fields.putAll(Map.of("applied_index", "0", "snapshots_damaged", "2", "missing_state_index", "40"));
+        Map<Integer, NodeInfo> waiting = Map.of(1, leader(100), 2, new NodeInfo(Map.copyOf(fields)));
+        fields.putAll(Map.of("applied_index", "100", "snapshots_repaired", "2", "missing_state_index", "0"));
+        Map<Integer, NodeInfo> repaired = Map.of(1, leader(100), 2, new NodeInfo(Map.copyOf(fields)));
+
+        assertThat(diagnosis(waiting, waiting).report().members().getLast().note())
+                .startsWith("has lost its state up to index 40");
+        ClusterReport report = diagnosis(repaired, repaired).report();
+        assertThat(report.isWell()).isTrue();
+        assertThat(report.storage())
+                .containsExactly(new StorageReport(1, 0, 0, 0, 0, 0), new StorageReport(2, 0, 0, 2, 2, 0));
+    }
+
+    @Test
     void aMemberThatHasNotAppliedWhatWasCommittedLongAgoIsNot() {
         ClusterReport report = diagnosis(answers(100, 80), answers(200, 90)).report();
         assertThat(report.isWell()).isFalse();

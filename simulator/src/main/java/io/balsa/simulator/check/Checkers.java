@@ -50,6 +50,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             FreshReads::new,
             SnapshotTruth::new,
             DivergedFenced::new,
+            StateRecovery::new,
             WithinLimits::new,
             LatestConfiguration::new,
             JointChanges::new,
@@ -310,6 +311,8 @@ public final class Checkers implements StepObserver, NodeObserver {
             frame.wrap(taken.get(i).frame(), taken.get(i).length());
             if (frame.isAppend()) {
                 view.took(frame);
+            } else if (frame.wantsSnapshot()) {
+                view.tookNotice(frame);
             }
             for (int k = 0; k < ofTaken.size(); k++) {
                 ofTaken.get(k).onTaken(view, frame);

@@ -23,13 +23,15 @@ final class CommitInBounds extends Checker {
                 node.before().applied());
         require(now.applied() <= now.commit(), node, "applied %d beyond commit %d", now.applied(), now.commit());
         require(now.commit() <= now.lastIndex(), node, "commits %d beyond last %d", now.commit(), now.lastIndex());
-        require(now.firstIndex() - 1 <= now.applied(), node, "purged to %d beyond %d", now.firstIndex(), now.applied());
+        boolean isCovered = now.firstIndex() - 1 <= now.applied() || node.isMissingState();
+        require(isCovered, node, "purged to %d beyond %d", now.firstIndex(), now.applied());
     }
 
     @Override
     void onTurnEnd(NodeView node) {
         NodeView.Seen now = node.now();
-        long verified = node.warranted();
+        // What a node has purged was committed, also if the snapshot of it is lost.
+        long verified = Math.max(node.warranted(), node.isMissingState() ? now.firstIndex() - 1 : 0);
         boolean isVerified = now.commit() == node.before().commit() || now.commit() <= verified || now.isLeader();
         require(isVerified, node, "commits %d, which no request verified beyond %d", now.commit(), verified);
     }

@@ -98,6 +98,11 @@ final class NodeView {
         return raft == null ? 0 : raft.members().generationOf(member);
     }
 
+    /** Whether it waits for another member's snapshot; {@link StateRecovery} checks that it may. */
+    boolean isMissingState() {
+        return node != null && node.isMissingState();
+    }
+
     WrittenLog journal() {
         return journal;
     }
@@ -105,7 +110,9 @@ final class NodeView {
     /** The term of an entry of its log, which may only be in memory while the disk is full; 0 outside of the log. */
     long termAt(long index) {
         Terms written = journal.written().log();
-        return index > written.last() && node != null && index <= lastInMemory() ? node.termAt(index) : written.termAt(index);
+        return index > written.last() && node != null && index <= lastInMemory()
+                ? node.termAt(index)
+                : written.termAt(index);
     }
 
     /** Its whole log, with the entries that the journal has not taken yet. */
@@ -217,6 +224,15 @@ final class NodeView {
         boolean fits = last <= log.last() && log.termAt(append.prevLogIndex()) == append.prevLogTerm();
         if (append.term() >= before.term() && (fits || hasTruncated || lastInMemory() > log.last())) {
             warranted = Math.max(warranted, Math.min(last, append.leaderCommit()));
+        }
+    }
+
+    /** A member without state named a committed entry (Rule 45). That counts if this log has the entry, and its term is no earlier. */
+    void tookNotice(SentFrame wanted) {
+        long index = wanted.committedIndex();
+        Terms log = journal.written().log();
+        if (wanted.term() <= now.term() && index <= log.last() && log.termAt(index) == wanted.committedTerm()) {
+            warranted = Math.max(warranted, index);
         }
     }
 

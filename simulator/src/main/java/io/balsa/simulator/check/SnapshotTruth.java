@@ -1,5 +1,6 @@
 package io.balsa.simulator.check;
 
+import io.balsa.simulator.Node;
 import io.balsa.spi.SnapshotHead;
 import java.util.List;
 import org.agrona.collections.Long2LongHashMap;
@@ -42,6 +43,11 @@ final class SnapshotTruth extends Checker {
     /** Up to the older of both, so that the newer may turn out to be damaged; or to one from another node, behind which the log began anew. */
     private void requireKept(NodeView node, long purged, List<SnapshotHead> snapshots) {
         long oldest = snapshots.isEmpty() ? 0 : snapshots.getLast().index();
+        Node real = node.node();
+        if (real != null && real.storage().hasLostSnapshots() && node.before().lastIndex() == 0) {
+            // It has just started. The purge was judged when it happened, and the snapshots that justified it are gone.
+            return;
+        }
         long kept = Math.max(oldest, beganAfter.get(node.id()));
         require(purged <= kept, node, "purged its log up to %d, its older snapshot is of %d", purged, kept);
     }

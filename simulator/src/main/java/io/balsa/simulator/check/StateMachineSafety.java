@@ -14,7 +14,12 @@ final class StateMachineSafety extends Checker {
         long index = command.index();
         requireNoGap(node, index - 1);
         require(index > node.appliedByMachine(), node, "applies %d after %d", index, node.appliedByMachine());
-        require(node.termAt(index) == command.term(), node, "applies %d of term %d, not its own", index, command.term());
+        require(
+                node.termAt(index) == command.term(),
+                node,
+                "applies %d of term %d, not its own",
+                index,
+                command.term());
         Ledger.Entry known = cluster.ledger().find(index, command.term());
         boolean isKnown = known != null
                 && cluster.ledger().hashOf(command.buffer(), command.offset(), command.length()) == known.payload

@@ -15,6 +15,7 @@ import io.balsa.codec.SessionEntryDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
+import io.balsa.codec.SnapshotWantedDecoder;
 import io.balsa.codec.VoteKind;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.codec.VoteRequestDecoder;
@@ -39,6 +40,8 @@ public final class SentFrame {
     private final SnapshotOfferDecoder snapshotOffer = new SnapshotOfferDecoder();
     private final SnapshotRequestDecoder snapshotRequest = new SnapshotRequestDecoder();
     private final SnapshotChunkDecoder snapshotChunk = new SnapshotChunkDecoder();
+    private final SnapshotWantedDecoder snapshotWanted = new SnapshotWantedDecoder();
+    private boolean wantsSnapshot;
     private final Entries entries = new Entries();
     private Kind kind = Kind.OTHER;
 
@@ -68,7 +71,12 @@ public final class SentFrame {
 
     /** Looks at the frame that takes up the first {@code length} bytes of a buffer. */
     public SentFrame wrap(DirectBuffer frame, int length) {
-        kind = envelope.wrap(frame, 0, length) ? kindOf(envelope.template()) : Kind.OTHER;
+        boolean hasEnvelope = envelope.wrap(frame, 0, length);
+        kind = hasEnvelope ? kindOf(envelope.template()) : Kind.OTHER;
+        wantsSnapshot = hasEnvelope && envelope.template() == SnapshotWantedDecoder.TEMPLATE_ID;
+        if (wantsSnapshot) {
+            snapshotWanted.wrap(frame, envelope.bodyOffset(), envelope.blockLength(), envelope.version());
+        }
         if (kind != Kind.OTHER) {
             wrapBody(frame, envelope.bodyOffset(), envelope.blockLength(), envelope.version());
         }
@@ -129,8 +137,22 @@ public final class SentFrame {
             case APPEND_ENTRIES -> append.term();
             case APPEND_REPLY -> appendReply.term();
             case SNAPSHOT_OFFER -> snapshotOffer.term();
-            default -> 0;
+            default -> wantsSnapshot ? snapshotWanted.term() : 0;
         };
+    }
+
+    /** Whether its sender has lost its state, and asks for a snapshot. Its kind is {@link Kind#OTHER}. */
+    public boolean wantsSnapshot() {
+        return wantsSnapshot;
+    }
+
+    /** Of the entry that such a frame names as committed. */
+    public long committedIndex() {
+        return snapshotWanted.committedIndex();
+    }
+
+    public long committedTerm() {
+        return snapshotWanted.committedTerm();
     }
 
     // Votes.

@@ -12,6 +12,7 @@ import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.runtime.LoopSetup;
 import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.snapshot.LostState;
 import io.balsa.internal.snapshot.SnapshotRestore;
 import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.statemachine.Service;
@@ -30,6 +31,7 @@ public final class Process {
     private final SimTransport transport;
     private final Helpers helpers;
     private final Recovered recovered;
+    private final RecordJournal journal;
 
     /** What a node has in all its lives. */
     public record Machine(
@@ -90,6 +92,9 @@ public final class Process {
                             snapshots(journal, settings, service, tasks))
                     .withPool(machine.pool()));
             return new Process(loop, transport, new Helpers(threads, tasks), journal);
+        } catch (LostState.NoCopyException refusal) {
+            transport.close();
+            throw new JournalException(String.valueOf(refusal.getMessage()), refusal);
         } catch (RuntimeException failure) {
             transport.close();
             throw failure;
@@ -125,6 +130,7 @@ public final class Process {
         this.calls = loop.pendingCalls().forms();
         this.transport = transport;
         this.helpers = helpers;
+        this.journal = journal;
         this.recovered = journal.recovered();
     }
 
@@ -139,6 +145,11 @@ public final class Process {
     /** What it found on its disk when it began. */
     public Recovered recovered() {
         return recovered;
+    }
+
+    /** One pass of the scrub, which takes no time. */
+    public void scrub() {
+        journal.scrub(bytes -> {});
     }
 
     /** Ends at once and says nothing to anybody. */

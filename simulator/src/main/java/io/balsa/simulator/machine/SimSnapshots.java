@@ -13,6 +13,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +46,10 @@ public final class SimSnapshots implements SnapshotStore {
     private int stepsLeft = UNLIMITED;
     private boolean hasFailedNames;
     private boolean isDamaged;
+    private boolean wasHarmed;
+    private boolean hasLostAll;
+    private final List<Long> rejected = new ArrayList<>();
+    private BiConsumer<SnapshotHead, IOException> damageListener = (head, failure) -> {};
 
     public SimSnapshots(Chance chance, DiskFaults faults) {
         this.chance = chance;
@@ -72,6 +78,7 @@ public final class SimSnapshots implements SnapshotStore {
         groups.values().forEach(SimSnapshots::open);
         loseProcess();
         hasFailedNames = false;
+        rejected.clear();
         StoredSnapshot renamed = unsynced;
         unsynced = null;
         if (renamed != null) {
@@ -133,6 +140,7 @@ public final class SimSnapshots implements SnapshotStore {
             return false;
         }
         isDamaged |= !hasSpare(0);
+        wasHarmed = true;
         newestFirst.getFirst().damage(chance);
         return true;
     }
@@ -143,7 +151,39 @@ public final class SimSnapshots implements SnapshotStore {
             return false;
         }
         isDamaged |= !hasSpare(0);
+        wasHarmed = true;
         return deleted.add(newestFirst.getFirst());
+    }
+
+    /** Damages or deletes every snapshot. The disk does not count as damaged: its node must recover. @return false when there is none */
+    public boolean loseAll(boolean deletes) {
+        for (StoredSnapshot stored : newestFirst) {
+            if (!deletes) {
+                stored.damage(chance);
+            } else if (!deleted.contains(stored)) {
+                deleted.add(stored);
+            }
+            wasHarmed = true;
+            hasLostAll = true;
+        }
+        return !newestFirst.isEmpty();
+    }
+
+    /** Whether {@link #loseAll} ever took any. */
+    public boolean hasLostAll() {
+        return hasLostAll;
+    }
+
+    /** Whether a snapshot was ever damaged or deleted. */
+    public boolean wasHarmed() {
+        return wasHarmed;
+    }
+
+    /** How many of the listed snapshots are damaged or deleted. */
+    public int harmedCount() {
+        return (int) newestFirst.stream()
+                .filter(stored -> deleted.contains(stored) || !stored.isIntact())
+                .count();
     }
 
     /** Whether one behind the newest is intact and reaches as far. */
@@ -258,6 +298,29 @@ public final class SimSnapshots implements SnapshotStore {
     public void reject(SnapshotHead head) throws IOException {
         StoredSnapshot damaged = find(head);
         keep(newestFirst.stream().filter(stored -> stored != damaged).toList());
+        rejected.add(head.index());
+    }
+
+    @Override
+    public List<Long> rejectedIndexes() {
+        return List.copyOf(rejected);
+    }
+
+    @Override
+    public void onDamage(BiConsumer<SnapshotHead, IOException> listener) {
+        damageListener = listener;
+    }
+
+    @Override
+    public void scrub(IntConsumer pace) {
+        for (SnapshotHead head : heads) {
+            try (InputStream state = read(head)) {
+                pace.accept(state.readAllBytes().length);
+            } catch (IOException failure) {
+                damageListener.accept(head, failure);
+            }
+        }
+        groups.values().forEach(group -> group.scrub(pace));
     }
 
     @Override

@@ -23,6 +23,8 @@ public enum Demand {
     A_LOST_CALL_RECOVERED,
     /** Whoever did not hear the newest message to its session was told that it missed some. */
     EVERY_GAP_TOLD,
+    /** After a scrub, every node has only intact snapshots, and one of them reaches its log. */
+    INTACT_SNAPSHOTS,
     /** Of written plans: {@link DemandAction.ElectWithin}. */
     A_LEADER_ELECTED,
     /** While a minority has full disks, another node leads, and writes and reads through every node succeed. */

@@ -127,6 +127,34 @@ public sealed interface DiskAction extends Action {
         }
     }
 
+    /** All snapshots of a node are lost. It takes a new one if it notices in time, and else needs another member's. */
+    record LoseSnapshots(int node, How how) implements DiskAction {
+        /** What happens to the files. */
+        public enum How {
+            DAMAGED,
+            DELETED
+        }
+
+        @Override
+        public boolean perform(Stage stage) {
+            Node victim = stage.simulation().has(node) ? stage.simulation().node(node) : null;
+            if (victim == null || victim.snapshots().isEmpty() || victim.isUp() && Stage.isInstalling(victim)) {
+                return false;
+            }
+            return how == How.DAMAGED
+                    ? victim.storage().damageAllSnapshots()
+                    : victim.storage().deleteAllSnapshots();
+        }
+    }
+
+    /** The node reads all that it has stored, and repairs what is damaged. */
+    record Scrub(int node) implements DiskAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.ifUp(node, Node::scrub);
+        }
+    }
+
     /** Everything works again; what is damaged stays so. */
     record Repair(int node) implements DiskAction {
         @Override

@@ -16,6 +16,7 @@ public final class Nemesis {
     private static final int CALAMITIES = 2;
     private static final int SNAPSHOTS = 1 << 8;
     private static final int LOST_SNAPSHOTS = SNAPSHOTS + 64;
+    private static final int SNAPSHOT_LOSS = SNAPSHOTS + 65;
     private static final int MEMBERS = 1 << 9;
     private static final int SESSIONS = 1 << 10;
     private static final int LEASES = 1 << 11;
@@ -75,7 +76,8 @@ public final class Nemesis {
         plan = new BatchTrouble(new Chance(seed).branch(BATCHES), plan).draw();
         plan = plan.and(NarrowLinks.draw(new Chance(seed).branch(NARROW_LINKS), plan));
         plan = new ClockTrouble(new Chance(seed).branch(CLOCKS), plan).draw();
-        return plan.and(FullDisks.draw(new Chance(seed).branch(FULL_DISKS), plan));
+        plan = plan.and(FullDisks.draw(new Chance(seed).branch(FULL_DISKS), plan));
+        return plan.and(SnapshotLoss.draw(new Chance(seed).branch(SNAPSHOT_LOSS), plan));
     }
 
     /** The plan of a seed with TLS, which most runs switch on under load. */

@@ -193,7 +193,7 @@ public final class Stage {
     }
 
     /** Whether its newest snapshot came from another node and is not in place yet. Once it is, the one before is no spare. */
-    private static boolean isInstalling(Node node) {
+    static boolean isInstalling(Node node) {
         return node.snapshots().getFirst().index() > node.appliedIndex();
     }
 

@@ -68,11 +68,19 @@ final class Backlog {
     long patienceNs(Node leader, Iterable<Node> nodes) {
         long patienceNs = 0;
         long snapshotsNs = 0;
+        boolean hasLosses = false;
+        int harmed = 0;
         for (Node node : nodes) {
             if (node.isUp()) {
                 patienceNs = Math.max(patienceNs, patienceNs(leader, node));
-                snapshotsNs += mayNeedSnapshot(leader, node) ? installNs : 0;
+                snapshotsNs += node.isMissingState() || mayNeedSnapshot(leader, node) ? installNs : 0;
+                hasLosses |= node.storage().hasLostSnapshots();
+                harmed += node.storage().harmedSnapshotCount();
             }
+        }
+        if (hasLosses && snapshotsNs > 0) {
+            // Each damaged snapshot may be sent in vain before its sender knows.
+            snapshotsNs += harmed * installNs;
         }
         return snapshotsNs + patienceNs;
     }

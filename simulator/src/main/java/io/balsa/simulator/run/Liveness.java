@@ -1,5 +1,6 @@
 package io.balsa.simulator.run;
 
+import io.balsa.node.Counter;
 import io.balsa.simulator.ClusterCall;
 import io.balsa.simulator.Divergences;
 import io.balsa.simulator.InFlight;
@@ -46,6 +47,8 @@ final class Liveness {
 
     /** In intervals of the checks: two that all nodes apply whole, and the wait of a node that has diverged several times. */
     static final int REPAIRED_WITHIN = 16;
+    /** A node pauses 10 s after a snapshot that failed, and 10 s between two replacements; the rest is for a slow disk. */
+    private static final long REPLACED_WITHIN_NS = Duration.ofSeconds(25).toNanos();
 
     private static final int OWN_KEY = 0;
 
@@ -107,6 +110,7 @@ final class Liveness {
         }
         recoverLostCalls();
         becomeEqual();
+        replaceSnapshots();
         stage.requireAllUp();
         bringBackLost();
     }
@@ -134,6 +138,22 @@ final class Liveness {
             }
             return isWell ? null : Demand.A_DIVERGED_NODE_REPAIRED;
         });
+    }
+
+    /** In runs in which a node lost all its snapshots: each node could restart by itself again. */
+    private void replaceSnapshots() {
+        if (simulation.nodes().stream().anyMatch(node -> node.storage().hasLostSnapshots())) {
+            up().forEach(Node::scrub);
+            within(REPLACED_WITHIN_NS, Demand.INTACT_SNAPSHOTS, () -> isEverywhere(Liveness::hasIntactSnapshots));
+        }
+    }
+
+    private static boolean hasIntactSnapshots(Node node) {
+        long newest =
+                node.snapshots().isEmpty() ? 0 : node.snapshots().getFirst().index();
+        return newest >= node.firstIndex() - 1
+                && node.damagedSnapshotCount() == node.count(Counter.SNAPSHOTS_REPAIRED)
+                && node.storage().harmedSnapshotCount() == 0;
     }
 
     /** Calls through a follower and a remote client lose their requests, or their answers, while the leader stays. */

@@ -40,6 +40,7 @@ final class Cluster {
         int logBytes = words.named("snapshot-every", 0);
         Simulation simulation = new Simulation(
                 words.named("seed", 1), snapshotBytes == 0 ? options : withSnapshots(options, snapshotBytes, logBytes));
+        simulation.divergences.begin(Duration.ofMillis(words.named("check-ms", 0)));
         if (words.named("sessions", 0) != 0) {
             simulation.useSessions();
         }

@@ -1,6 +1,7 @@
 package io.balsa.simulator.script;
 
 import io.balsa.config.Spelling;
+import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Operation;
@@ -29,6 +30,8 @@ final class Commands implements AutoCloseable {
     private static final Duration A_MOMENT = Duration.ofMillis(50);
     /** Of a write that is there to make the log longer. */
     private static final int LONG_WRITE_BYTES = 1000;
+
+    private static final int RESERVE_BYTES = 64 * 1024;
 
     /** Whether messages are shown. */
     private enum Switch {
@@ -162,6 +165,8 @@ final class Commands implements AutoCloseable {
         switch (words.command) {
             case "fill" -> disk.fill();
             case "empty" -> disk.empty();
+            case "run-out-of-space" -> disk.runOutOfSpace(RESERVE_BYTES);
+            case "free-space" -> disk.freeSpace();
             case "stall" -> disk.stall(words.time(1));
             case "slow" -> disk.syncDelay(Range.of(words.time(1)));
             case "slow-reads" -> disk.readDelay(Range.of(words.time(1)));
@@ -169,7 +174,9 @@ final class Commands implements AutoCloseable {
                 disk.failAfter(words.constant(1, DiskFaults.Operation.class), words.has(2) ? words.number(2) : 0);
             case "failed-sync" -> disk.failedSync(words.constant(1, FailedSync.class));
             case "corrupt" -> corrupt(disk, words);
-            case "damage-snapshot" -> damageSnapshot(disk);
+            case "damage-snapshot" -> requireSnapshot(disk.damageSnapshot());
+            case "damage-snapshots" -> requireSnapshot(disk.damageAllSnapshots());
+            case "delete-snapshots" -> requireSnapshot(disk.deleteAllSnapshots());
             case "lose-sector" -> disk.loseSector();
             case "misdirect-sector" -> disk.misdirectSector();
             case "backup" -> backups.put(words.word(1), disk.backup());
@@ -181,8 +188,8 @@ final class Commands implements AutoCloseable {
         return true;
     }
 
-    private static void damageSnapshot(Storage disk) {
-        if (!disk.damageSnapshot()) {
+    private static void requireSnapshot(boolean wasThere) {
+        if (!wasThere) {
             throw new IllegalArgumentException("this node has no snapshot; take-snapshot makes one");
         }
     }
@@ -238,10 +245,19 @@ final class Commands implements AutoCloseable {
             case "powercut" -> node.powerCut(words.constant(1, PageCache.class));
             case "wipe" -> node.wipe();
             case "take-snapshot" -> node.takeSnapshot();
+            case "scrub" -> node.scrub();
+            case "diverge" -> diverge(node);
             case "start" -> start(node, words);
             case "pause" -> node.pause(words.time(1));
             case "log" -> reporter.say(log(node));
             default -> throw new IllegalStateException("nothing follows '" + words.command + "'");
+        }
+    }
+
+    private void diverge(Node node) {
+        if (!requireSimulation().divergences.cause(node, Divergences.Symptom.STATE)) {
+            throw new IllegalArgumentException(
+                    "the cluster needs check-ms, and the node must be up and not have diverged already");
         }
     }
 

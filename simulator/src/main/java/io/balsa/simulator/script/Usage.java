@@ -19,7 +19,7 @@ record Usage(String text) {
 
     /** Of every command, in the order of the documentation, which says what each does. */
     static final List<Usage> ALL = """
-        cluster [NAME] [nodes=N] [seed=N] [append-bytes=N] [window-messages=N] [tail-entries=N] [snapshot-bytes=N] [snapshot-every=N] [delay-ms=N] [sessions=1]
+        cluster [NAME] [nodes=N] [seed=N] [append-bytes=N] [window-messages=N] [tail-entries=N] [snapshot-bytes=N] [snapshot-every=N] [delay-ms=N] [sessions=1] [check-ms=N]
         run TIME
         campaign NODE
         settle
@@ -55,6 +55,12 @@ record Usage(String text) {
         wipe NODE
         take-snapshot NODE
         damage-snapshot NODE
+        damage-snapshots NODE
+        delete-snapshots NODE
+        scrub NODE
+        run-out-of-space NODE
+        free-space NODE
+        diverge NODE
         backup NODE NAME
         restore NODE NAME
         fail NODE OPERATION [COUNT]

@@ -112,7 +112,7 @@ class ScenariosTest {
         cancel 7                 | no client waits for a call 7
         messages aus             | 'aus' cannot stand here; there are on, off
         cut 34                   | '34' is no link; write 1>2, 1>* or *>*
-        cluster moons=1          | there is no 'moons='; there are append-bytes, delay-ms
+        cluster moons=1          | there is no 'moons='; there are append-bytes, check-ms, delay-ms
         """)
     void aLineThatCannotBeFollowedIsNamedWithWhatWouldBeRight(String line, String reason) {
         String text = "cluster nodes=3\nstatus\n----\nwhat is shown\nis skipped\n\n" + line + "\n";
@@ -175,8 +175,10 @@ class ScenariosTest {
         String before = "cluster\nsettle\nwrite 1 r1=5\nrun 1s\nbackup 1 old\n"
                 + switch (Usage.of(usage.split(" ")[0]).name()) {
                     case "cancel" -> "isolate 2\nread 2 r1\n";
+                    case "diverge" -> "cluster check-ms=500\nsettle\n";
                     case "start", "restore" -> "crash 1\n";
-                    case "damage-snapshot" -> "cluster snapshot-bytes=64\nsettle\nrun 1s\ntake-snapshot 1\nrun 1s\n";
+                    case "damage-snapshot", "damage-snapshots", "delete-snapshots" ->
+                        "cluster snapshot-bytes=64\nsettle\nrun 1s\ntake-snapshot 1\nrun 1s\n";
                     default -> "";
                 };
         assertThat(Scenario.play("some.txt", before + line + "\n")).endsWith(line + "\n");

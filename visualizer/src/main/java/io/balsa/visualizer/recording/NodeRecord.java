@@ -65,7 +65,10 @@ final class NodeRecord {
                 campaignsMs(nowNs),
                 node.membership(),
                 node.peers(),
-                node.snapshots());
+                node.snapshots(),
+                Trouble.of(node).ordinal(),
+                node.storage().isOutOfSpace(),
+                Trouble.repairs(node));
     }
 
     private void describe(Moment moment, long nowNs) {
@@ -77,6 +80,9 @@ final class NodeRecord {
         fields = Json.object()
                 .put("up", isUp)
                 .put("paused", node.isPaused())
+                .put("trouble", Trouble.of(node).label)
+                .put("full", node.storage().isOutOfSpace())
+                .put("repairs", Trouble.repairs(node))
                 .put(
                         "role",
                         !isUp ? "DOWN" : isPreVote() ? "PRE_VOTE" : node.role().name())

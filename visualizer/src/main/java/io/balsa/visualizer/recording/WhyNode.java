@@ -32,6 +32,8 @@ final class WhyNode {
             case CANDIDATE -> whyCandidate(simulation, node, raft);
             default -> whyFollower(simulation, node, raft.candidacy());
         };
+        String trouble = Trouble.of(node).explanation;
+        role += trouble.isEmpty() ? "" : " " + trouble;
         String cuts = partition.explain();
         return cuts.isEmpty() ? role : cuts + "N" + role.substring(1);
     }

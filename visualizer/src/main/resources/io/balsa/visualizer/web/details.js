@@ -5,6 +5,9 @@ import { titleOf } from './ring.js';
 
 const make = (name, text) => Object.assign(document.createElement(name), { textContent: text });
 
+/** Damage, which can be done whether the node is up or down. */
+const toDisk = (node) => (node.snapshots.length ? [['Damage snapshots', `damage-snapshots ${node.id}`]] : []);
+
 /** What can be done to a node: words, and the command of a scenario. */
 const toNode = (node, leader) =>
   node.up
@@ -19,17 +22,21 @@ const toNode = (node, leader) =>
         ['Power cut', `powercut ${node.id} lost`],
         ['Stall disk 2 s', `stall ${node.id} 2s`],
         ['Slow disk', `slow ${node.id} 200ms`],
-        ['Fill disk', `fill ${node.id}`],
+        node.full ? ['Make room on disk', `free-space ${node.id}`] : ['Fill disk', `run-out-of-space ${node.id}`],
         ['Fail next write', `fail ${node.id} write`],
         ['Clock leaps 1 s', `leap ${node.id} 1s`],
         ['Stop', `stop ${node.id}`],
         ['Lose all data', `wipe ${node.id}`],
         ['Hand leadership to it', `transfer ${leader} ${node.id}`],
         ['Remove it from the cluster', `change ${leader} remove=${node.id}`],
+        ...toDisk(node),
+        ['Scrub disk', `scrub ${node.id}`],
+        ...(node.trouble ? [] : [['Diverge', `diverge ${node.id}`]]),
       ]
     : [
         ['Start', `start ${node.id}`],
-        ['Make room on disk', `empty ${node.id}`],
+        ['Make room on disk', `${node.full ? 'free-space' : 'empty'} ${node.id}`],
+        ...toDisk(node),
       ];
 
 const toLink = ({ from, to }, cuts) => {
@@ -56,6 +63,8 @@ function factsOf(node) {
     ['On disk, committed, applied', `${node.durable}, ${node.commit}, ${node.applied}`],
     ['Voters', list(node.members.voters)],
   ];
+  if (node.trouble) facts.push(['Trouble', node.trouble]);
+  if (node.repairs) facts.push(['Damage repaired', node.repairs]);
   if (node.members.outgoing.length) facts.push(['Voters that leave (joint)', list(node.members.outgoing)]);
   if (node.members.learners.length) facts.push(['Learners', list(node.members.learners)]);
   if (node.snapshots.length) facts.push(['Snapshots of', list(node.snapshots)]);

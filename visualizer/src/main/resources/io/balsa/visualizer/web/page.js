@@ -10,7 +10,7 @@ import { runOf } from './run.js';
 import * as server from './server.js';
 import { followTexts, showCalls, showStory } from './texts.js';
 
-const FREE_PLAY = 'cluster nodes=5 delay-ms=30 snapshot-bytes=100 snapshot-every=1000\nload 300ms\nrun 5000ms\n';
+const FREE_PLAY = 'cluster nodes=5 delay-ms=30 snapshot-bytes=100 snapshot-every=1000 check-ms=2000\nload 300ms\nrun 5000ms\n';
 /** Real seconds into seconds of the run. */
 const SPEEDS = [0.01, 0.03, 0.1, 0.2, 0.5, 1, 3, 10];
 const USUAL_SPEED = 0.2;

@@ -110,10 +110,10 @@ export class Ring {
     const { group, patience, role, term, vote } = this.#nodes.get(node.id);
     const isChosen = chosen?.kind === 'node' && chosen.id === node.id;
     const part = node.paused ? 'stands still' : isLearner && node.up ? 'learner' : ROLES[node.role];
-    set(group, 'class', `node ${node.role}${isChosen ? ' chosen' : ''}`);
+    set(group, 'class', `node ${node.role}${isChosen ? ' chosen' : ''}${node.trouble ? ' troubled' : ''}`);
     write(role, part);
     write(term, `term ${node.term}`);
-    write(vote, node.vote ? `voted ${node.vote}` : '');
+    write(vote, node.trouble || (node.vote ? `voted ${node.vote}` : ''));
     // Whoever speaks to the browser says what is seen.
     set(group, 'aria-label', [`Node ${node.id}`, role.textContent, term.textContent, vote.textContent].filter(Boolean).join(', '));
     const left = node.campaigns === null ? 0 : Math.max(0, node.campaigns - time);

@@ -25,7 +25,8 @@ class ScenarioRun {
 
   /** Whether a command can be done in it. */
   can(command) {
-    return !command.startsWith('take-snapshot') || / snapshot-bytes=/.test(this.text);
+    if (command.startsWith('diverge')) return / check-ms=/.test(this.text);
+    return !/^\S+-snapshots? /.test(command) || / snapshot-bytes=/.test(this.text);
   }
 
   longer() {

@@ -94,6 +94,34 @@ class PageTest {
         });
     }
 
+    private static void press(String text) {
+        String button = "[...document.querySelectorAll('#actions button')].find(b => b.textContent === '" + text + "')";
+        await(text).atMost(PATIENCE).until(() -> Boolean.TRUE.equals(browser.run("return !!" + button)));
+        browser.run(button + ".click()");
+    }
+
+    @Test
+    @Tag("thorough")
+    void aNodeIsSeenToRepairEachFault() {
+        browser.goTo(home());
+        awaitText(browser, "#story", "is LEADER in term 1");
+        browser.choose("#speed", "3");
+        browser.click(".node.LEADER");
+        press("Take a snapshot");
+        press("Damage snapshots");
+        awaitText(browser, "#facts", "bad snapshot");
+        press("Scrub disk");
+        awaitText(browser, "#facts", "Damage repaired");
+        await("the repair").atMost(PATIENCE).until(() -> !browser.text("#facts").contains("bad snapshot"));
+
+        press("Fill disk");
+        awaitText(browser, "#facts", "disk full");
+        press("Make room on disk");
+
+        press("Diverge");
+        awaitText(browser, "#facts", "state: 1 of 1");
+    }
+
     /** Nodes 3 and 4 are below the line. The address has what was done, also while time passes. */
     @Test
     void aLineThroughTheRingSplitsTheCluster() {

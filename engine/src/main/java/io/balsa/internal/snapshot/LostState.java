@@ -1,0 +1,152 @@
+package io.balsa.internal.snapshot;
+
+import io.balsa.api.Member;
+import io.balsa.codec.SnapshotWantedEncoder;
+import io.balsa.core.Raft;
+import io.balsa.internal.peer.Links;
+import io.balsa.internal.peer.Links.Link;
+import io.balsa.internal.wire.Envelope;
+import java.util.HashMap;
+import java.util.Map;
+import org.agrona.ExpandableArrayBuffer;
+
+/**
+ * Rule 45: a node that has its log, but no snapshot of what precedes it, asks all members for one. It stores entries and votes meanwhile, and
+ * does not campaign. This object exists only for that time. Loop thread.
+ */
+public final class LostState {
+    private static final System.Logger LOG = System.getLogger("io.balsa.snapshot.LostState");
+
+    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
+    private final SnapshotWantedEncoder wanted = new SnapshotWantedEncoder();
+    /** Members that cannot help, with what each said last. */
+    private final Map<Integer, Answer> answers = new HashMap<>();
+
+    private final Raft raft;
+    private final Links links;
+    private final long intervalNs;
+    private final long leastIndex;
+    private long askedAtNs;
+    private boolean hasAsked;
+    private boolean isReportedGone;
+
+    /** @param index with state, the end of its log; without, the index that it needs a snapshot of */
+    private record Answer(boolean hasState, long index) {}
+
+    /**
+     * @param appliedIndex what the lost state reflected; 0 at a start
+     * @throws NoCopyException when the cluster has no other member
+     */
+    public LostState(Raft raft, Links links, long intervalNs, long appliedIndex) {
+        this.raft = raft;
+        this.links = links;
+        this.intervalNs = intervalNs;
+        this.leastIndex = Math.max(raft.firstIndex() - 1, appliedIndex + 1);
+        if (appliedIndex == 0 && raft.membership().all().stream().noneMatch(this::isOther)) {
+            throw new NoCopyException("the log begins at index " + raft.firstIndex()
+                    + ", and no snapshot of what came before can be read. The cluster has no other member, so entries"
+                    + " 1 to " + leastIndex + " are gone. Put the snapshots back, or restore a backup");
+        }
+        raft.members().onStateLost(true);
+        Warnings.warn(
+                LOG,
+                name() + " has no intact snapshot that reaches index " + leastIndex + ", and asks the other members"
+                        + " for one. Until it arrives, this node stores entries and votes, but serves no reads",
+                null);
+    }
+
+    /** The only member of a cluster has lost its state. */
+    public static final class NoCopyException extends IllegalStateException {
+        private static final long serialVersionUID = 1;
+
+        private NoCopyException(String message) {
+            super(message);
+        }
+    }
+
+    /** The lowest index that a snapshot must reach. */
+    public long leastIndex() {
+        return leastIndex;
+    }
+
+    /** Once a turn. Goes on during a transfer, whose source may fail. */
+    public void poll(long nowNs) {
+        if (hasAsked && nowNs - askedAtNs < intervalNs || !raft.isTermDurable()) {
+            return;
+        }
+        hasAsked = true;
+        askedAtNs = nowNs;
+        for (Member member : raft.membership().all()) {
+            if (isOther(member)) {
+                ask(links.to(member.id()));
+            }
+        }
+    }
+
+    private void ask(Link link) {
+        long purged = raft.firstIndex() - 1;
+        link.envelope(frame, SnapshotWantedEncoder.TEMPLATE_ID, SnapshotWantedEncoder.BLOCK_LENGTH);
+        wanted.wrap(frame, Envelope.LENGTH)
+                .term(raft.term())
+                .leastIndex(leastIndex)
+                .committedIndex(purged)
+                .committedTerm(raft.termAt(purged));
+        link.send(frame, 0, wanted.limit());
+    }
+
+    /** A member has offered a snapshot. */
+    public void onOffer(int member) {
+        answers.remove(member);
+    }
+
+    /** A member has a state, but its log ends at that index, before the one that is needed. */
+    public void onUnavailable(int member, long lastIndex) {
+        answers.put(member, new Answer(true, lastIndex));
+        reportIfGone();
+    }
+
+    /** A member has lost its state too, up to that index. */
+    public void onWanted(int member, long itsLeastIndex) {
+        answers.put(member, new Answer(false, itsLeastIndex));
+        reportIfGone();
+    }
+
+    /** Entries are gone if they follow every log that continues a state, and precede every other log. */
+    private void reportIfGone() {
+        long first = 1;
+        long last = leastIndex;
+        for (Member member : raft.membership().all()) {
+            Answer answer = answers.get(member.id());
+            if (answer == null && isOther(member)) {
+                return;
+            } else if (answer != null && answer.hasState()) {
+                first = Math.max(first, answer.index() + 1);
+            } else if (answer != null) {
+                last = Math.min(last, answer.index());
+            }
+        }
+        if (first <= last && !isReportedGone) {
+            isReportedGone = true;
+            Warnings.error(
+                    LOG,
+                    name() + " cannot recover its state: entries " + first + " to " + last + " are gone. No member"
+                            + " has them in its log or in an intact snapshot. Put a snapshot that reaches index "
+                            + last + " back into the directory of a member and restart it, or restore a backup");
+        }
+    }
+
+    /** A snapshot up to that index is installed. */
+    public void end(long index) {
+        raft.members().onStateLost(false);
+        Warnings.info(LOG, name() + " has recovered its state from another member's snapshot at index " + index);
+    }
+
+    private boolean isOther(Member member) {
+        return member.id() != raft.envelope().nodeId();
+    }
+
+    private String name() {
+        int group = raft.envelope().groupId();
+        return "node " + raft.envelope().nodeId() + (group == 0 ? "" : " of group " + group);
+    }
+}
