@@ -75,6 +75,21 @@ groups:
           summary: "{{ $labels.instance }} cannot write snapshots, so its log grows"
           action: "Its log says why; most often the disk is full."
 
+      - alert: BalsaJournalDamaged
+        expr: balsa_journal_damaged_total > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has found damage in its journal since it started"
+          action: "The node repairs it from other members. Check its disk: a repair does not remove the cause."
+
+      - alert: BalsaJournalNotRepaired
+        expr: balsa_journal_damaged_total - balsa_journal_repaired_total + balsa_journal_entries_lost > 0
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has not repaired its journal for 10 minutes"
+          action: "Its log names the entries, and the members that it waits for: see docs/repair.md."
+
       - alert: BalsaSnapshotDamaged
         # Not increase(), which would miss what a node found at its start. The alert ends when the node is restarted.
         expr: balsa_snapshots_damaged_total > 0

@@ -90,6 +90,7 @@
             <validValue name="TRUNCATE">3</validValue>
             <validValue name="VOTE">4</validValue>
             <validValue name="PURGE">5</validValue>
+            <validValue name="PATCH" description="Copies of entries that a damaged segment has lost; the body is that of ENTRIES">6</validValue>
         </enum>
         <enum name="ClusterRequestKind" encodingType="uint8">
             <validValue name="MEMBERS">1</validValue>
@@ -325,6 +326,33 @@
         <data name="checks" id="6" type="varDataEncoding" description="Oldest first, four int64 each: index, index after which the digest begins, digest, state hash or 0"/>
     </sbe:message>
 
+    <!-- Between members, to repair a journal -->
+
+    <sbe:message name="RepairRequest" id="50" sinceVersion="8" description="Asks any member what it has of one term, and perhaps for entries">
+        <field name="incarnation" id="1" type="int64" description="Of the sender; echoed"/>
+        <field name="term" id="2" type="int64" description="Of the entries"/>
+        <field name="index" id="3" type="int64" description="Of the first that is wanted"/>
+        <field name="lastIndex" id="4" type="int64" description="Of the last that is wanted"/>
+        <field name="maxBytes" id="5" type="int32" description="Of entries, unless the first is longer; 0: none"/>
+        <field name="history" id="40" type="int64"/>
+    </sbe:message>
+
+    <sbe:message name="RepairReply" id="51" sinceVersion="8">
+        <field name="incarnation" id="1" type="int64" description="Echoed, as are the next two"/>
+        <field name="term" id="2" type="int64"/>
+        <field name="index" id="3" type="int64"/>
+        <field name="startIndex" id="4" type="int64" description="Lowest index that the sender knows to have that term; 0 for none"/>
+        <field name="termBefore" id="5" type="int64" description="Of the entry before startIndex, if the term starts there; else -1"/>
+        <field name="earlierIndex" id="6" type="int64" description="Of the most up-to-date entry that it knows of any earlier term"/>
+        <field name="earlierTerm" id="7" type="int64"/>
+        <field name="snapshotIndex" id="8" type="int64" description="Of its newest snapshot; 0 for none"/>
+        <field name="leaderTerm" id="9" type="int64" description="In which the sender leads; 0 if it does not"/>
+        <field name="lastIndex" id="10" type="int64" description="Of its log"/>
+        <field name="history" id="40" type="int64"/>
+        <data name="held" id="11" type="varDataEncoding" description="First and last index, int64 each, of the ranges that it has from `index` on. The last range may have holes"/>
+        <data name="frames" id="12" type="varDataEncoding" description="Templates `entry` from `index` on, back to back"/>
+    </sbe:message>
+
     <!-- Between hosts of many groups. The envelope has the catalogue's group id, and the incarnation of the host's directory. -->
 
     <sbe:message name="HostHeartbeat" id="28" sinceVersion="6" description="Stands in for the heartbeats of all sleeping groups; serves liveness only">
@@ -416,7 +444,7 @@
         <field name="durable" id="6" type="int64" description="Position of the stream that was durable when this was written"/>
         <field name="recordType" id="7" type="RecordType"/>
         <field name="formatVersion" id="8" type="uint8"/>
-        <field name="saltHigh" id="9" type="uint16" sinceVersion="5" description="SEGMENT from formatVersion 3: bits 32 to 47 of the salt of the segment's other records; else 0"/>
+        <field name="saltHigh" id="9" type="uint16" sinceVersion="5" description="SEGMENT from formatVersion 3: bits 32 to 47 of the salt of the segment's other records. ENTRIES: of the term of the preceding entry plus 1, or 0. Else 0"/>
         <field name="saltLow" id="10" type="int32" sinceVersion="5" description="Its bits 0 to 31"/>
     </sbe:message>
 

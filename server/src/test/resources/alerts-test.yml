@@ -175,3 +175,21 @@ tests:
         exp_alerts: [ { exp_labels: { job: balsa, severity: critical }, exp_annotations: {
           summary: "balsa refuses commands, because no majority has room on its disk",
           action: "Make room on the disks that balsa status names. Writes resume by themselves." } } ]
+
+  - name: the repair of a journal does not end
+    interval: 1m
+    input_series:
+      - { series: 'balsa_journal_damaged_total{job="balsa", instance="a"}', values: "1x15" }
+      - { series: 'balsa_journal_repaired_total{job="balsa", instance="a"}', values: "0x15" }
+      - { series: 'balsa_journal_entries_lost{job="balsa", instance="a"}', values: "3x15" }
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: BalsaJournalDamaged
+        exp_alerts: [ { exp_labels: { job: balsa, instance: a, severity: warning }, exp_annotations: {
+          summary: "a has found damage in its journal since it started",
+          action: "The node repairs it from other members. Check its disk: a repair does not remove the cause." } } ]
+      - eval_time: 11m
+        alertname: BalsaJournalNotRepaired
+        exp_alerts: [ { exp_labels: { job: balsa, instance: a, severity: critical }, exp_annotations: {
+          summary: "a has not repaired its journal for 10 minutes",
+          action: "Its log names the entries, and the members that it waits for: see docs/repair.md." } } ]

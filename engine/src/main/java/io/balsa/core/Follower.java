@@ -181,7 +181,7 @@ final class Follower extends Role {
      *
      * @return false when the journal is so far behind that there is no room for it: the leader sends it again
      */
-    private boolean take(EntryFrame entry) {
+    boolean take(EntryFrame entry) {
         RaftLog log = state.log;
         long index = entry.index();
         if (index <= log.lastIndex()) {

@@ -35,6 +35,9 @@ final class Progress {
     /** In this leadership. */
     boolean hasReplied;
 
+    /** It has restarted since it acknowledged {@code matchIndex}, and its journal may have been damaged. */
+    boolean mayHaveLostEntries;
+
     /** How often it was to lead for its priority, and has not led since. Outlives a leadership. */
     int vainPreferences;
 
@@ -83,6 +86,12 @@ final class Progress {
         pledgedUntilNs = nowNs;
         roundTrip.reset();
         becomeProbe(lastIndex + 1);
+    }
+
+    /** It contradicts what it acknowledged before its restart (Rule 43). */
+    void forgetMatch() {
+        matchIndex = 0;
+        mayHaveLostEntries = false;
     }
 
     /** The logs may agree before {@code next}: tries it. */
@@ -219,6 +228,7 @@ final class Progress {
      * whichever append it answers: else appends without entries that leave faster than replies return would keep entries back.
      */
     void onAccepted(long match) {
+        mayHaveLostEntries &= match < matchIndex;
         matchIndex = Math.max(matchIndex, match);
         nextIndex = Math.max(nextIndex, matchIndex + 1);
         window.release(matchIndex);

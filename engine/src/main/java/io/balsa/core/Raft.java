@@ -291,6 +291,11 @@ public final class Raft {
         return diskSpace;
     }
 
+    /** For the repair of a damaged journal. Allocates. */
+    public LogRepair repair() {
+        return new LogRepair(state, roles);
+    }
+
     /** Why this node campaigns or does not. */
     public Candidacy candidacy() {
         return candidacy;

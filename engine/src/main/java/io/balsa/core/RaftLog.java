@@ -370,7 +370,7 @@ final class RaftLog {
         return writtenPosition;
     }
 
-    private void wrote(long position) {
+    void wrote(long position) {
         writtenPosition = position;
         isPurgeLast = false;
         isFlushOwed = true;

@@ -13,6 +13,7 @@ import io.balsa.internal.wire.AppendBatch;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.Outbox;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.LogEnd;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import org.agrona.collections.IntHashSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a node knows in every role: the state of Raft Figure 2 that outlives a change of role, and the parts that act on it.
@@ -48,6 +50,9 @@ final class RaftState {
     final Contacts contacts;
 
     private final Setup setup;
+    /** See {@link LogRepair}. */
+    private @Nullable LogEnd floor;
+
     private long nowNs;
     private long commitIndex;
     private int leaderId;
@@ -105,6 +110,7 @@ final class RaftState {
         outbox.reportSpace(log::spareBytes);
         incoming = new AppendBatch(log.tail().buffer());
         commitIndex = log.firstIndex() - 1;
+        floor = recovered.floor();
         SnapshotHead restored = setup.restored();
         if (restored != null) {
             goOnAfter(restored);
@@ -160,6 +166,19 @@ final class RaftState {
         commitIndex = Math.max(commitIndex, index);
     }
 
+    /** Where the log ended before its journal was damaged; null once it has reached that again (Rule 43). */
+    @Nullable
+    LogEnd floor() {
+        if (floor != null && floor.isReachedBy(log.lastTerm(), log.lastIndex())) {
+            floor = null;
+        }
+        return floor;
+    }
+
+    void floor(LogEnd lower) {
+        floor = lower;
+    }
+
     /** Any 64 bits, for the name of something new. */
     long drawName() {
         return setup.names().getAsLong();
@@ -212,6 +231,7 @@ final class RaftState {
         int openingLength = MembershipCodec.encode(membership()).length;
         return !isStopping
                 && own.mayVote()
+                && floor() == null
                 && bootstrap.isAllowed()
                 && !isStateLost
                 && isNeeded()

@@ -197,6 +197,9 @@ final class Replicator {
     /** Goes back by whole terms (§5.3): to where the logs may agree, and never behind what the peer has acknowledged. */
     void onConflict(Progress peer, AppendReplyDecoder reply) {
         long rejected = reply.rejectedIndex();
+        if (rejected <= peer.matchIndex() && peer.mayHaveLostEntries) {
+            peer.forgetMatch();
+        }
         if (rejected <= peer.matchIndex() || rejected > state.log.lastIndex()) {
             state.observer.onDropped("conflict where the peer agreed before");
             return;

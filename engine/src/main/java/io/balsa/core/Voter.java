@@ -2,6 +2,7 @@ package io.balsa.core;
 
 import io.balsa.codec.VoteKind;
 import io.balsa.codec.VoteRequestDecoder;
+import io.balsa.spi.LogEnd;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -145,6 +146,10 @@ final class Voter {
     }
 
     private boolean isUpToDate(VoteRequestDecoder request) {
+        LogEnd floor = state.floor();
+        if (floor != null) {
+            return floor.isReachedBy(request.lastLogTerm(), request.lastLogIndex());
+        }
         long lastTerm = state.log.lastTerm();
         return request.lastLogTerm() > lastTerm
                 || request.lastLogTerm() == lastTerm && request.lastLogIndex() >= state.log.lastIndex();

@@ -71,5 +71,11 @@ public enum Counter {
     /** Those of them that an intact snapshot has replaced or covers. */
     SNAPSHOTS_REPAIRED,
     /** Gauge: the index up to which this node has lost its state and waits for another member's snapshot; 0 while it has its state. */
-    MISSING_STATE_INDEX
+    MISSING_STATE_INDEX,
+    /** Damaged or missing parts of the journal that were found. */
+    JOURNAL_DAMAGE_FOUND,
+    /** Those of them that are repaired, or no longer needed. */
+    JOURNAL_DAMAGE_REPAIRED,
+    /** Gauge: entries that this node's journal has lost, and of which no member has an intact copy. */
+    JOURNAL_ENTRIES_LOST
 }

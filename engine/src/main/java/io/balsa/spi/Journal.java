@@ -183,6 +183,15 @@ public interface Journal extends AutoCloseable {
         return 0;
     }
 
+    /**
+     * Null if this journal cannot be repaired while it is open. A caller takes over the duty to fill its holes.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default @Nullable JournalRepair repair() {
+        return null;
+    }
+
     /** Lowest index held now. */
     default long firstIndex() {
         return recovered().firstIndex();

@@ -1,6 +1,7 @@
 package io.balsa.spi;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a journal held when it was opened. Depends only on the durable bytes.
@@ -16,6 +17,8 @@ import java.util.List;
  *     order
  * @param configurations entries of type CONFIGURATION that were not truncated, in order; the first may precede {@code firstIndex}, and is
  *     then the configuration at that index
+ * @param floor null unless the journal was damaged and is being rebuilt. It is then where the damaged log ended, which the node must respect
+ *     when it votes
  */
 public record Recovered(
         long incarnation,
@@ -26,10 +29,25 @@ public record Recovered(
         long position,
         long clusterTimeMs,
         List<TermRun> runs,
-        List<ConfigurationEntry> configurations) {
+        List<ConfigurationEntry> configurations,
+        @Nullable LogEnd floor) {
     public Recovered {
         runs = List.copyOf(runs);
         configurations = List.copyOf(configurations);
+    }
+
+    /** Of a journal that is complete. */
+    public Recovered(
+            long incarnation,
+            long term,
+            int votedFor,
+            long firstIndex,
+            long lastIndex,
+            long position,
+            long clusterTimeMs,
+            List<TermRun> runs,
+            List<ConfigurationEntry> configurations) {
+        this(incarnation, term, votedFor, firstIndex, lastIndex, position, clusterTimeMs, runs, configurations, null);
     }
 
     /** Entries from {@code firstIndex} up to the next run's first index, exclusive, have this term. */

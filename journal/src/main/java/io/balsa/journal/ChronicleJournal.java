@@ -23,14 +23,15 @@ public final class ChronicleJournal {
     private ChronicleJournal() {}
 
     /**
-     * Opens the journal that the configuration describes; see {@link #open(NodeIdentity, JournalConfig)}.
+     * Opens the journal that the configuration describes; see {@link #open(NodeIdentity, JournalConfig)}. Unlike that method, it
+     * opens the damaged journal of a node, which then repairs it.
      *
      * @throws JournalException also when the longest command would not fit into a record
      */
     public static Journal open(NodeIdentity identity, BalsaConfig config) {
         check(config, identity.groupId() == HOST_GROUP_ID ? HOST_OVERHEAD : 0);
         ScrubConfig scrub = config.section(ScrubConfig.class);
-        RecordJournal journal = openRecords(identity, config.section(JournalConfig.class));
+        RecordJournal journal = open(identity, config.section(JournalConfig.class), identity.groupId() != HOST_GROUP_ID);
         journal.scrubber().start(identity.nodeId(), scrub);
         return journal;
     }
@@ -71,12 +72,12 @@ public final class ChronicleJournal {
      *     room; the message names the directory
      */
     public static Journal open(NodeIdentity identity, JournalConfig config) {
-        RecordJournal journal = openRecords(identity, config);
+        RecordJournal journal = open(identity, config, false);
         journal.scrubber().start(identity.nodeId(), ScrubConfig.DEFAULT);
         return journal;
     }
 
-    private static RecordJournal openRecords(NodeIdentity identity, JournalConfig config) {
+    static RecordJournal open(NodeIdentity identity, JournalConfig config, boolean isRepaired) {
         preload();
         NewDirectory.requireNoneBegun(config.directory());
         ChronicleRecordStore store = ChronicleRecordStore.open(config, identity.nodeId());
@@ -86,7 +87,8 @@ public final class ChronicleJournal {
                     identity,
                     config,
                     new OwnThreads(identity.nodeId()),
-                    () -> SnapshotFiles.open(config.directory(), store.spareRoom()));
+                    () -> SnapshotFiles.open(config.directory(), store.spareRoom()),
+                    isRepaired);
         } catch (JournalException failure) {
             store.close();
             throw named(config.directory().toString(), failure);

@@ -5,6 +5,7 @@ import io.balsa.codec.RecordType;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.JournalEvents;
 import io.balsa.spi.JournalException;
+import java.nio.file.NoSuchFileException;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -48,14 +49,36 @@ final class ColdRead {
         return fromIndex;
     }
 
+    long toIndex() {
+        return toIndex;
+    }
+
+    long token() {
+        return token;
+    }
+
+    int maxBytes() {
+        return maxBytes;
+    }
+
+    /** What is wrong, if the read has met a damaged or missing segment; otherwise null. */
+    @Nullable
+    String damage() {
+        Throwable cause = failure == null ? null : failure.getCause();
+        boolean isDamage = cause instanceof DamageException || cause instanceof NoSuchFileException;
+        return failure != null && isDamage ? failure.getMessage() : null;
+    }
+
     /** Collects the frames. */
     void run(SegmentBytes bytes) {
         RecordView record = new RecordView();
         record.expect(salt);
         for (int offset = startOffset; nextIndex <= toIndex && !full; offset = bytes.recordAt(record.end())) {
             if (offset == SegmentBytes.NONE || !record.wrap(bytes, offset)) {
-                throw new JournalException("no intact record at offset " + offset
-                        + " where there had been one; the disk" + " or the file is damaged");
+                throw new DamageException(
+                        "no intact record at offset " + offset
+                                + " where there had been one; the disk or the file is damaged",
+                        null);
             }
             if (record.type() == RecordType.ENTRIES) {
                 collect(record);

@@ -14,6 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class ColdReads {
     private final RecordStore store;
     private final JournalThreads threads;
+    private final Repairs repairs;
     private final Queue<ColdRead> done = new ConcurrentLinkedQueue<>();
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private volatile Runnable listener = () -> {};
@@ -22,7 +23,8 @@ final class ColdReads {
     /** Their memory serves the next reads: to make it anew costs more than to read. One for the state machine and one for a member. */
     private final Queue<ColdRead> delivered = new ArrayBlockingQueue<>(2);
 
-    ColdReads(RecordStore store, JournalThreads threads) {
+    ColdReads(RecordStore store, JournalThreads threads, Repairs repairs) {
+        this.repairs = repairs;
         this.store = store;
         this.threads = threads;
     }
@@ -34,6 +36,9 @@ final class ColdReads {
 
     /** Starts a read. Loop thread. */
     void start(ColdRead read) {
+        if (repairs.takes(read)) {
+            return;
+        }
         underWay.add(read);
         ColdRead earlier = delivered.poll();
         if (earlier != null) {
@@ -73,7 +78,10 @@ final class ColdReads {
             }
             underWay.remove(read);
             count++;
-            read.deliver(events, view);
+            String damage = read.damage();
+            if (damage == null || !repairs.onDamage(read, damage)) {
+                read.deliver(events, view);
+            }
             delivered.offer(read);
         }
         return count;

@@ -131,6 +131,13 @@ final class EntryIndex {
         return Long.MAX_VALUE;
     }
 
+    /** The first entry of the log that lies in that segment or a later one; {@link Long#MAX_VALUE} for none. */
+    long firstMarkFrom(long segment) {
+        int at = Arrays.binarySearch(locations, 0, size, segment << 32);
+        int mark = at >= 0 ? at : -at - 1;
+        return mark < size ? firstIndexes[mark] : Long.MAX_VALUE;
+    }
+
     /** Highest segment below which no entry from {@code index} on lies. */
     long lowestSegmentFor(long index) {
         long lowest = Long.MAX_VALUE;

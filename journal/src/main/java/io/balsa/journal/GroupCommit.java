@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupCommit implements JournalThreads.Sync, RecordStore.Listener {
     private final RecordStore store;
+    private final VoteCopies votes;
     private final Queue<Long> rolled = new ConcurrentLinkedQueue<>();
     private volatile long segment;
     private volatile long requested;
@@ -26,7 +27,8 @@ final class GroupCommit implements JournalThreads.Sync, RecordStore.Listener {
     private long target;
     private long current;
 
-    GroupCommit(RecordStore store, long position) {
+    GroupCommit(RecordStore store, long position, VoteCopies votes) {
+        this.votes = votes;
         this.store = store;
         this.requested = position;
         this.durable = position;
@@ -80,6 +82,7 @@ final class GroupCommit implements JournalThreads.Sync, RecordStore.Listener {
                 store.force(before);
             }
             store.force(current);
+            votes.write();
             store.mark(target);
             durable = target;
             times.accept(System.nanoTime() - beganNs);

@@ -86,11 +86,11 @@ record IdentityNote(NodeIdentity identity, long incarnation) {
         return body >= 0 && text.substring(body).equals(checksumOf(text.substring(0, body)) + "\n");
     }
 
-    private static String value(String line) {
+    static String value(String line) {
         return line.substring(line.indexOf('=') + 1);
     }
 
-    private static String checksumOf(String body) {
+    static String checksumOf(String body) {
         CRC32C crc = new CRC32C();
         crc.update(body.getBytes(StandardCharsets.UTF_8));
         return CHECKSUM + Long.toHexString(crc.getValue());

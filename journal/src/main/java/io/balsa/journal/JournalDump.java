@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal, not part of the API.
  */
 public final class JournalDump {
-    private static final Set<String> ENGINE_NOTES = Set.of("directory", "history", "members", "pledge", "taken-ids");
+    private static final Set<String> ENGINE_NOTES =
+            Set.of("directory", "history", "members", "pledge", "repair", "taken-ids");
     private static final int LONGEST_NOTE = 1 << 20;
 
     private final RecordStore store;
@@ -112,7 +113,7 @@ public final class JournalDump {
             if (note == null) {
                 throw new JournalException(directory + " has no identity");
             }
-            return held(recover(store, note, SnapshotFiles.newest(directory)), note);
+            return held(store, recover(store, note, SnapshotFiles.newest(directory)), note);
         }
     }
 
@@ -243,6 +244,9 @@ public final class JournalDump {
             case PURGE ->
                 "purged before " + record.purge().index() + ", segments below "
                         + record.purge().lowestSegment();
+            case PATCH ->
+                "patch with the entries " + record.entries().firstIndex() + " to "
+                        + record.entries().lastIndex();
             default -> "of an unknown type";
         };
     }
@@ -250,13 +254,21 @@ public final class JournalDump {
     private static Recovery recover(RecordStore store, IdentityNote note, @Nullable SnapshotHead newest) {
         long lastOfSnapshots = newest == null ? 0 : newest.index();
         Recovery recovery = new Recovery(
-                store, note.identity(), JournalConfig.of(Path.of("")).indexEntries(), () -> lastOfSnapshots);
+                store,
+                note.identity(),
+                RepairNote.load(store),
+                JournalConfig.of(Path.of("")).indexEntries(),
+                () -> lastOfSnapshots);
         recovery.run(note.incarnation());
         return recovery;
     }
 
-    private static Recovered held(Recovery recovery, IdentityNote note) {
-        return recovery.state().recovered(note.incarnation(), recovery.position());
+    private static Recovered held(RecordStore store, Recovery recovery, IdentityNote note) {
+        return recovery.state()
+                .recovered(
+                        note.incarnation(),
+                        recovery.position(),
+                        RepairNote.load(store).floor());
     }
 
     /** Prints a line for each snapshot, and returns the one that a node would restore. */
@@ -330,7 +342,7 @@ public final class JournalDump {
         try {
             newest = directory == null ? null : printSnapshots(directory);
             Recovery recovery = recover(store, note, newest);
-            held = held(recovery, note);
+            held = held(store, recovery, note);
             if (directory != null) {
                 // A host purges its log without a snapshot of its own.
                 if (note.identity().groupId() != ChronicleJournal.HOST_GROUP_ID) {
@@ -340,17 +352,36 @@ public final class JournalDump {
                 }
                 requireIntactNotes(directory);
             }
+        } catch (DamageException damage) {
+            line(describeDamage(note, damage));
+            return false;
         } catch (JournalException damage) {
             line("REFUSED: " + damage.getMessage());
             return false;
         }
         line("sound: " + entries(held) + ", term " + held.term() + ", vote " + held.votedFor() + ", position "
                 + held.position());
+        if (held.floor() != null) {
+            line("INCOMPLETE: a repair is under way. The log had reached " + held.floor()
+                    + ", and the node fetches the rest from other members; balsa recover would give up those entries");
+        }
         if (newest != null && newest.index() > held.lastIndex()) {
             line("a snapshot reaches further, up to index " + newest.index() + " of term " + newest.term()
                     + "; the node goes on from there");
         }
         return true;
+    }
+
+    private String describeDamage(IdentityNote note, DamageException damage) {
+        boolean isHost = note.identity().groupId() == ChronicleJournal.HOST_GROUP_ID;
+        DamageSurvey.Result survey = isHost ? null : new DamageSurvey(store, note, RepairNote.load(store)).run();
+        if (survey == null) {
+            return "REFUSED: " + damage.getMessage();
+        }
+        return "DAMAGED: " + Refusal.causeOf(damage) + ". The node is in term " + survey.term() + " with vote "
+                + survey.votedFor() + ", and its log had reached "
+                + survey.note().floor()
+                + ". Start it: it rebuilds the log from its intact entries and from other members";
     }
 
     private static String entries(Recovered held) {

@@ -55,7 +55,7 @@ public final class JournalHistory {
             throw new JournalException("the journal does not say whose it is");
         }
         StreamWalk walk = new StreamWalk(store, note.identity(), new Teller(listener));
-        for (long segment : store.segments()) {
+        for (long segment : RepairNote.load(store).logSegments(store)) {
             if (!walk.replay(segment)) {
                 break;
             }

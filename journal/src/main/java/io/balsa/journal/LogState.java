@@ -2,6 +2,8 @@ package io.balsa.journal;
 
 import io.balsa.codec.EntryType;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.JournalRepair.TermStart;
+import io.balsa.spi.LogEnd;
 import io.balsa.spi.Plausible;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
@@ -199,12 +201,38 @@ final class LogState {
         return runs.lastTerm();
     }
 
+    /** The terms of a range of the log. */
+    List<Recovered.TermRun> runs(long first, long last) {
+        return runs.between(first, last);
+    }
+
+    /** The last index of the log with that term or an earlier one. */
+    long lastIndexOf(long ofTerm) {
+        return runs.lastIndexWithTermAtMost(ofTerm, lastIndex);
+    }
+
+    LogEnd endBefore(long ofTerm) {
+        long last = lastIndexOf(ofTerm - 1);
+        return new LogEnd(termAt(last), last);
+    }
+
+    /** Null if neither the log nor the entry before it has that term. */
+    @Nullable
+    TermStart startOf(long ofTerm) {
+        long last = lastIndexOf(ofTerm);
+        if (last == 0 || termAt(last) != ofTerm) {
+            return null;
+        }
+        long start = runs.runStart(last);
+        return new TermStart(start, start >= firstIndex ? termAt(start - 1) : TermStart.UNKNOWN);
+    }
+
     List<Recovered.ConfigurationEntry> configurations() {
         return configurations;
     }
 
     /** What it adds up to, once everything was replayed. */
-    Recovered recovered(long incarnation, long position) {
+    Recovered recovered(long incarnation, long position, @Nullable LogEnd floor) {
         // The segment where replay began may name configurations from before a later purge.
         forgetConfigurations();
         return new Recovered(
@@ -216,6 +244,7 @@ final class LogState {
                 position,
                 clusterTimeMs,
                 runs.between(firstIndex - 1, lastIndex),
-                configurations);
+                configurations,
+                floor);
     }
 }

@@ -5,12 +5,11 @@ import io.balsa.codec.PurgeRecordEncoder;
 import io.balsa.codec.RecordType;
 import io.balsa.codec.TruncateRecordEncoder;
 import io.balsa.codec.VoteRecordEncoder;
-import io.balsa.journal.errors.FileErrors;
-import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
 import io.balsa.spi.JournalException;
+import io.balsa.spi.JournalRepair;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
@@ -19,7 +18,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -31,11 +29,6 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal, not part of the API.
  */
 public final class RecordJournal implements Journal {
-    private static final System.Logger LOG = new CarrierSafeLogger(RecordJournal.class.getName());
-
-    /** The kernel may drop pages of a failed sync while recovery reads them. Recovery then starts over, and reads what is on the disk. */
-    private static final int MAX_RECOVERY_ATTEMPTS = 8;
-
     private static final int ENTRIES_OVERHEAD = RecordView.OVERHEAD + EntriesRecordEncoder.BLOCK_LENGTH;
 
     /** Longer batches become several records: a read of any entry verifies the whole record around it. */
@@ -57,6 +50,8 @@ public final class RecordJournal implements Journal {
     private final Purge purge;
     private final KeptNotes notes;
     private final Scrubber scrubber;
+    private final VoteCopies votes;
+    private final Repairs repairs;
 
     private final Recovered recovered;
     private final EntryFrame frame = new EntryFrame();
@@ -74,11 +69,25 @@ public final class RecordJournal implements Journal {
     private long nextSegment;
     private long lowestSegment;
     private long reported;
+    /** A repair started a segment between these positions. The engine knows only the first. */
+    private long rolledFrom;
+
+    private long rolledTo;
     private boolean closed;
 
-    /** As the other constructor, without snapshots. */
+    /** As the next constructor, without snapshots. */
     public RecordJournal(RecordStore store, NodeIdentity identity, JournalConfig config, JournalThreads threads) {
         this(store, identity, config, threads, () -> null);
+    }
+
+    /** As the next constructor, for a journal that is refused when it is damaged. */
+    public RecordJournal(
+            RecordStore store,
+            NodeIdentity identity,
+            JournalConfig config,
+            JournalThreads threads,
+            Supplier<? extends @Nullable SnapshotStore> snapshots) {
+        this(store, identity, config, threads, snapshots, false);
     }
 
     /**
@@ -87,6 +96,7 @@ public final class RecordJournal implements Journal {
      * @param threads   started here, stopped by {@link #close}
      * @param snapshots opens those that lie beside the log, once the store is known to be this node's and sound; null for none.
      *     {@link #close} closes them
+     * @param isRepaired whether an engine runs on it that repairs damage; see {@link Recovered#floor}
      * @throws JournalException when the store belongs to another node, is damaged, or cannot be read or written
      */
     public RecordJournal(
@@ -94,7 +104,8 @@ public final class RecordJournal implements Journal {
             NodeIdentity identity,
             JournalConfig config,
             JournalThreads threads,
-            Supplier<? extends @Nullable SnapshotStore> snapshots) {
+            Supplier<? extends @Nullable SnapshotStore> snapshots,
+            boolean isRepaired) {
         this.store = store;
         this.identity = identity;
         this.config = config;
@@ -102,45 +113,36 @@ public final class RecordJournal implements Journal {
         this.pageCache = config.durability() == Durability.PAGE_CACHE;
         this.maxFramesLength = maxEntryLength(config);
         IdentityNote note = IdentityNote.own(store, identity);
-        Recovery recovery = recover(note, () -> lastSnapshotIndex(snapshots));
+        Opening opening = Opening.of(store, note, config, () -> lastSnapshotIndex(snapshots), isRepaired);
+        Recovery recovery = opening.recovery();
         openSnapshots(snapshots);
         this.state = recovery.state();
-        warnOfImpossibleTerm();
+        opening.warnOfImpossibleTerm(store);
         this.index = recovery.index();
         this.incarnation = Math.max(note.incarnation(), recovery.incarnation()) + 1;
         this.segment = recovery.lastSegment();
         this.nextSegment = recovery.nextSegment();
         // An open that was cut short may have used up lower numbers.
         this.lowestSegment = segment == 0 ? nextSegment : recovery.lowestSegment();
-        this.scrubber =
-                new Scrubber(store, this.snapshots, (damaged, what) -> LOG.log(System.Logger.Level.ERROR, what));
+        this.scrubber = new Scrubber(store, this.snapshots, this::onScrubbed);
         scrubber.onRecovered(recovery.parts(), lowestSegment);
         this.salt = recovery.salt().isNone() ? Salt.from(store.newSalt()) : recovery.salt();
         this.writer =
-                new RecordWriter(store, salt, recovery.position(), segment == 0 ? seedOf(identity) : recovery.chain());
-        startIncarnation();
-        this.recovered = state.recovered(incarnation, writer.position());
-        this.commit = new GroupCommit(store, writer.position());
+                new RecordWriter(store, salt, recovery.position(), segment == 0 ? RecordWriter.seedOf(identity) : recovery.chain());
+        this.votes = new VoteCopies(store, pageCache);
+        startIncarnation(isRepaired);
+        this.recovered = opening.recovered(incarnation, writer.position());
+        this.commit = new GroupCommit(store, writer.position(), votes);
         store.listen(commit);
         commit.segmentBegins(segment);
 
-        this.reads = new ColdReads(store, threads);
+        this.repairs = new Repairs(store, threads, opening, new Patches());
+        this.reads = new ColdReads(store, threads, repairs);
         this.purge = new Purge(store, threads, commit::segmentEnds);
         this.notes = new KeptNotes(store, threads, commit::fail);
         this.reported = writer.position();
         scrubber.onDurable(reported);
         threads.start(commit);
-    }
-
-    private Recovery recover(IdentityNote note, LongSupplier lastSnapshotIndex) {
-        for (int attempt = 0; attempt < MAX_RECOVERY_ATTEMPTS; attempt++) {
-            Recovery recovery = new Recovery(store, note.identity(), config.indexEntries(), lastSnapshotIndex);
-            recovery.run(note.incarnation());
-            if (recovery.settle(!pageCache)) {
-                return recovery;
-            }
-        }
-        throw Refusal.because("the journal is not the same each time that it is read; check the disk under it");
     }
 
     /** Opens them once. Recovery asks for them early only if old segments are missing. */
@@ -157,31 +159,18 @@ public final class RecordJournal implements Journal {
         return heads.isEmpty() ? 0 : heads.getFirst().index();
     }
 
-    private void warnOfImpossibleTerm() {
-        String warning = state.impossibleTermWarning();
-        if (warning != null) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "{0}: {1}",
-                    store.nameOf(store.segments().getLast()),
-                    warning);
-        }
-    }
-
-    /** The checksum that the first record is chained to. */
-    private static int seedOf(NodeIdentity identity) {
-        return Long.hashCode(identity.clusterId()) * 31 + identity.groupId() * 31 + identity.nodeId();
-    }
-
     /** Most bytes of frames in one record. */
     static int maxEntryLength(JournalConfig config) {
         return config.maxRecordLength() - ENTRIES_OVERHEAD;
     }
 
-    private void startIncarnation() {
+    private void startIncarnation(boolean copiesVotes) {
         try {
             beginSegment(segment, writer.position());
             store.force(segment);
+            if (copiesVotes) {
+                votes.start(incarnation, salt, state);
+            }
             new IdentityNote(identity, incarnation).save(store);
             store.mark(writer.position());
         } catch (IOException failure) {
@@ -235,16 +224,22 @@ public final class RecordJournal implements Journal {
 
     private long appendRecord(DirectBuffer frames, int offset, int length, long firstIndex, long lastIndex) {
         makeRoom(EntriesRecordEncoder.BLOCK_LENGTH + length);
+        long termBefore = state.lastTerm();
         String wrong = state.add(frames, offset, length, firstIndex, lastIndex);
         if (wrong != null) {
             throw new IllegalArgumentException(wrong);
         }
+        beginEntries(frames, offset, length, firstIndex, lastIndex);
+        writer.termBefore(termBefore);
+        index.added(firstIndex, writer.offset(), length);
+        return seal(RecordType.ENTRIES);
+    }
+
+    private void beginEntries(DirectBuffer frames, int offset, int length, long firstIndex, long lastIndex) {
         int block = EntriesRecordEncoder.BLOCK_LENGTH;
         int body = writer.begin(block, length);
         entriesRecord.wrap(writer.buffer(), body).firstIndex(firstIndex).lastIndex(lastIndex);
         writer.buffer().putBytes(body + block, frames, offset, length);
-        index.added(firstIndex, writer.offset(), length);
-        return seal(RecordType.ENTRIES);
     }
 
     /** Cuts a run that is too long for one record where entries begin. */
@@ -313,6 +308,7 @@ public final class RecordJournal implements Journal {
             int body = writer.begin(VoteRecordEncoder.BLOCK_LENGTH);
             voteRecord.wrap(writer.buffer(), body).term(term).votedFor(votedFor);
             state.vote(term, votedFor);
+            votes.onVote(state);
             return seal(RecordType.VOTE);
         } catch (RuntimeException | InternalError cause) {
             throw failed(cause);
@@ -322,9 +318,13 @@ public final class RecordJournal implements Journal {
     /** Begins the next segment unless this one has room for a record with a body of that length. */
     private void makeRoom(int bodyLength) {
         if (!writer.fits(bodyLength)) {
-            beginSegment(segment, durable());
-            commit.segmentBegins(segment);
+            roll();
         }
+    }
+
+    private void roll() {
+        beginSegment(segment, durable());
+        commit.segmentBegins(segment);
     }
 
     private void beginSegment(long previousSegment, long durable) {
@@ -374,14 +374,16 @@ public final class RecordJournal implements Journal {
         requireUsable();
         int count = 0;
         long durable = durable();
-        if (durable > reported) {
-            reported = durable;
-            scrubber.onDurable(durable);
-            events.onDurable(durable);
+        long known = durable == rolledTo ? rolledFrom : durable;
+        if (known > reported) {
+            reported = known;
+            scrubber.onDurable(known);
+            events.onDurable(known);
             count++;
         }
         try {
             count += reads.poll(events);
+            count += repairs.poll(events, durable, notes);
         } catch (JournalException cause) {
             throw failed(cause);
         }
@@ -394,6 +396,7 @@ public final class RecordJournal implements Journal {
         commit.onProgress(listener);
         reads.onProgress(listener);
         notes.onProgress(listener);
+        repairs.onProgress(listener);
     }
 
     @Override
@@ -462,6 +465,11 @@ public final class RecordJournal implements Journal {
     }
 
     @Override
+    public JournalRepair repair() {
+        return repairs.attach();
+    }
+
+    @Override
     public long firstIndex() {
         return state.firstIndex();
     }
@@ -495,12 +503,16 @@ public final class RecordJournal implements Journal {
         long worthwhile = Math.min(config.segmentSize() / 2, WORTHWHILE_BYTES);
         if (spareBytes() != UNLIMITED && writer.position() - segmentBeganAt >= worthwhile && store.canBegin()) {
             try {
-                beginSegment(segment, durable());
-                commit.segmentBegins(segment);
+                roll();
             } catch (RuntimeException | InternalError cause) {
                 throw failed(cause);
             }
         }
+    }
+
+    /** The repair must read the disk too: the page cache may still hold the intact bytes. */
+    private void onScrubbed(long damaged, String what) {
+        repairs.report(damaged, what, again -> store.readDirect(again, bytes -> {}));
     }
 
     Scrubber scrubber() {
@@ -520,6 +532,35 @@ public final class RecordJournal implements Journal {
     @Override
     public long scrubPasses() {
         return scrubber.passes();
+    }
+
+    private final class Patches implements Repairs.Writer {
+        @Override
+        public void leave(long damaged) {
+            if (damaged == segment) {
+                rolledFrom = writer.position() == rolledTo ? rolledFrom : writer.position();
+                roll();
+                rolledTo = writer.position();
+            }
+        }
+
+        @Override
+        public Salvage.Piece patch(DirectBuffer frames, int offset, int length, JournalRepair.Range range) {
+            requireUsable();
+            try {
+                makeRoom(EntriesRecordEncoder.BLOCK_LENGTH + length);
+                beginEntries(frames, offset, length, range.first(), range.last());
+                seal(RecordType.PATCH);
+                return new Salvage.Piece(segment, salt, writer.offset(), range.first(), range.last(), range.term(), -1);
+            } catch (RuntimeException | InternalError cause) {
+                throw failed(cause);
+            }
+        }
+
+        @Override
+        public long position() {
+            return writer.position();
+        }
     }
 
     private JournalException failed(Throwable cause) {
@@ -544,45 +585,14 @@ public final class RecordJournal implements Journal {
         boolean isKnownToFail = commit.failure() != null;
         commit.request(writer.position());
         closed = true;
-        closeWithin(config.closeNs());
+        new Closing(store, threads, snapshots, scrubber).within(config.closeNs(), () -> {
+            if (commit.failure() == null) {
+                votes.close(state);
+            }
+        });
         JournalException failure = commit.failure();
         if (!isKnownToFail && failure != null) {
             throw new JournalException("the journal failed while it was closed: " + failure.getMessage(), failure);
-        }
-    }
-
-    /** Stops the threads and closes the snapshots, then the store. If the disk hangs for longer than that, another thread finishes the job. */
-    private void closeWithin(long timeoutNs) {
-        long deadline = System.nanoTime() + timeoutNs;
-        // Closing a file blocks while another thread syncs it.
-        Thread ending = Thread.ofPlatform()
-                .daemon()
-                .name("balsa-journal-close-snapshots")
-                .start(this::closeSnapshots);
-        boolean haveThreadsEnded = threads.stop(timeoutNs);
-        if (Joining.within(ending, deadline - System.nanoTime()) && haveThreadsEnded) {
-            store.close();
-            return;
-        }
-        LOG.log(
-                System.Logger.Level.ERROR,
-                "the journal still syncs, reads or deletes, or a snapshot is still synced; their directory stays locked"
-                        + " until that ends");
-        Thread.ofPlatform().daemon().name("balsa-journal-close").start(() -> {
-            threads.stop(Long.MAX_VALUE);
-            Joining.within(ending, Long.MAX_VALUE);
-            store.close();
-        });
-    }
-
-    private void closeSnapshots() {
-        scrubber.stop();
-        try {
-            if (snapshots != null) {
-                snapshots.close();
-            }
-        } catch (IOException | RuntimeException failure) {
-            LOG.log(System.Logger.Level.WARNING, "a snapshot was not closed: " + FileErrors.describe(failure));
         }
     }
 }

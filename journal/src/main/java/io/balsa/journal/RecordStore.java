@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal, not part of the API.
  */
 public interface RecordStore extends AutoCloseable {
+    int VOTE_COPY_LENGTH = 56;
+
     /**
      * Hears what a store does by itself. Called on any thread; returns at once.
      *
@@ -122,6 +124,19 @@ public interface RecordStore extends AutoCloseable {
 
     /** Notes how far the stream is known to be durable. Cheap, may be lost by a power cut, never torn. Any thread, one at a time. */
     void mark(long position) throws IOException;
+
+    /** The second copy of term and vote; any other length than {@link #VOTE_COPY_LENGTH} for none. */
+    default byte[] voteCopy() throws IOException {
+        return new byte[0];
+    }
+
+    /** Replaces it, in space that is already allocated. With {@code force} it is durable on return. By the thread that marks. */
+    default void voteCopy(byte[] content, boolean force) throws IOException {}
+
+    /** A positive number that stays the same as long as the page cache does; 0 if there is none. */
+    default long bootId() {
+        return 0;
+    }
 
     /** Releases everything after a bounded wait. Idempotent. */
     @Override

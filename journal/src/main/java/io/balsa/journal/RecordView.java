@@ -173,6 +173,11 @@ final class RecordView {
         return durable;
     }
 
+    /** Of an ENTRIES record: the term of the entry before its first; -1 in records of earlier releases. Valid as long as the body is. */
+    long termBefore() {
+        return Salt.of(header.saltHigh(), header.saltLow()).bits() - 1;
+    }
+
     /** Where the body can be read; see {@link #wrap(SegmentBytes, int)}. */
     DirectBuffer buffer() {
         return buffer;

@@ -1,11 +1,14 @@
 package io.balsa.journal;
 
+import io.balsa.spi.NodeIdentity;
 import io.balsa.codec.RecordHeaderEncoder;
 import io.balsa.codec.RecordType;
 import org.agrona.MutableDirectBuffer;
 
 /** Writes records in place into a store, each chained to the one before. Loop thread. */
 final class RecordWriter {
+    private static final long MAX_STORED_TERM = (1L << 48) - 1;
+
     private final RecordHeaderEncoder header = new RecordHeaderEncoder();
     private final RecordChecksum checksum = new RecordChecksum();
     private final RecordStore store;
@@ -21,6 +24,11 @@ final class RecordWriter {
         this.salt = salt;
         this.position = position;
         this.chain = chain;
+    }
+
+    /** The checksum that the first record is chained to. */
+    static int seedOf(NodeIdentity identity) {
+        return Long.hashCode(identity.clusterId()) * 31 + identity.groupId() * 31 + identity.nodeId();
     }
 
     /** Whether the segment has room for a record with a body of that length. */
@@ -55,6 +63,14 @@ final class RecordWriter {
     /** Offset in the segment of the record that was begun last. */
     int offset() {
         return offset;
+    }
+
+    /** Of the ENTRIES record that was begun last, see {@link RecordView#termBefore}. It links the record to the log if the one before is lost. */
+    void termBefore(long term) {
+        long stored = term < MAX_STORED_TERM ? term + 1 : 0;
+        header.wrap(store.buffer(), claimed)
+                .saltHigh((int) (stored >>> Integer.SIZE))
+                .saltLow((int) stored);
     }
 
     /**

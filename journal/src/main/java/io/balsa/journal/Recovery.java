@@ -28,18 +28,27 @@ final class Recovery implements StreamWalk.Visitor {
     /** Segments from this one on must exist, according to the records that were replayed. */
     private long requiredSegment;
 
+    private long firstSegment = 1;
+
     Recovery(RecordStore store, NodeIdentity identity, int indexEntries) {
-        this(store, identity, indexEntries, () -> 0);
+        this(store, identity, RepairNote.NONE, indexEntries, () -> 0);
     }
 
     /** @param snapshots up to which index there is one; asked only when segments before the first one are missing */
-    Recovery(RecordStore store, NodeIdentity identity, int indexEntries, LongSupplier snapshots) {
+    Recovery(RecordStore store, NodeIdentity identity, RepairNote note, int indexEntries, LongSupplier snapshots) {
         this.store = store;
         this.snapshots = snapshots;
         this.index = new EntryIndex(indexEntries);
 
         this.walk = new StreamWalk(store, identity, this);
-        this.segments = store.segments();
+        this.segments = note.logSegments(store);
+    }
+
+    /** In place of {@link #run}: the log starts empty, after the segments of a damaged one. */
+    void restart(DamageSurvey.Result survey) {
+        state.vote(survey.term(), survey.votedFor());
+        walk.restart(survey.position(), survey.salt(), survey.incarnation());
+        firstSegment = survey.note().firstSegment();
     }
 
     /**
@@ -81,6 +90,8 @@ final class Recovery implements StreamWalk.Visitor {
             case TRUNCATE -> applyTruncate(record);
             case VOTE -> applyVote(record);
             case PURGE -> applyPurge(record);
+            // It copies entries of a damaged segment. If the replay gets here, that segment was purged.
+            case PATCH -> null;
             default -> "a record of type " + record.type() + " does not belong here";
         };
     }
@@ -121,10 +132,10 @@ final class Recovery implements StreamWalk.Visitor {
 
     private void requireNothingLost(boolean livedBefore) throws IOException {
         if (livedBefore && segments.isEmpty()) {
-            throw Refusal.because("the journal has lost all its segments");
+            throw Refusal.damaged("the journal has lost all its segments");
         }
         if (intact > 0 && segments.getFirst() > requiredSegment && !isPurgeThatWasLost()) {
-            throw Refusal.because("the journal has lost every segment before " + store.nameOf(segments.getFirst()));
+            throw Refusal.damaged("the journal has lost every segment before " + store.nameOf(segments.getFirst()));
         }
         long durable = durableEvidence();
         if (durable > walk.position() || livedBefore && intact == 0 || !endMayBeTorn()) {
@@ -183,7 +194,7 @@ final class Recovery implements StreamWalk.Visitor {
     }
 
     private JournalException damage(long durable) {
-        return Refusal.because("the journal is damaged: " + whatIsWrong() + "; it is sound up to position "
+        return Refusal.damaged("the journal is damaged: " + whatIsWrong() + "; it is sound up to position "
                 + walk.position()
                 + (durable > walk.position() ? " but was acknowledged as durable up to at least " + durable : ""));
     }
@@ -294,6 +305,6 @@ final class Recovery implements StreamWalk.Visitor {
 
     /** A number that no segment has, nor had. */
     long nextSegment() {
-        return segments.isEmpty() ? walk.lastSegment() + 1 : segments.getLast() + 1;
+        return segments.isEmpty() ? firstSegment : segments.getLast() + 1;
     }
 }

@@ -11,6 +11,16 @@ final class Refusal {
 
     private Refusal() {}
 
+    /** As {@link #because}, for damage that other members may be able to repair. */
+    static DamageException damaged(String what) {
+        return new DamageException(what + ADVICE, null);
+    }
+
+    /** What is wrong, without the advice. */
+    static String causeOf(JournalException refusal) {
+        return String.valueOf(refusal.getMessage()).replace(ADVICE, "");
+    }
+
     /** {@code what} is wrong, without a full stop. */
     static JournalException because(String what) {
         return new JournalException(what + ADVICE);

@@ -80,6 +80,13 @@ final class StreamWalk {
         }
     }
 
+    /** In place of a replay: a new stream starts at that position. */
+    void restart(long newPosition, Salt newSalt, long lastIncarnation) {
+        position = newPosition;
+        salt = newSalt;
+        incarnation = lastIncarnation;
+    }
+
     private boolean isStart(SegmentBytes bytes) {
         if (!record.wrapFirst(bytes)) {
             return false;

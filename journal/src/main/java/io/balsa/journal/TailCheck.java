@@ -99,6 +99,14 @@ final class TailCheck {
         return durable;
     }
 
+    /** Where a record with that salt may begin, at or after {@code from}; {@link SegmentBytes#NONE} when none does. */
+    int nextMagic(SegmentBytes bytes, Salt salt, int from) {
+        candidate.expect(salt);
+        int last = bytes.length() - RecordView.OVERHEAD;
+        int at = nextMagic(bytes, from & ~3, last);
+        return at <= last ? at : SegmentBytes.NONE;
+    }
+
     /** Where a record may begin, at or after {@code from}; beyond {@code last} when none does. */
     private int nextMagic(SegmentBytes bytes, int from, int last) {
         int at = from;

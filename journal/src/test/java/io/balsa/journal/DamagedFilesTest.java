@@ -186,7 +186,7 @@ class DamagedFilesTest {
         }
         StringBuilder damaged = new StringBuilder();
         assertThat(JournalDump.print(directory, false, damaged)).isFalse();
-        assertThat(damaged).contains("REFUSED", "at offset", "do not start this node under its id again");
+        assertThat(damaged).contains("DAMAGED", "at offset", "term 2 with vote 3", "index 7 of term 2");
     }
 
     private static FileChannel open(Path file) throws IOException {

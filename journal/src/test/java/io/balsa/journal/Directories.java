@@ -63,7 +63,7 @@ final class Directories {
             Recovery recovery = new Recovery(store, IDENTITY, 1024);
             note.requireOwnedBy(IDENTITY);
             recovery.run(note.incarnation());
-            Recovered recovered = recovery.state().recovered(note.incarnation(), recovery.position());
+            Recovered recovered = recovery.state().recovered(note.incarnation(), recovery.position(), null);
             return new Held(recovered, payloads(store, recovery.index(), recovered));
         }
     }

@@ -20,7 +20,7 @@ class GroupCommitStressTest {
     // By segment: the last position that is there, and the last that a sync covered.
     private final AtomicLongArray written = new AtomicLongArray(segmentOf(POSITIONS) + 1);
     private final AtomicLongArray forced = new AtomicLongArray(segmentOf(POSITIONS) + 1);
-    private final GroupCommit commit = new GroupCommit(store(), 0);
+    private final GroupCommit commit = new GroupCommit(store(), 0, new VoteCopies(store(), false));
     private final OwnThreads threads = new OwnThreads(1);
     private int checked;
 

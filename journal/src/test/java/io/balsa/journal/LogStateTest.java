@@ -12,7 +12,7 @@ class LogStateTest {
     void configurationsThatOnlyPurgedEntriesNeededAreForgottenWhereverReplayBegan() {
         LogState state = new LogState();
         state.start(3, 0, 41, 2, List.of(at(1), at(32), at(33)));
-        assertThat(state.recovered(1, 0).configurations())
+        assertThat(state.recovered(1, 0, null).configurations())
                 .extracting(ConfigurationEntry::index)
                 .containsExactly(33L);
     }

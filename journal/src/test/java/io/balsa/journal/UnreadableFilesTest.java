@@ -61,8 +61,7 @@ class UnreadableFilesTest {
         assertThat(JournalDump.print(directory, false, dump)).isFalse();
         assertThat(dump)
                 .contains(file + " cannot be read at offset 400 (")
-                .contains(Directories.cycles(directory).getLast() + "\n  offset 404 ")
-                .contains("REFUSED");
+                .contains(Directories.cycles(directory).getLast() + "\n  offset 404 ").contains("DAMAGED");
     }
 
     @Test

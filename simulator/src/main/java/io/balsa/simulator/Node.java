@@ -369,6 +369,13 @@ public final class Node {
         return replica == null ? 0 : replica.appliedStateHash();
     }
 
+    /** Why the repair of its journal makes no progress, as it has logged; null if there is no such problem. */
+    public @Nullable String repairProblem() {
+        NodeLoop loop = loop();
+        var repairer = loop == null ? null : loop.repairer();
+        return repairer == null ? null : repairer.problem();
+    }
+
     /** Everything at once, as an embedder sees it; null before it ever started. */
     public @Nullable NodeStatus status() {
         Process process = host.process();

@@ -194,6 +194,20 @@ public final class Storage {
         store.corrupt(segment, offset, mask);
     }
 
+    /**
+     * Deletes the file of a segment.
+     *
+     * @throws IllegalArgumentException when there is no such segment
+     */
+    public void deleteSegment(long segment) {
+        store.deleteSegment(segment);
+    }
+
+    /** Deletes the file of a random segment. @return false when there is none */
+    public boolean deleteSegment() {
+        return store.deleteSegment();
+    }
+
     /** Deletes a file that the engine keeps beside the log, such as {@code members}. Its node must be down. */
     public void deleteNote(String name) {
         store.deleteNote(name);
@@ -277,7 +291,12 @@ public final class Storage {
         return store.isDamaged() || snapshots.isDamaged();
     }
 
-    /** Whether operations fail or are set to fail, or the disk is stalled. */
+    /** The same for the journal alone. */
+ public boolean isJournalDamaged() {
+ return store.isDamaged();
+ }
+
+ /** Whether operations fail or are set to fail, or the disk is stalled. */
     public boolean isInTrouble() {
         return isStalled() || faults.isAny();
     }

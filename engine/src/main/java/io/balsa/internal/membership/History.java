@@ -59,8 +59,11 @@ public final class History {
         boolean hasFirstEntry = log.firstIndex() == 1
                 && log.lastIndex() > 0
                 && log.runs().getFirst().term() == firstTerm;
-        if (!HistoryId.isCommitted(id) && !hasFirstEntry) {
-            id = log.lastIndex() > 0 || hasSnapshot ? HistoryId.UNNAMED : HistoryId.EMPTY;
+        // A log that is being rebuilt gets its entries back.
+        boolean hadEntries = log.floor() != null && log.floor().index() > 0;
+        boolean awaitsFirstEntry = hadEntries && log.lastIndex() == 0 && !hasSnapshot && HistoryId.isNamed(id);
+        if (!HistoryId.isCommitted(id) && !hasFirstEntry && !awaitsFirstEntry) {
+            id = log.lastIndex() > 0 || hasSnapshot || hadEntries ? HistoryId.UNNAMED : HistoryId.EMPTY;
         }
         if (HistoryId.isNamed(id)) {
             // A write that failed may have left the note in the page cache only.
@@ -147,6 +150,11 @@ public final class History {
 
     public boolean isUnlisted() {
         return isUnlisted;
+    }
+
+    /** Whether entry 1 of this history can have that term. */
+    public boolean admitsFirst(long term) {
+        return !HistoryId.isTentative(id) || term == firstTerm;
     }
 
     /** The first entry of the log is committed, and with it a tentative id. */

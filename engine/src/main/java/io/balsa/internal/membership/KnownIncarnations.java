@@ -147,6 +147,11 @@ public final class KnownIncarnations {
         return known == null ? 0 : known.life.number();
     }
 
+    /** Whether this data directory has never known another member. */
+    public boolean isEmpty() {
+        return members.isEmpty();
+    }
+
     /** As whom frames address a member: the life that is known here, so that one which is not taken for it learns why; 0 while it was not heard. */
     public long addressOf(int member) {
         Known known = members.get(member);

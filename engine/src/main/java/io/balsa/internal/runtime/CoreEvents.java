@@ -120,6 +120,9 @@ final class CoreEvents implements RaftObserver, Admission.Events {
     @Override
     public void onReborn(int nodeId) {
         refusals.onAccepted(nodeId);
+        if (raft != null) {
+            raft.repair().onRestarted(nodeId);
+        }
         if (pending != null && grants != null) {
             pending.removeSource(Requester.MEMBER, nodeId);
             grants.onReborn(nodeId);

@@ -9,6 +9,8 @@ import io.balsa.codec.ReadIndexReplyDecoder;
 import io.balsa.codec.ReadIndexRequestDecoder;
 import io.balsa.codec.ReadmissionDecoder;
 import io.balsa.codec.ReadmissionReplyDecoder;
+import io.balsa.codec.RepairReplyDecoder;
+import io.balsa.codec.RepairRequestDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
@@ -19,6 +21,7 @@ import io.balsa.codec.SnapshotWantedDecoder;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.core.Raft;
 import io.balsa.internal.divergence.DivergenceMonitor;
+import io.balsa.internal.repair.Repairer;
 import io.balsa.internal.request.Authorizer;
 import io.balsa.internal.request.Clients;
 import io.balsa.internal.request.ClockMonitor;
@@ -66,6 +69,7 @@ final class FrameRouter implements TransportHandler {
     private final LongFrames longFrames;
     private final RemovedMembers removed;
     private final Authorizer authorizer;
+    private @Nullable Repairer repairer;
 
     FrameRouter(
             LoopContext context,
@@ -131,6 +135,7 @@ final class FrameRouter implements TransportHandler {
                 clocks.onReply(received, frame);
                 raft.onMessage(frame, offset, length);
             }
+            case RepairRequestDecoder.TEMPLATE_ID, RepairReplyDecoder.TEMPLATE_ID -> onRepair(frame);
             case ClockNoticeDecoder.TEMPLATE_ID -> clocks.onNotice(received, frame);
             case CheckReportDecoder.TEMPLATE_ID -> divergence.onReport(received, frame);
             default -> raft.onMessage(frame, offset, length);
@@ -156,6 +161,30 @@ final class FrameRouter implements TransportHandler {
     @Override
     public void onClientProgress(long clientLink) {
         clients.onProgress(clientLink);
+    }
+
+    /** Lets the node repair its journal, if that supports it. Before the first turn. */
+    void repairWith(@Nullable Repairer newRepairer) {
+        repairer = newRepairer;
+    }
+
+    @Nullable
+ Repairer repairer() {
+ return repairer;
+ }
+
+ void pollRepair(long nowNs) {
+ if (repairer != null) {
+ repairer.poll(nowNs);
+ }
+ }
+
+ private void onRepair(DirectBuffer frame) {
+        if (repairer == null) {
+            counters.dropped(DropReason.TEMPLATE);
+        } else {
+            repairer.onMessage(received, frame);
+        }
     }
 
     private void onSnapshot(DirectBuffer frame) {

@@ -186,6 +186,9 @@ final class MetricList {
     }
 
     private void scrub() {
+        count("balsa.journal.damaged", "Damaged or missing parts of the journal found.", Counter.JOURNAL_DAMAGE_FOUND);
+        count("balsa.journal.repaired", "Those that are repaired.", Counter.JOURNAL_DAMAGE_REPAIRED);
+        gauge("balsa.journal.entries.lost", "", "Entries of which no member has a copy.", Counter.JOURNAL_ENTRIES_LOST);
         count("balsa.scrub.passes", "Completed passes of the scrub.", NO_TAGS, loop.journal.scrubPasses());
         String help = "Read by the scrub from the journal and the snapshots.";
         values.add(new Metric(

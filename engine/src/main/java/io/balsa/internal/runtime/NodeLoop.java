@@ -24,6 +24,8 @@ import io.balsa.internal.peer.FailureDetector;
 import io.balsa.internal.peer.Introductions;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.platform.BufferPool;
+
+import io.balsa.internal.repair.Repairer;
 import io.balsa.internal.request.Answers;
 import io.balsa.internal.request.Authorizer;
 import io.balsa.internal.request.CallIntake;
@@ -50,6 +52,7 @@ import io.balsa.node.LoopCounters;
 import io.balsa.spi.Arrivals;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
+
 import io.balsa.spi.Transport;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -97,6 +100,7 @@ public final class NodeLoop implements Loop, JournalEvents {
     private final ClockMonitor clocks;
     private final SessionMessages messages;
     private final Resignation resignation;
+    
 
     private final Admission admission;
     final Journal journal;
@@ -150,6 +154,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         messages = new SessionMessages(context, service, session, applier::appliedIndex);
         snapshots = setup.newSnapshots(context, applier, names);
         router = connect(events);
+        router.repairWith(NodeRepair.of(context, journal, admission.versions(), this));
         statusBoard = new StatusBoard(this::status, setup.clocks().monotonic());
     }
 
@@ -168,6 +173,8 @@ public final class NodeLoop implements Loop, JournalEvents {
         return new PendingCalls(
                 limits, sources.monotonic(), (int) sources.random().getAsLong(), counters.ofCalls(), pool);
     }
+
+    
 
     /** Leads the core's events and the received frames to their handlers. */
     private FrameRouter connect(CoreEvents events) {
@@ -257,6 +264,7 @@ public final class NodeLoop implements Loop, JournalEvents {
     private void persist() {
         work += raft.persist();
         upkeep += journal.poll(this);
+        router.pollRepair(clock.nowNs());
         raft.acknowledge();
     }
 
@@ -383,6 +391,11 @@ public final class NodeLoop implements Loop, JournalEvents {
     /** Last index that the newest snapshot reflects; 0 for none. Any thread. */
     public long snapshotIndex() {
         return snapshots == null ? 0 : snapshots.newestIndex();
+    }
+
+    /** Null if the journal cannot be repaired. Loop thread. */
+    public @Nullable Repairer repairer() {
+        return router.repairer();
     }
 
     /** Numbers about this loop; any thread. */

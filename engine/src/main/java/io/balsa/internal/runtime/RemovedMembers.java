@@ -7,6 +7,7 @@ import io.balsa.codec.ReadIndexReplyDecoder;
 import io.balsa.codec.ReadIndexRequestDecoder;
 import io.balsa.codec.ReadmissionDecoder;
 import io.balsa.codec.ReadmissionReplyDecoder;
+import io.balsa.codec.RepairRequestDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
@@ -42,6 +43,7 @@ final class RemovedMembers {
                     ReadIndexRequestDecoder.TEMPLATE_ID,
                     SnapshotRequestDecoder.TEMPLATE_ID,
                     SnapshotWantedDecoder.TEMPLATE_ID,
+                    RepairRequestDecoder.TEMPLATE_ID,
                     ReadmissionDecoder.TEMPLATE_ID,
                     ReadmissionReplyDecoder.TEMPLATE_ID -> false;
             case AppendEntriesDecoder.TEMPLATE_ID, CampaignNowDecoder.TEMPLATE_ID, ReadIndexReplyDecoder.TEMPLATE_ID ->

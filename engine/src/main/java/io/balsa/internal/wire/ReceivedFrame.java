@@ -15,6 +15,8 @@ import io.balsa.codec.ReadIndexReplyDecoder;
 import io.balsa.codec.ReadIndexRequestDecoder;
 import io.balsa.codec.ReadmissionDecoder;
 import io.balsa.codec.ReadmissionReplyDecoder;
+import io.balsa.codec.RepairReplyDecoder;
+import io.balsa.codec.RepairRequestDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.RepliesDecoder.ReplyDecoder;
 import io.balsa.codec.RequestsDecoder;
@@ -222,6 +224,8 @@ public final class ReceivedFrame {
             case ReadmissionDecoder.TEMPLATE_ID -> ReadmissionDecoder.historyEncodingOffset();
             case WelcomeDecoder.TEMPLATE_ID -> WelcomeDecoder.historyEncodingOffset();
             case CheckReportDecoder.TEMPLATE_ID -> CheckReportDecoder.historyEncodingOffset();
+            case RepairRequestDecoder.TEMPLATE_ID -> RepairRequestDecoder.historyEncodingOffset();
+            case RepairReplyDecoder.TEMPLATE_ID -> RepairReplyDecoder.historyEncodingOffset();
             default -> NO_HISTORY;
         };
     }
@@ -247,6 +251,8 @@ public final class ReceivedFrame {
             case ReadmissionDecoder.TEMPLATE_ID -> ReadmissionDecoder.BLOCK_LENGTH;
             case ReadmissionReplyDecoder.TEMPLATE_ID -> ReadmissionReplyDecoder.BLOCK_LENGTH;
             case ClockNoticeDecoder.TEMPLATE_ID -> ClockNoticeDecoder.BLOCK_LENGTH;
+            case RepairRequestDecoder.TEMPLATE_ID -> RepairRequestDecoder.BLOCK_LENGTH;
+            case RepairReplyDecoder.TEMPLATE_ID -> RepairReplyDecoder.BLOCK_LENGTH;
             default -> NOT_SPOKEN;
         };
     }
@@ -280,6 +286,10 @@ public final class ReceivedFrame {
                     SnapshotChunkDecoder.TEMPLATE_ID,
                     CheckReportDecoder.TEMPLATE_ID,
                     IntroductionDecoder.TEMPLATE_ID -> afterData(frame, offset, end) >= 0;
+            case RepairReplyDecoder.TEMPLATE_ID -> {
+                int frames = afterData(frame, offset, end);
+                yield frames >= 0 && afterData(frame, frames, end) >= 0;
+            }
             case RequestsDecoder.TEMPLATE_ID -> groupFits(RequestDecoder.sbeBlockLength(), frame, offset, end);
             case RepliesDecoder.TEMPLATE_ID -> groupFits(ReplyDecoder.sbeBlockLength(), frame, offset, end);
             case WelcomeDecoder.TEMPLATE_ID -> groupFits(MemberDecoder.sbeBlockLength(), frame, offset, end);

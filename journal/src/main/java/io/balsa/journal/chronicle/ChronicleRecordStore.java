@@ -385,6 +385,21 @@ public final class ChronicleRecordStore implements RecordStore {
         mark.write(position);
     }
 
+    @Override
+    public byte[] voteCopy() throws IOException {
+        return mark.readVoteCopy();
+    }
+
+    @Override
+    public void voteCopy(byte[] content, boolean force) throws IOException {
+        mark.writeVoteCopy(content, force);
+    }
+
+    @Override
+    public long bootId() {
+        return MarkFile.bootId();
+    }
+
     private SpaceAhead space() {
         if (space == null) {
             throw new IllegalStateException("no segment was begun");

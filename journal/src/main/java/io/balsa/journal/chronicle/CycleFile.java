@@ -1,5 +1,6 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.journal.DamageException;
 import io.balsa.journal.SegmentBytes;
 import io.balsa.spi.JournalException;
 import java.io.IOException;
@@ -120,7 +121,7 @@ final class CycleFile implements SegmentBytes {
     }
 
     private JournalException unreadable(int offset, String why, @org.jspecify.annotations.Nullable Throwable cause) {
-        return new JournalException(
+        return new DamageException(
                 file + " cannot be read at offset " + offset + " (" + why + "); check the disk under it, and put back"
                         + " exactly the file that was there",
                 cause);

@@ -1,5 +1,6 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.journal.DamageException;
 import io.balsa.journal.SegmentBytes;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.scrub.DirectFile;
@@ -50,7 +51,7 @@ final class DirectSegment implements SegmentBytes {
     }
 
     private JournalException unreadable(int offset, String why, @Nullable Throwable cause) {
-        return new JournalException(path + " cannot be read at offset " + offset + " (" + why + ")", cause);
+        return new DamageException(path + " cannot be read at offset " + offset + " (" + why + ")", cause);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.journal.RecordStore;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.spi.CarrierSafeLogger;
 import java.io.IOException;
@@ -13,18 +14,22 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
  * How far the stream is known to be durable, one mapped word: the low 48 bits of the position, and a check of all of it in the high 16,
  * stored at once. The second word has the rest of the position, which changes once in 256 TiB. It is evidence against damage at the very
- * end of the stream and nothing depends on its being there.
+ * end of the stream and nothing depends on its being there. The next sector holds the second copy of term and vote.
  */
 final class MarkFile implements AutoCloseable {
     static final String NAME = "mark";
 
     private static final System.Logger LOG = new CarrierSafeLogger(MarkFile.class.getName());
     private static final int LENGTH = 4096;
+    private static final int VOTE_COPY = 512;
+    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final int LOW_BITS = 48;
     private static final long LOW_MASK = (1L << LOW_BITS) - 1;
     private static final VarHandle WORD = ValueLayout.JAVA_LONG.varHandle();
@@ -79,12 +84,41 @@ final class MarkFile implements AutoCloseable {
         }
     }
 
-    void write(long position) throws IOException {
+    byte[] readVoteCopy() throws IOException {
+        byte[] bytes = FileErrors.exists(file) ? bytes() : new byte[0];
+        int end = VOTE_COPY + RecordStore.VOTE_COPY_LENGTH;
+        return bytes.length < end ? new byte[0] : Arrays.copyOfRange(bytes, VOTE_COPY, end);
+    }
+
+    void writeVoteCopy(byte[] content, boolean force) throws IOException {
+        MemorySegment.copy(content, 0, mapped(), ValueLayout.JAVA_BYTE, VOTE_COPY, content.length);
+        FileChannel opened = channel;
+        if (force && opened != null) {
+            syncs.note(file, opened);
+        }
+    }
+
+    /** See {@link RecordStore#bootId}. */
+    static long bootId() {
+        try {
+            UUID id = UUID.fromString(Files.readString(BOOT_ID).strip());
+            return (id.getMostSignificantBits() ^ id.getLeastSignificantBits()) >>> 1;
+        } catch (IOException | IllegalArgumentException notLinux) {
+            return 0;
+        }
+    }
+
+    private MemorySegment mapped() throws IOException {
         MemorySegment mapped = words;
         if (mapped == null) {
             mapped = map();
             words = mapped;
         }
+        return mapped;
+    }
+
+    void write(long position) throws IOException {
+        MemorySegment mapped = mapped();
         long rest = position >>> LOW_BITS;
         if (rest != high) {
             WORD.setRelease(mapped, (long) Long.BYTES, rest);

@@ -102,6 +102,9 @@ final class ReplicatedNode implements Replicated {
         facts.put("checked_index", divergence.checkedIndex());
         facts.put("disk_full", node.counters().get(Counter.DISK_FULL) == 0 ? "no" : "yes");
         facts.put("read_only", node.counters().get(Counter.READ_ONLY) == 0 ? "no" : "yes");
+        facts.put("journal_damaged", node.counters().get(Counter.JOURNAL_DAMAGE_FOUND));
+        facts.put("journal_repaired", node.counters().get(Counter.JOURNAL_DAMAGE_REPAIRED));
+        facts.put("journal_entries_lost", node.counters().get(Counter.JOURNAL_ENTRIES_LOST));
         facts.put("snapshots_damaged", node.counters().get(Counter.SNAPSHOTS_DAMAGED));
         facts.put("snapshots_repaired", node.counters().get(Counter.SNAPSHOTS_REPAIRED));
         facts.put("missing_state_index", node.counters().get(Counter.MISSING_STATE_INDEX));

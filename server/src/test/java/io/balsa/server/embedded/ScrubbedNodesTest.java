@@ -178,6 +178,20 @@ class ScrubbedNodesTest {
     }
 
     @Test
+    void aRunningNodeFindsDamageInItsJournalAndRepairsIt() throws Exception {
+        // A start completes the purge, so the oldest file is part of the log.
+        node(VICTIM).close();
+        start(VICTIM);
+        write();
+        assertThat(count(Counter.JOURNAL_DAMAGE_FOUND)).isZero();
+
+        flip(files(".cq4").getFirst(), 1_000);
+
+        await(() -> count(Counter.JOURNAL_DAMAGE_REPAIRED) == 1);
+        write();
+    }
+
+    @Test
     void aRunningNodeFindsDamageAndRestartsByItself() throws Exception {
         assertThat(count(Counter.SNAPSHOTS_DAMAGED)).isZero();
         List<Path> snapshots = files(".snapshot");

@@ -25,6 +25,12 @@ final class AckTruth extends Checker {
     void onTruncate(NodeView node, long fromIndex) {
         long promised = cluster.acknowledgements()
                 .of(node.id(), node.journal().written().term());
-        require(fromIndex > promised, node, "truncates from %d, %d was acknowledged in this term", fromIndex, promised);
+        // A repair may restore entries that this leader has to replace again.
+        require(
+                fromIndex > promised || node.lostLog().last() > 0,
+                node,
+                "truncates from %d, %d was acknowledged in this term",
+                fromIndex,
+                promised);
     }
 }

@@ -45,6 +45,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             FailStop::new,
             StopsOnlyOnFaults::new,
             RecoveryTruth::new,
+            RepairKeepsPromises::new,
             ExactlyOnce::new,
             MessagesInOrder::new,
             FreshReads::new,

@@ -83,6 +83,9 @@ final class ClusterView {
     // What happens.
 
     void started(NodeView node, Recovered recovered) {
+        if (recovered.floor() != null) {
+            node.loseLog();
+        }
         node.journal().restart(recovered);
         node.restart();
     }

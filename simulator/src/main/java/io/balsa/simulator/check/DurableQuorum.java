@@ -30,7 +30,10 @@ final class DurableQuorum extends Checker {
         for (int i = 0; i < voters.size(); i++) {
             int id = voters.get(i).id();
             Terms durable = cluster.node(id).journal().durable().log();
-            have += durable.termAt(index) == term && hasToldOf(leader, id, index) ? 1 : 0;
+            // A node that lost the entry to damage still votes as if it had it.
+            boolean isStored =
+                    durable.termAt(index) == term || cluster.node(id).lostLog().termAt(index) == term;
+            have += isStored && hasToldOf(leader, id, index) ? 1 : 0;
         }
         require(2 * have > voters.size(), leader, "commits %d, which is durable on %d voters only", index, have);
     }

@@ -5,7 +5,7 @@ import io.balsa.simulator.frame.SentFrame;
 import java.util.List;
 import org.agrona.collections.Object2LongHashMap;
 
-/** 12: matchIndex never falls within a leadership, and never exceeds what the peer acknowledged in that term. */
+/** 12: matchIndex never falls within a leadership unless the peer's journal was damaged, and never exceeds what the peer acknowledged in that term. */
 final class MatchTruth extends Checker {
     MatchTruth(ClusterView cluster) {
         super(cluster);
@@ -43,7 +43,9 @@ final class MatchTruth extends Checker {
         // One that was given up while it learned the log, and learns it again, begins anew.
         boolean isLearner = leader.membership().learners().stream().anyMatch(learner -> learner.id() == peer);
         require(
-                match >= before || match == 0 && isLearner,
+                match >= before
+                        || match == 0 && isLearner
+                        || cluster.has(peer) && cluster.node(peer).lostLog().last() > 0,
                 leader,
                 "takes %d for acknowledged after %d",
                 match,

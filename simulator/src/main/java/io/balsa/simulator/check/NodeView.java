@@ -5,6 +5,7 @@ import io.balsa.api.RoleName;
 import io.balsa.core.Raft;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
+import io.balsa.spi.LogEnd;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import java.util.List;
@@ -15,6 +16,7 @@ final class NodeView {
     private final int id;
     private final @Nullable Node node;
     private final WrittenLog journal;
+    private final Terms lostLog = new Terms();
     private Membership membership;
     private Membership membershipBefore;
     private Seen before = Seen.NOTHING;
@@ -133,6 +135,20 @@ final class NodeView {
         return node != null && node.isUp() ? node.lastIndex() : 0;
     }
 
+    /** The most up-to-date log that it had stored and then lost to damage; empty for none. */
+    Terms lostLog() {
+        return lostLog;
+    }
+
+    /** It starts from a damaged journal. */
+    void loseLog() {
+        Terms log = journal.durable().log();
+        if (new LogEnd(lostLog.termAt(lostLog.last()), lostLog.last())
+                .isReachedBy(log.termAt(log.last()), log.last())) {
+            lostLog.set(log);
+        }
+    }
+
     Seen before() {
         return before;
     }
@@ -199,6 +215,7 @@ final class NodeView {
     void beforeStart() {
         if (isWiped) {
             isWiped = false;
+            lostLog.truncateFrom(1);
             journal.restart(Recovered.empty(0));
         }
     }

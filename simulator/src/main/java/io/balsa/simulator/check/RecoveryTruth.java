@@ -18,7 +18,12 @@ final class RecoveryTruth extends Checker {
 
     @Override
     void onStart(NodeView node, Recovered recovered) {
-        requireTrue(node, recovered, "");
+        boolean isRebuilt = recovered.floor() != null
+                && node.node() != null
+                && node.node().storage().isDamaged();
+        if (!isRebuilt) {
+            requireTrue(node, recovered, "");
+        }
     }
 
     @Override

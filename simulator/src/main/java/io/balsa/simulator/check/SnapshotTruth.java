@@ -42,12 +42,14 @@ final class SnapshotTruth extends Checker {
 
     /** Up to the older of both, so that the newer may turn out to be damaged; or to one from another node, behind which the log began anew. */
     private void requireKept(NodeView node, long purged, List<SnapshotHead> snapshots) {
-        long oldest = snapshots.isEmpty() ? 0 : snapshots.getLast().index();
         Node real = node.node();
         if (real != null && real.storage().hasLostSnapshots() && node.before().lastIndex() == 0) {
             // It has just started. The purge was judged when it happened, and the snapshots that justified it are gone.
             return;
         }
+        // A repair may give up the older snapshot to get rid of a hole.
+        boolean isRepaired = node.node() != null && node.node().storage().isJournalDamaged();
+        long oldest = snapshots.isEmpty() ? 0 : (isRepaired ? snapshots.getFirst() : snapshots.getLast()).index();
         long kept = Math.max(oldest, beganAfter.get(node.id()));
         require(purged <= kept, node, "purged its log up to %d, its older snapshot is of %d", purged, kept);
     }

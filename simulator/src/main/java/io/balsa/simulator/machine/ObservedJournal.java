@@ -2,6 +2,7 @@ package io.balsa.simulator.machine;
 
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
+import io.balsa.spi.JournalRepair;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
@@ -130,6 +131,11 @@ final class ObservedJournal implements Journal {
     @Override
     public void awaitNotes() {
         journal.awaitNotes();
+    }
+
+    @Override
+    public @Nullable JournalRepair repair() {
+        return journal.repair();
     }
 
     @Override

@@ -73,7 +73,8 @@ public final class Process {
                 settings.identity(),
                 settings.journal(),
                 threads,
-                () -> settings.snapshots() == null ? null : machine.snapshots());
+                () -> settings.snapshots() == null ? null : machine.snapshots(),
+                true);
         Clocks clocks = new Clocks(machine.clock()::monotonicNs, machine.clock()::wallMs, chance::nextLong);
         int nodeId = settings.identity().nodeId();
         SimTransport transport = new SimTransport(machine.network(), nodeId, listeners.wake());

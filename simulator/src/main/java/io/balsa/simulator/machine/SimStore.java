@@ -43,6 +43,9 @@ public final class SimStore implements RecordStore {
     private final long[] marks = new long[MARKS];
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
     private int lastMark;
+    private byte[] voteCopy = new byte[0];
+    private byte[] storedVoteCopy = voteCopy;
+    private long boot = 1;
     private int lostMarks;
     private boolean isDamaged;
     private @Nullable StoredSegment current;
@@ -88,6 +91,9 @@ public final class SimStore implements RecordStore {
         pool.clear();
         segments.values().removeIf(segment -> !segment.losePower(chance, fate));
         unsynced.losePower(chance, fate, segments, notes);
+        boot++;
+        voteCopy = fate == PageCache.KEPT ? voteCopy : storedVoteCopy;
+        storedVoteCopy = voteCopy;
         if (fate != PageCache.KEPT) {
             int lost = isDamaged ? 0 : chance.below(Math.min(MARKS, 3));
             lastMark += MARKS - lost;
@@ -107,6 +113,8 @@ public final class SimStore implements RecordStore {
         unsynced.copyFrom(other.unsynced);
         System.arraycopy(other.marks, 0, marks, 0, MARKS);
         lastMark = other.lastMark;
+        voteCopy = other.voteCopy;
+        storedVoteCopy = other.storedVoteCopy;
         isDamaged = true;
     }
 
@@ -118,6 +126,8 @@ public final class SimStore implements RecordStore {
         unsynced.sync();
         isDamaged = false;
         Arrays.fill(marks, 0);
+        voteCopy = new byte[0];
+        storedVoteCopy = voteCopy;
         current = null;
     }
 
@@ -161,6 +171,22 @@ public final class SimStore implements RecordStore {
     public void corrupt(long segment, int offset, int mask) {
         damage();
         segmentOf(segment).flip(offset, mask);
+    }
+
+    /** Deletes the file of a segment behind the journal's back. A process that writes to it goes on doing so. */
+    public void deleteSegment(long segment) {
+        segmentOf(segment);
+        damage();
+        segments.remove(segment);
+    }
+
+    /** The same for a segment that chance picks. @return false if there is none */
+    public boolean deleteSegment() {
+        List<Long> numbers = segments();
+        if (!numbers.isEmpty()) {
+            deleteSegment(numbers.get(chance.below(numbers.size())));
+        }
+        return !numbers.isEmpty();
     }
 
     /** Whether the disk ever broke its word: bits changed, or a sync that succeeded lost something. */
@@ -383,7 +409,24 @@ public final class SimStore implements RecordStore {
     }
 
     @Override
+    public byte[] voteCopy() {
+        return voteCopy.clone();
+    }
+
+    @Override
+    public void voteCopy(byte[] content, boolean force) {
+        voteCopy = content.clone();
+        storedVoteCopy = force ? voteCopy : storedVoteCopy;
+    }
+
+    @Override
+    public long bootId() {
+        return boot;
+    }
+
+    @Override
     public void close() {
+        storedVoteCopy = voteCopy;
         current = null;
     }
 

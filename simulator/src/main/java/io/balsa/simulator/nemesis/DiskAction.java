@@ -79,11 +79,19 @@ public sealed interface DiskAction extends Action {
         }
     }
 
-    /** One bit of what was written changes. The node may find that out, and then never start again. */
+    /** One bit of what was written changes. The node repairs that when it finds it. */
     record Corrupt(int node) implements DiskAction {
         @Override
         public boolean perform(Stage stage) {
             return stage.ifThere(node, victim -> victim.storage().corrupt());
+        }
+    }
+
+    /** The file of one segment is deleted. */
+    record DeleteSegment(int node) implements DiskAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.ifThere(node, victim -> victim.storage().deleteSegment());
         }
     }
 

@@ -56,6 +56,7 @@ final class MemberTrouble {
         return switch (action) {
             case LifeAction.Wipe wipe -> wipe.node();
             case DiskAction.Corrupt corrupt -> corrupt.node();
+            case DiskAction.DeleteSegment deleted -> deleted.node();
             case DiskAction.LoseSector lost -> lost.node();
             case DiskAction.MisdirectSector misdirected -> misdirected.node();
             default -> NOBODY;

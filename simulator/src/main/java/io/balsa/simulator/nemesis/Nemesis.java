@@ -27,6 +27,7 @@ public final class Nemesis {
     private static final int PROVISIONING = 1 << 16;
     private static final int MISTYPED_ADDRESSES = 1 << 20;
     private static final int NARROW_LINKS = 1 << 24;
+    private static final int JOURNALS = (1 << 24) + 4343;
     private static final int CLOCKS = 1 << 27;
     private static final int BATCHES = 1 << 28;
     private static final int DIVERGENCES = 48 << 20;
@@ -75,6 +76,7 @@ public final class Nemesis {
         plan = hasSessions ? withShortSessions(plan, new Chance(seed).branch(EXPIRY)) : plan;
         plan = new BatchTrouble(new Chance(seed).branch(BATCHES), plan).draw();
         plan = plan.and(NarrowLinks.draw(new Chance(seed).branch(NARROW_LINKS), plan));
+        plan = plan.and(JournalTrouble.draw(new Chance(seed).branch(JOURNALS), plan));
         plan = new ClockTrouble(new Chance(seed).branch(CLOCKS), plan).draw();
         plan = plan.and(FullDisks.draw(new Chance(seed).branch(FULL_DISKS), plan));
         return plan.and(SnapshotLoss.draw(new Chance(seed).branch(SNAPSHOT_LOSS), plan));

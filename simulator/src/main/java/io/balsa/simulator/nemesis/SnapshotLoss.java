@@ -47,7 +47,7 @@ final class SnapshotLoss {
     private static boolean keepsCopies(Action action, int nodes) {
         return switch (action) {
             case DiskAction.Corrupt _, DiskAction.LoseSector _, DiskAction.MisdirectSector _ -> false;
-            case DiskAction.RunOutOfSpace _ -> false;
+            case DiskAction.RunOutOfSpace _, DiskAction.DeleteSegment _ -> false;
             case LifeAction.Wipe _, MemberAction.Readmit _, MemberAction.Mistype _, DemandAction.Stand _ -> false;
             case MemberAction.Remove remove -> remove.node() > nodes;
             case MemberAction.Replace replace -> replace.node() > nodes;

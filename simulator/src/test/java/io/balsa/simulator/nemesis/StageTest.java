@@ -87,7 +87,8 @@ class StageTest {
                     .map(timed -> switch (timed.action()) {
                         case LifeAction.Wipe wipe -> wipe.node();
                         case DiskAction.Corrupt corrupt -> corrupt.node();
-                        case DiskAction.LoseSector lost -> lost.node();
+                        case DiskAction.DeleteSegment deleted -> deleted.node();
+ case DiskAction.LoseSector lost -> lost.node();
                         case DiskAction.MisdirectSector misdirected -> misdirected.node();
                         default -> 0;
                     })

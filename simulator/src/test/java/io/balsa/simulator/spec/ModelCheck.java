@@ -95,6 +95,26 @@ class ModelCheck {
         requireCaught("BalsaBatches", configuration);
     }
 
+    @ParameterizedTest
+    @MethodSource("repairs")
+    void repairIsSafe(Path configuration) throws IOException, InterruptedException {
+        requireSafe("BalsaRepair", configuration);
+    }
+
+    @ParameterizedTest
+    @MethodSource("repairMutants")
+    void repairThatBreaksARuleIsCaught(Path configuration) throws IOException, InterruptedException {
+        requireCaught("BalsaRepair", configuration);
+    }
+
+    static List<Path> repairs() throws IOException {
+        return configurations("repairs");
+    }
+
+    static List<Path> repairMutants() throws IOException {
+        return configurations("repair-mutants");
+    }
+
     static List<Path> batches() throws IOException {
         return configurations("batches");
     }

@@ -17,6 +17,7 @@ enum Trouble {
             "A majority has another state. It stores entries and votes, but serves nothing until it has the leader's"
                     + " state."),
     DIVERGED("diverged", "Its state differs from the others', which the next check will show."),
+    DAMAGED_LOG("bad log", "Its journal is damaged. It fetches the entries that it has lost from the others."),
     READ_ONLY("read-only", "No majority has room on its disk, so it refuses commands. Reads go on."),
     DISK_FULL(
             "disk full",
@@ -49,6 +50,9 @@ enum Trouble {
         if (node.isMissingState()) {
             return NO_STATE;
         }
+        if (node.count(Counter.JOURNAL_DAMAGE_FOUND) > node.count(Counter.JOURNAL_DAMAGE_REPAIRED)) {
+            return DAMAGED_LOG;
+        }
         if (node.count(Counter.READ_ONLY) > 0) {
             return READ_ONLY;
         }
@@ -65,6 +69,7 @@ enum Trouble {
     /** What the node has found and repaired since it started; empty for nothing. */
     static String repairs(Node node) {
         StringJoiner text = new StringJoiner(", ");
+        add(text, "journal", node.count(Counter.JOURNAL_DAMAGE_REPAIRED), node.count(Counter.JOURNAL_DAMAGE_FOUND));
         add(text, "snapshots", node.count(Counter.SNAPSHOTS_REPAIRED), node.damagedSnapshotCount());
         add(text, "state", node.count(Counter.DIVERGENCE_REPAIRS), node.count(Counter.DIVERGENCES));
         return text.toString();

@@ -6,7 +6,10 @@ import { titleOf } from './ring.js';
 const make = (name, text) => Object.assign(document.createElement(name), { textContent: text });
 
 /** Damage, which can be done whether the node is up or down. */
-const toDisk = (node) => (node.snapshots.length ? [['Damage snapshots', `damage-snapshots ${node.id}`]] : []);
+const toDisk = (node) => [
+  ...(node.last ? [['Damage journal', `corrupt ${node.id}`]] : []),
+  ...(node.snapshots.length ? [['Damage snapshots', `damage-snapshots ${node.id}`]] : []),
+];
 
 /** What can be done to a node: words, and the command of a scenario. */
 const toNode = (node, leader) =>

@@ -114,6 +114,12 @@ class PageTest {
         awaitText(browser, "#facts", "Damage repaired");
         await("the repair").atMost(PATIENCE).until(() -> !browser.text("#facts").contains("bad snapshot"));
 
+        await("damage to a record").atMost(PATIENCE).until(() -> {
+            press("Damage journal");
+            press("Scrub disk");
+            return browser.text("#facts").contains("journal: ");
+        });
+
         press("Fill disk");
         awaitText(browser, "#facts", "disk full");
         press("Make room on disk");

@@ -1,0 +1,330 @@
+package io.balsa.internal.repair;
+
+import io.balsa.api.Member;
+import io.balsa.core.LogRepair;
+import io.balsa.core.Raft;
+import io.balsa.internal.repair.RepairMessages.Reply;
+import io.balsa.spi.Checksum;
+import io.balsa.spi.EntryFrame;
+import io.balsa.spi.Journal;
+import io.balsa.spi.JournalException;
+import io.balsa.spi.JournalRepair;
+import io.balsa.spi.JournalRepair.Range;
+import io.balsa.spi.LogEnd;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One repair, from the damage to its end. It either rebuilds a log up to its floor, or fills the holes of a running journal. Both ask all
+ * members what they have, and fetch one run of entries at a time from any that has it.
+ */
+final class Repair {
+    private static final System.Logger LOG = System.getLogger(Repair.class.getName());
+
+    /** Of the schema. A leader of an earlier one never sends entries again that a member has acknowledged. */
+    private static final int REPAIRS_FROM_VERSION = 8;
+    /** Terms that one round asks about. */
+    private static final int MOST_TERMS = 64;
+    /** Election timeouts without progress after which the node says why, or covers a hole with a snapshot. */
+    private static final int STALLED = 2;
+    /** Election timeouts for which the state machine waits for a hole, before the node stops. */
+    private static final int GIVES_UP = 20;
+
+    private final RepairSetup setup;
+    private final Raft raft;
+    private final LogRepair log;
+    private final JournalRepair journal;
+    private final RepairMessages messages;
+    private final Inventories known;
+    private final Set<Long> askedTerms = new TreeSet<>();
+    private final EntryFrame entry = new EntryFrame();
+    private final Checksum checksum = new Checksum();
+    private @Nullable Fetch fetch;
+    private @Nullable Shortage shortage;
+    private boolean isDue = true;
+    private long nowNs;
+    private long roundAtNs;
+    private long progressAtNs;
+    private long snapshotWantedFor;
+    private int leaderId;
+
+    /** A request for entries that is under way. {@code member}: 0 for this node's own journal. */
+    private record Fetch(int member, Range wanted, long termBefore, boolean isPatch, long sentAtNs) {}
+
+    Repair(RepairSetup setup, JournalRepair journal, RepairMessages messages, long nowNs) {
+        this.setup = setup;
+        this.raft = setup.raft();
+        this.log = raft.repair();
+        this.journal = journal;
+        this.messages = messages;
+        this.known = new Inventories(journal);
+        this.nowNs = nowNs;
+        roundAtNs = nowNs;
+        progressAtNs = nowNs;
+    }
+
+    /** Why the repair is stalled; null while it is not. */
+    @Nullable
+    Shortage shortage() {
+        return shortage;
+    }
+
+    void poll(long now) {
+        nowNs = now;
+        if (leaderId != raft.leaderId() && log.floor() != null) {
+            leaderId = raft.leaderId();
+            onProgress();
+        }
+        if (nowNs - roundAtNs >= setup.config().heartbeatIntervalNs()) {
+            startRound();
+        }
+        // What the journal has not taken yet would leave no room for more.
+        if (isDue && fetch == null && (raft.writtenIndex() == raft.lastIndex() || !log.mayRestore())) {
+            isDue = false;
+            step();
+        }
+    }
+
+    private void startRound() {
+        roundAtNs = nowNs;
+        askedTerms.clear();
+        isDue = true;
+        Fetch open = fetch;
+        if (open != null && open.member() != 0 && hasPassed(1, open.sentAtNs())) {
+            known.forget(open.member());
+            fetch = null;
+        }
+    }
+
+    private boolean hasPassed(int electionTimeouts, long sinceNs) {
+        return nowNs - sinceNs >= electionTimeouts * setup.config().electionTimeoutNs();
+    }
+
+    private void onProgress() {
+        progressAtNs = nowNs;
+        shortage = null;
+        isDue = true;
+    }
+
+    private void step() {
+        LogEnd floor = log.floor();
+        if (floor != null && raft.leaderId() != 0) {
+            follow(floor);
+        }
+        if (!journal.holes().isEmpty()) {
+            fillHoles();
+        }
+        if (floor != null && raft.leaderId() == 0 && fetch == null) {
+            rebuild(floor);
+        }
+    }
+
+    /** The leader sends what is missing. */
+    private void follow(LogEnd floor) {
+        int leader = raft.leaderId();
+        if (floor.term() == raft.term() && askedTerms.add(floor.term())) {
+            messages.ask(leader, new Range(raft.lastIndex() + 1, 0, floor.term()), 0);
+        }
+        boolean isStuck = setup.versions().applyAsInt(leader) < REPAIRS_FROM_VERSION
+                && raft.term() == setup.journal().recovered().term()
+                && raft.verifiedIndex() == 0;
+        if (isStuck && hasPassed(STALLED, progressAtNs)) {
+            log.deposeLeader();
+        }
+    }
+
+    private void rebuild(LogEnd floor) {
+        RebuildPlan plan = new RebuildPlan(floor, log, known);
+        Range next = log.mayRestore() ? plan.next(raft.lastIndex()) : null;
+        boolean isFetching = next != null && start(next, plan.termBefore(), false);
+        Map<Long, Long> questions = firstIndexes(isFetching ? List.of() : plan.runs());
+        plan.openTerms().forEach(term -> questions.putIfAbsent(term, 1L));
+        ask(questions);
+        if (!isFetching && (isAlone() || hasPassed(STALLED, progressAtNs))) {
+            Shortage found = report(plan.runs(), plan.unlinked(), questions.keySet());
+            if (isAlone()) {
+                throw new JournalException(describe(found));
+            }
+        }
+    }
+
+    private void fillHoles() {
+        List<Range> holes = journal.holes();
+        if (holes.stream().anyMatch(hole -> start(hole, 0, true))) {
+            return;
+        }
+        Map<Long, Long> questions = firstIndexes(holes);
+        ask(questions);
+        if (!hasPassed(STALLED, progressAtNs) || coverWithSnapshot()) {
+            return;
+        }
+        Shortage found = report(holes, List.of(), questions.keySet());
+        if (hasPassed(GIVES_UP, progressAtNs) && journal.isWaiting(setup.applierToken())) {
+            throw new JournalException(
+                    describe(found) + ". The state machine cannot go on; after a restart a leader can send a snapshot");
+        }
+    }
+
+    /** Returns whether a snapshot has made the holes needless, or is about to. */
+    private boolean coverWithSnapshot() {
+        long upTo = journal.damagedUpTo();
+        if (setup.snapshotIndex().getAsLong() >= upTo && raft.commitIndex() >= upTo) {
+            raft.purgeBefore(upTo + 1);
+            return raft.firstIndex() > upTo;
+        }
+        if (setup.appliedIndex().getAsLong() < upTo || snapshotWantedFor == upTo) {
+            return false;
+        }
+        snapshotWantedFor = upTo;
+        setup.takeSnapshot().run();
+        onProgress();
+        return true;
+    }
+
+    /** The lowest index that is wanted of each term. */
+    private static Map<Long, Long> firstIndexes(List<Range> wanted) {
+        Map<Long, Long> indexes = new TreeMap<>();
+        for (Range range : wanted) {
+            if (indexes.size() < MOST_TERMS) {
+                indexes.putIfAbsent(range.term(), range.first());
+            }
+        }
+        return indexes;
+    }
+
+    /** Asks all members, once in a round for each term. */
+    private void ask(Map<Long, Long> questions) {
+        questions.forEach((term, index) -> {
+            if (askedTerms.add(term)) {
+                others().forEach(member -> messages.ask(member, new Range(index, 0, term), 0));
+            }
+        });
+    }
+
+    private List<Integer> others() {
+        int self = raft.envelope().nodeId();
+        return raft.membership().all().stream()
+                .map(Member::id)
+                .filter(id -> id != self)
+                .toList();
+    }
+
+    /** A short log may not name the other members yet, but this node has heard of them. */
+    private boolean isAlone() {
+        return others().isEmpty() && raft.envelope().lives().isEmpty();
+    }
+
+    /** Returns false if nobody is known to have the first of those entries. */
+    private boolean start(Range wanted, long termBefore, boolean isPatch) {
+        boolean isLocal = !isPatch && journal.has(wanted.first(), wanted.term());
+        int member = isLocal ? 0 : known.holderOf(wanted.first(), wanted.term());
+        if (!isLocal && member == 0) {
+            return false;
+        }
+        Fetch begun = new Fetch(member, wanted, termBefore, isPatch, nowNs);
+        fetch = begun;
+        if (isLocal) {
+            journal.read(wanted, setup.maxBytes(), frames -> onFetched(begun, frames));
+        } else {
+            messages.ask(member, wanted, setup.maxBytes());
+        }
+        return true;
+    }
+
+    void onReply(int member, Reply reply) {
+        LogEnd leaderEnd = reply.leaderEnd();
+        if (leaderEnd != null && log.onLeaderEnd(leaderEnd)) {
+            journal.lowerFloor(leaderEnd);
+        }
+        known.put(member, reply.term(), reply.inventory());
+        isDue = true;
+        Fetch open = fetch;
+        boolean isAnswer = open != null
+                && open.member() == member
+                && open.wanted().first() == reply.index()
+                && open.wanted().term() == reply.term()
+                && (reply.frames().capacity() > 0 || !reply.inventory().has(reply.index()));
+        if (open != null && isAnswer) {
+            onFetched(open, reply.frames());
+        }
+    }
+
+    /** If nothing came of it, the next round tries again. */
+    private void onFetched(Fetch done, DirectBuffer frames) {
+        fetch = null;
+        int length = verifiedLength(done.wanted(), frames);
+        if (length > 0 && (done.isPatch() ? patch(frames, length) : restore(frames, length, done.termBefore()))) {
+            onProgress();
+        } else {
+            isDue = frames.capacity() == 0 && done.member() != 0;
+        }
+    }
+
+    /** Bytes of the leading frames that are intact, and are the entries that were asked for. */
+    private int verifiedLength(Range wanted, DirectBuffer frames) {
+        int at = 0;
+        for (long next = wanted.first(); next <= wanted.last(); next = entry.lastIndex() + 1) {
+            boolean isWanted = entry.wrap(frames, at).isValid(frames.capacity() - at, checksum)
+                    && entry.index() == next
+                    && entry.term() == wanted.term();
+            if (!isWanted) {
+                break;
+            }
+            at += entry.frameLength();
+        }
+        return at;
+    }
+
+    private boolean patch(DirectBuffer frames, int length) {
+        Journal target = setup.journal();
+        boolean isReady = target.isReady(length);
+        if (isReady) {
+            log.patch(journal, frames, 0, length);
+        }
+        return isReady;
+    }
+
+    private boolean restore(DirectBuffer frames, int length, long termBefore) {
+        int at = 0;
+        long before = termBefore;
+        while (at < length && log.restore(entry.wrap(frames, at), before)) {
+            before = entry.term();
+            at += entry.frameLength();
+        }
+        return at > 0;
+    }
+
+    /** Logs why the repair is stalled, unless that is already said. */
+    private Shortage report(List<Range> wanted, List<Range> unlinked, Set<Long> terms) {
+        List<Range> missing = new ArrayList<>();
+        long snapshotIndex = setup.snapshotIndex().getAsLong();
+        wanted.stream()
+                .filter(range -> terms.contains(range.term()))
+                .forEach(range -> missing.addAll(known.missing(range, snapshotIndex)));
+        unlinked.forEach(range -> missing.addAll(known.missing(range, snapshotIndex)));
+        List<Integer> silent = others().stream()
+                .filter(member -> !terms.stream().allMatch(term -> known.hasAnswered(member, term)))
+                .toList();
+        LogEnd floor = log.floor();
+        Shortage found = new Shortage(missing, silent, floor != null && floor.index() == LogEnd.UNKNOWN);
+        if (!found.equals(shortage)) {
+            shortage = found;
+            String message = describe(found);
+            // A logger may wait for a disk, and the loop must not.
+            Thread.startVirtualThread(() -> LOG.log(Level.ERROR, message));
+        }
+        return found;
+    }
+
+    private String describe(Shortage found) {
+        return "node " + raft.envelope().nodeId() + " cannot repair its journal: " + found.describe()
+                + ". See docs/repair.md";
+    }
+}

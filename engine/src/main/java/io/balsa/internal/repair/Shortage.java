@@ -1,0 +1,58 @@
+package io.balsa.internal.repair;
+
+import io.balsa.spi.JournalRepair.Range;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Why a repair makes no progress.
+ *
+ * @param missing   entries of which no copy is known, ascending and merged
+ * @param silent    members that have not said what they have
+ * @param isEndLost whether the node does not know where its log ended
+ */
+record Shortage(List<Range> missing, List<Integer> silent, boolean isEndLost) {
+    Shortage {
+        missing = merged(missing);
+    }
+
+    private static List<Range> merged(List<Range> ranges) {
+        List<Range> merged = new ArrayList<>();
+        for (Range range :
+                ranges.stream().sorted(Comparator.comparingLong(Range::first)).toList()) {
+            boolean joins = !merged.isEmpty() && merged.getLast().last() + 1 >= range.first();
+            Range before = joins ? merged.removeLast() : range;
+            merged.add(new Range(before.first(), Math.max(before.last(), range.last()), 0));
+        }
+        return merged;
+    }
+
+    /** How many entries are gone for certain. */
+    long lost() {
+        return silent.isEmpty()
+                ? missing.stream()
+                        .mapToLong(range -> range.last() - range.first() + 1)
+                        .sum()
+                : 0;
+    }
+
+    String describe() {
+        String entries = "entries "
+                + missing.stream()
+                        .map(range -> range.first() + " to " + range.last())
+                        .collect(Collectors.joining(", "));
+        if (lost() > 0) {
+            return entries + " are gone: no member has an intact copy of them";
+        }
+        String waiting = silent.isEmpty() ? "" : "; start the members " + silent + ", which have not answered";
+        if (!missing.isEmpty()) {
+            return "it has found no intact copy of the " + entries + waiting;
+        }
+        return (isEndLost
+                        ? "the end of its log is lost, so it votes only after a leader has brought it up to date"
+                        : "it needs a leader to bring it up to date")
+                + waiting;
+    }
+}
