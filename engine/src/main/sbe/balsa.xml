@@ -13,7 +13,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.balsa.codec"
                    id="8112"
-                   version="8"
+                   version="9"
                    semanticVersion="1.0"
                    description="Balsa Raft protocol"
                    byteOrder="littleEndian">
@@ -92,6 +92,7 @@
             <validValue name="TRUNCATE">3</validValue>
             <validValue name="VOTE">4</validValue>
             <validValue name="PURGE">5</validValue>
+            <validValue name="PATCH" description="Copies of entries that a damaged segment has lost; the body is that of ENTRIES">6</validValue>
         </enum>
         <enum name="ClusterRequestKind" encodingType="uint8">
             <validValue name="MEMBERS">1</validValue>
@@ -186,6 +187,8 @@
         <field name="history" id="40" type="int64" sinceVersion="5"/>
         <field name="clockMs" id="10" type="int64" sinceVersion="5" description="Wall clock of the sender, since the epoch; 0: not told"/>
         <field name="storesBatches" id="11" type="BooleanType" sinceVersion="6" description="The sender and its journal take batch entries"/>
+        <field name="diskFull" id="56" type="BooleanType" sinceVersion="9" description="The sender's disk is full"/>
+        <field name="spareBytes" id="57" type="int64" sinceVersion="9" description="With diskFull: bytes of commands that its reserve can still hold"/>
     </sbe:message>
 
     <sbe:message name="ReadIndexRequest" id="5" description="ReadIndex (dissertation 6.4), asked by a follower">
@@ -200,7 +203,7 @@
     </sbe:message>
 
     <sbe:message name="SnapshotOffer" id="7" description="A snapshot that the sender has: the leader's log begins after what the receiver needs, or is much longer than this">
-        <field name="term" id="1" type="int64" description="Of the leader"/>
+        <field name="term" id="1" type="int64" description="Of the sender: the leader, or any member that answers SnapshotWanted"/>
         <field name="index" id="2" type="int64" description="Last index that the snapshot reflects"/>
         <field name="indexTerm" id="3" type="int64" description="Term of the entry at that index"/>
         <field name="snapshotId" id="4" type="int64" description="Drawn when it was written"/>
@@ -222,6 +225,18 @@
         <field name="snapshotId" id="1" type="int64"/>
         <field name="position" id="2" type="int64" description="Of the first byte"/>
         <data name="bytes" id="3" type="varDataEncoding" description="None: the sender does not have this snapshot any more"/>
+    </sbe:message>
+
+    <sbe:message name="SnapshotWanted" id="54" sinceVersion="9" description="To all members, from one that has no snapshot of what precedes its log; answered by SnapshotOffer">
+        <field name="term" id="1" type="int64" description="Of the sender"/>
+        <field name="leastIndex" id="2" type="int64" description="That the snapshot must reach"/>
+        <field name="committedIndex" id="3" type="int64" description="Of the last entry that the sender has purged"/>
+        <field name="committedTerm" id="4" type="int64" description="Of that entry"/>
+        <field name="history" id="40" type="int64" sinceVersion="9"/>
+    </sbe:message>
+
+    <sbe:message name="SnapshotUnavailable" id="55" sinceVersion="9" description="Answers SnapshotWanted: the sender's log lacks the committed entry">
+        <field name="lastIndex" id="1" type="int64" description="Up to which the sender's state and log may reach"/>
     </sbe:message>
 
     <!-- From clients to nodes, and from followers to the leader -->
@@ -356,6 +371,43 @@
         <field name="timeMs" id="1" type="int64" description="The clock that the leader writes to the log, since the epoch"/>
     </sbe:message>
 
+    <sbe:message name="CheckReport" id="58" sinceVersion="9" description="From each member to the others: what its state machine has produced">
+        <field name="codeVersion" id="1" type="int64" description="Declared by the state machine; checks of different versions are not compared"/>
+        <field name="divergedAt" id="2" type="int64" description="Index of the check at which the sender was outvoted; 0 unless it is fenced"/>
+        <field name="wantedIndex" id="3" type="int64" description="A fenced sender asks the leader for a snapshot that reaches this index; 0 for none"/>
+        <field name="digestFormat" id="4" type="int32" description="Digests of different formats are not compared"/>
+        <field name="isReply" id="5" type="BooleanType" description="It answers a report with a differing check, and is not answered"/>
+        <field name="history" id="40" type="int64" offset="32"/>
+        <data name="checks" id="6" type="varDataEncoding" description="Oldest first, four int64 each: index, index after which the digest begins, digest, state hash or 0"/>
+    </sbe:message>
+
+    <!-- Between members, to repair a journal -->
+
+    <sbe:message name="RepairRequest" id="50" sinceVersion="9" description="Asks any member what it has of one term, and perhaps for entries">
+        <field name="incarnation" id="1" type="int64" description="Of the sender; echoed"/>
+        <field name="term" id="2" type="int64" description="Of the entries"/>
+        <field name="index" id="3" type="int64" description="Of the first that is wanted"/>
+        <field name="lastIndex" id="4" type="int64" description="Of the last that is wanted"/>
+        <field name="maxBytes" id="5" type="int32" description="Of entries, unless the first is longer; 0: none"/>
+        <field name="history" id="40" type="int64"/>
+    </sbe:message>
+
+    <sbe:message name="RepairReply" id="51" sinceVersion="9">
+        <field name="incarnation" id="1" type="int64" description="Echoed, as are the next two"/>
+        <field name="term" id="2" type="int64"/>
+        <field name="index" id="3" type="int64"/>
+        <field name="startIndex" id="4" type="int64" description="Lowest index that the sender knows to have that term; 0 for none"/>
+        <field name="termBefore" id="5" type="int64" description="Of the entry before startIndex, if the term starts there; else -1"/>
+        <field name="earlierIndex" id="6" type="int64" description="Of the most up-to-date entry that it knows of any earlier term"/>
+        <field name="earlierTerm" id="7" type="int64"/>
+        <field name="snapshotIndex" id="8" type="int64" description="Of its newest snapshot; 0 for none"/>
+        <field name="leaderTerm" id="9" type="int64" description="In which the sender leads; 0 if it does not"/>
+        <field name="lastIndex" id="10" type="int64" description="Of its log"/>
+        <field name="history" id="40" type="int64"/>
+        <data name="held" id="11" type="varDataEncoding" description="First and last index, int64 each, of the ranges that it has from `index` on. The last range may have holes"/>
+        <data name="frames" id="12" type="varDataEncoding" description="Templates `entry` from `index` on, back to back"/>
+    </sbe:message>
+
     <!-- Between hosts of many groups. The envelope has the catalogue's group id, and the incarnation of the host's directory. -->
 
     <sbe:message name="HostHeartbeat" id="28" sinceVersion="6" description="Stands in for the heartbeats of all sleeping groups; serves liveness only">
@@ -470,7 +522,7 @@
         <field name="durable" id="6" type="int64" description="Position of the stream that was durable when this was written"/>
         <field name="recordType" id="7" type="RecordType"/>
         <field name="formatVersion" id="8" type="uint8"/>
-        <field name="saltHigh" id="9" type="uint16" sinceVersion="5" description="SEGMENT from formatVersion 3: bits 32 to 47 of the salt of the segment's other records; else 0"/>
+        <field name="saltHigh" id="9" type="uint16" sinceVersion="5" description="SEGMENT from formatVersion 3: bits 32 to 47 of the salt of the segment's other records. ENTRIES: of the term of the preceding entry plus 1, or 0. Else 0"/>
         <field name="saltLow" id="10" type="int32" sinceVersion="5" description="Its bits 0 to 31"/>
     </sbe:message>
 

@@ -48,6 +48,22 @@ public interface StateMachine {
     }
 
     /**
+     * Whether a command is accepted while the cluster is read-only because disks are full. Return true for commands that make the state
+     * smaller, so that callers can free space; all others are refused with {@link Reason#DISK_FULL}.
+     *
+     * <p>Only the leader calls this, before it appends the command. Decide by the command's bytes alone, and change nothing. The command may be
+     * invalid; an exception counts as false.
+     *
+     * @param command buffer with the command's bytes; valid only during the call
+     * @param offset of the first byte
+     * @param length in bytes
+     * @return false unless overridden
+     */
+    default boolean freesSpace(DirectBuffer command, int offset, int length) {
+        return false;
+    }
+
+    /**
      * Provides timers and messages to this state machine. Called once, before all other methods.
      *
      * @param effects keep it, and use it while a command is applied or a timer fires
@@ -105,11 +121,24 @@ public interface StateMachine {
     }
 
     /**
-     * A hash of the whole state, equal on replicas that have applied the same commands.
+     * A hash of the whole state, equal on replicas that have applied the same commands, also if one of them has restored a snapshot. The
+     * node calls it about once a second between two entries, and compares it with the other members'. A replica that differs from the
+     * majority is fenced and repaired. Update the hash in {@link #apply}: a slow one is called less often, or not at all.
      *
      * @return the hash; 0 when the state machine does not offer one
      */
     default long stateHash() {
+        return 0;
+    }
+
+    /**
+     * The version of this code. Replicas compare their results, messages, timers and {@link #stateHash} only with those of the same version.
+     * Change it whenever a release changes any of these for the same commands; otherwise a rolling upgrade looks like a divergence. Called
+     * once, when the node starts.
+     *
+     * @return any number; 0 unless overridden
+     */
+    default long codeVersion() {
         return 0;
     }
 

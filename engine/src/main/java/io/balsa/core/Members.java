@@ -131,6 +131,11 @@ public final class Members {
         state.isStopping = true;
     }
 
+    /** Rule 52: this node does not campaign while it has no state. */
+    public void onStateLost(boolean isLost) {
+        state.isStateLost = isLost;
+    }
+
     /** The member that this leader told to campaign a moment ago, or 0. */
     public int successor() {
         return roles.leader.transfer().expected();
@@ -221,6 +226,11 @@ public final class Members {
     /** Other members fell silent or spoke again. {@code isSilent} is kept, and tells of each member whether it was silent for long. */
     public void onSilence(IntPredicate isSilent) {
         state.onSilence(isSilent);
+    }
+
+    /** A member, which may be this one, was fenced or repaired (Rule 49). {@code isFenced} is kept, and answers for each member. */
+    public void onFenced(IntPredicate isFenced) {
+        state.onFenced(isFenced);
     }
 
     /** A frame of another node passed the check of histories, and told that one. */

@@ -1,6 +1,7 @@
 package io.balsa.core;
 
 import io.balsa.api.PeerState;
+import io.balsa.spi.Journal;
 
 /**
  * How far one other member has the leader's log, as the leader sees it (Raft Figure 2, nextIndex and matchIndex; dissertation
@@ -25,8 +26,17 @@ final class Progress {
     int version;
     /** Whether it said in this leadership that it takes batch entries. */
     boolean storesBatches;
+    /** As {@link Journal#spareBytes}, by its last reply in this leadership. */
+    long spareBytes = Journal.UNLIMITED;
+
+    /** Whether it gets no entries, because its disk is full and a majority has room (Rule 46). */
+    boolean isPaused;
+
     /** In this leadership. */
     boolean hasReplied;
+
+    /** It has restarted since it acknowledged {@code matchIndex}, and its journal may have been damaged. */
+    boolean mayHaveLostEntries;
 
     /** How often it was to lead for its priority, and has not led since. Outlives a leadership. */
     int vainPreferences;
@@ -65,6 +75,8 @@ final class Progress {
     void reset(long lastIndex, long nowNs) {
         storesBatches = false;
         hasReplied = false;
+        spareBytes = Journal.UNLIMITED;
+        isPaused = false;
         matchIndex = 0;
         sentCommit = 0;
         sentRound = 0;
@@ -74,6 +86,12 @@ final class Progress {
         pledgedUntilNs = nowNs;
         roundTrip.reset();
         becomeProbe(lastIndex + 1);
+    }
+
+    /** It contradicts what it acknowledged before its restart (Rule 50). */
+    void forgetMatch() {
+        matchIndex = 0;
+        mayHaveLostEntries = false;
     }
 
     /** The logs may agree before {@code next}: tries it. */
@@ -109,6 +127,10 @@ final class Progress {
 
     PeerState state() {
         return state;
+    }
+
+    boolean isDiskFull() {
+        return spareBytes != Journal.UNLIMITED;
     }
 
     /** Whether an append with entries may leave now, if {@link #takes} admits their length. */
@@ -206,6 +228,7 @@ final class Progress {
      * whichever append it answers: else appends without entries that leave faster than replies return would keep entries back.
      */
     void onAccepted(long match) {
+        mayHaveLostEntries &= match < matchIndex;
         matchIndex = Math.max(matchIndex, match);
         nextIndex = Math.max(nextIndex, matchIndex + 1);
         window.release(matchIndex);

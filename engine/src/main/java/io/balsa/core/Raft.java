@@ -19,6 +19,7 @@ import io.balsa.internal.wire.Outbox;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.ReceivedFrame.Speaker;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.Plausible;
 import io.balsa.spi.SnapshotHead;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -50,6 +51,7 @@ public final class Raft {
     private final Invariants invariants;
     private final Members members;
     private final Candidacy candidacy;
+    private final DiskSpace diskSpace;
     private final Quorum.Score presences;
     private final ReceivedFrame received = new ReceivedFrame();
     private final VoteRequestDecoder voteRequest = new VoteRequestDecoder();
@@ -68,6 +70,7 @@ public final class Raft {
         invariants = new Invariants(state, roles);
         members = new Members(state, roles);
         candidacy = new Candidacy(state, roles);
+        diskSpace = new DiskSpace(state, roles);
         presences = id -> id == state.nodeId || state.lives.wasHeard(id) ? 1 : 0;
         role = roles.follower;
     }
@@ -264,9 +267,9 @@ public final class Raft {
         return role == roles.leader ? roles.leader.maxBatchLength() : roles.follower.maxBatchLength();
     }
 
-    /** Whether this node leads, and is not handing over. */
+    /** Whether this node leads, and is neither handing over nor fenced. */
     public boolean takesCommands() {
-        return role == roles.leader && !roles.leader.transfer().isUnderWay();
+        return role == roles.leader && !roles.leader.transfer().isUnderWay() && !state.isFenced;
     }
 
     /** Who is a member and who leads, and how that is changed. */
@@ -281,6 +284,16 @@ public final class Raft {
      */
     public Quiescence quiescence(Quiescence.Hosts hosts) {
         return new Quiescence(state, roles, hosts);
+    }
+
+    /** Which disks are full, and what follows from that. */
+    public DiskSpace diskSpace() {
+        return diskSpace;
+    }
+
+    /** For the repair of a damaged journal. Allocates. */
+    public LogRepair repair() {
+        return new LogRepair(state, roles);
     }
 
     /** Why this node campaigns or does not. */
@@ -376,6 +389,30 @@ public final class Raft {
      */
     public boolean admitsSnapshot(long index, long term) {
         return state.committedLog.admits(state.leaderId(), index, term) && state.history.isStored();
+    }
+
+    /**
+     * Rule 52: a member in that term says that an entry is committed. A later term is entered first, because the leader of an earlier one may
+     * not have the entry.
+     *
+     * @return whether this log holds the entry, in a durable term that is no earlier
+     */
+    public boolean holdsCommitted(long memberTerm, long index, long term) {
+        if (memberTerm > state.term() && Plausible.isTerm(memberTerm, state.term())) {
+            role = roles.follower.enterTerm(memberTerm, 0, 0);
+        }
+        return memberTerm <= state.term()
+                && isTermDurable()
+                && index >= firstIndex() - 1
+                && index <= lastIndex()
+                && termAt(index) == term;
+    }
+
+    /** After {@link #holdsCommitted}. A leader, and a candidate that is about to be one, commit only by counting. */
+    public void learnCommitted(long index) {
+        if (role == roles.follower || candidacy.isPreVote()) {
+            state.commitTo(index);
+        }
     }
 
     /** What a snapshot stands for that reflects the log up to this index, which is committed. */

@@ -13,6 +13,7 @@ import io.balsa.internal.wire.AppendBatch;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.Outbox;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.LogEnd;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import org.agrona.collections.IntHashSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a node knows in every role: the state of Raft Figure 2 that outlives a change of role, and the parts that act on it.
@@ -48,6 +50,9 @@ final class RaftState {
     final Contacts contacts;
 
     private final Setup setup;
+    /** See {@link LogRepair}. */
+    private @Nullable LogEnd floor;
+
     private long nowNs;
     private long commitIndex;
     private int leaderId;
@@ -59,6 +64,12 @@ final class RaftState {
 
     /** The node shuts down, and does not campaign any more. */
     boolean isStopping;
+    /** Its state machine has diverged (Rule 49). It leads only if no other can, and only until another has its log. */
+    boolean isFenced;
+
+    /** The state machine waits for another member's snapshot (Rule 52). */
+    boolean isStateLost;
+
     /** Version of the schema that a new member must speak to read this log; 0 for any. */
     int leastVersion;
 
@@ -71,6 +82,7 @@ final class RaftState {
     private int priority;
     private int stepsBelowHighestPriority;
     private IntPredicate isSilent = id -> false;
+    private IntPredicate fenced = id -> false;
     private List<Member> learners = List.of();
     private Membership membership;
 
@@ -95,8 +107,10 @@ final class RaftState {
         if (log.storesBatches()) {
             outbox.reportBatches();
         }
+        outbox.reportSpace(log::spareBytes);
         incoming = new AppendBatch(log.tail().buffer());
         commitIndex = log.firstIndex() - 1;
+        floor = recovered.floor();
         SnapshotHead restored = setup.restored();
         if (restored != null) {
             goOnAfter(restored);
@@ -152,6 +166,19 @@ final class RaftState {
         commitIndex = Math.max(commitIndex, index);
     }
 
+    /** Where the log ended before its journal was damaged; null once it has reached that again (Rule 50). */
+    @Nullable
+    LogEnd floor() {
+        if (floor != null && floor.isReachedBy(log.lastTerm(), log.lastIndex())) {
+            floor = null;
+        }
+        return floor;
+    }
+
+    void floor(LogEnd lower) {
+        floor = lower;
+    }
+
     /** Any 64 bits, for the name of something new. */
     long drawName() {
         return setup.names().getAsLong();
@@ -204,7 +231,9 @@ final class RaftState {
         int openingLength = MembershipCodec.encode(membership()).length;
         return !isStopping
                 && own.mayVote()
+                && floor() == null
                 && bootstrap.isAllowed()
+                && !isStateLost
                 && isNeeded()
                 && log.takes(EntryFrame.frameLength(openingLength));
     }
@@ -245,6 +274,17 @@ final class RaftState {
         stepsBelowHighestPriority = stepsBelowHighestPriority();
     }
 
+    void onFenced(IntPredicate members) {
+        fenced = members;
+        isFenced = members.test(nodeId);
+        stepsBelowHighestPriority = stepsBelowHighestPriority();
+    }
+
+    /** Whether a member is known to be fenced. */
+    boolean isFenced(int id) {
+        return fenced.test(id);
+    }
+
     /** A configuration was appended or came back by truncation, or learners came or went. */
     void onMembershipChanged() {
         Membership inForce = configurations.membership();
@@ -283,9 +323,9 @@ final class RaftState {
         Member self = membership().find(nodeId);
         priority = self == null ? 0 : self.priority();
         int highest = priority;
-        boolean isLastResort = self == null;
+        boolean isLastResort = self == null || isFenced;
         for (Member voter : membership().voters()) {
-            if (voter.id() != latestLeaderId) {
+            if (voter.id() != latestLeaderId && !isFenced(voter.id())) {
                 isLastResort |= priority == 0 && voter.priority() > 0;
                 highest = isSilent.test(voter.id()) ? highest : Math.max(highest, voter.priority());
             }

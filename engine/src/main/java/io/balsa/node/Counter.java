@@ -53,5 +53,29 @@ public enum Counter {
     /** Gauge: milliseconds that the cluster time is ahead of the clocks; 0 within the limit. */
     CLUSTER_TIME_AHEAD_MS,
     /** Nanoseconds for which the event loop was blocked in a sleep, a lock or a socket, usually by the state machine or a handler. */
-    BLOCKED_NS
+    BLOCKED_NS,
+    /** Times this node was fenced because its state machine differed from the majority's. */
+    DIVERGENCES,
+    /** Times its diverged state was replaced by the leader's. */
+    DIVERGENCE_REPAIRS,
+    /** Gauge: 1 while this node's disk is full. */
+    DISK_FULL,
+    /** Gauge: 1 while this node leads and refuses commands, because no majority has room on its disk. */
+    READ_ONLY,
+    /** Queries that this node passed to the leader, because its disk is full and its log is behind. */
+    QUERIES_FORWARDED,
+    /** Gauge: the last index that the state machine reflects. Unlike the status, it can be read on the event loop. */
+    APPLIED_INDEX,
+    /** Snapshots that were found damaged or missing. */
+    SNAPSHOTS_DAMAGED,
+    /** Those of them that an intact snapshot has replaced or covers. */
+    SNAPSHOTS_REPAIRED,
+    /** Gauge: the index up to which this node has lost its state and waits for another member's snapshot; 0 while it has its state. */
+    MISSING_STATE_INDEX,
+    /** Damaged or missing parts of the journal that were found. */
+    JOURNAL_DAMAGE_FOUND,
+    /** Those of them that are repaired, or no longer needed. */
+    JOURNAL_DAMAGE_REPAIRED,
+    /** Gauge: entries that this node's journal has lost, and of which no member has an intact copy. */
+    JOURNAL_ENTRIES_LOST
 }

@@ -3,6 +3,7 @@ package io.balsa.journal;
 import io.balsa.config.BalsaConfig;
 import io.balsa.journal.chronicle.ChronicleRecordStore;
 import io.balsa.journal.chronicle.NewDirectory;
+import io.balsa.journal.scrub.ScrubConfig;
 import io.balsa.journal.snapshot.SnapshotFiles;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
@@ -22,13 +23,17 @@ public final class ChronicleJournal {
     private ChronicleJournal() {}
 
     /**
-     * Opens the journal that the configuration describes; see {@link #open(NodeIdentity, JournalConfig)}.
+     * Opens the journal that the configuration describes; see {@link #open(NodeIdentity, JournalConfig)}. Unlike that method, it
+     * opens the damaged journal of a node, which then repairs it.
      *
      * @throws JournalException also when the longest command would not fit into a record
      */
     public static Journal open(NodeIdentity identity, BalsaConfig config) {
         check(config, identity.groupId() == HOST_GROUP_ID ? HOST_OVERHEAD : 0);
-        return open(identity, config.section(JournalConfig.class));
+        ScrubConfig scrub = config.section(ScrubConfig.class);
+        RecordJournal journal = open(identity, config.section(JournalConfig.class), identity.groupId() != HOST_GROUP_ID);
+        journal.scrubber().start(identity.nodeId(), scrub);
+        return journal;
     }
 
     /**
@@ -67,6 +72,12 @@ public final class ChronicleJournal {
      *     room; the message names the directory
      */
     public static Journal open(NodeIdentity identity, JournalConfig config) {
+        RecordJournal journal = open(identity, config, false);
+        journal.scrubber().start(identity.nodeId(), ScrubConfig.DEFAULT);
+        return journal;
+    }
+
+    static RecordJournal open(NodeIdentity identity, JournalConfig config, boolean isRepaired) {
         preload();
         NewDirectory.requireNoneBegun(config.directory());
         ChronicleRecordStore store = ChronicleRecordStore.open(config, identity.nodeId());
@@ -76,7 +87,8 @@ public final class ChronicleJournal {
                     identity,
                     config,
                     new OwnThreads(identity.nodeId()),
-                    () -> SnapshotFiles.open(config.directory(), store.spareRoom()));
+                    () -> SnapshotFiles.open(config.directory(), store.spareRoom()),
+                    isRepaired);
         } catch (JournalException failure) {
             store.close();
             throw named(config.directory().toString(), failure);

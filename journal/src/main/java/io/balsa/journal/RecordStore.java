@@ -1,8 +1,10 @@
 package io.balsa.journal;
 
+import io.balsa.spi.Journal;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.function.IntConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal, not part of the API.
  */
 public interface RecordStore extends AutoCloseable {
+    int VOTE_COPY_LENGTH = 56;
+
     /**
      * Hears what a store does by itself. Called on any thread; returns at once.
      *
@@ -40,6 +44,11 @@ public interface RecordStore extends AutoCloseable {
         return true;
     }
 
+    /** As {@link Journal#spareBytes}. */
+    default long spareBytes() {
+        return Journal.UNLIMITED;
+    }
+
     /**
      * Bits that no client can predict, from which a journal that has no salt yet makes one. Only a simulation or a test has a reason to
      * override this. With 0 the journal is written without a salt, as before data format 6.
@@ -56,6 +65,16 @@ public interface RecordStore extends AutoCloseable {
 
     /** Opens a segment for reading, also the one that is being written. Any thread. */
     SegmentBytes read(long segment) throws IOException;
+
+    /** Whether {@link #begin} would neither wait nor fail for lack of space. */
+    default boolean canBegin() {
+        return true;
+    }
+
+    /** As {@link #read}, from the disk itself where possible. {@code pace} is given the length of each read before it is made. */
+    default SegmentBytes readDirect(long segment, IntConsumer pace) throws IOException {
+        return read(segment);
+    }
 
     /** Begins a segment, which must not exist; claims go there from now on. */
     void begin(long segment);
@@ -105,6 +124,19 @@ public interface RecordStore extends AutoCloseable {
 
     /** Notes how far the stream is known to be durable. Cheap, may be lost by a power cut, never torn. Any thread, one at a time. */
     void mark(long position) throws IOException;
+
+    /** The second copy of term and vote; any other length than {@link #VOTE_COPY_LENGTH} for none. */
+    default byte[] voteCopy() throws IOException {
+        return new byte[0];
+    }
+
+    /** Replaces it, in space that is already allocated. With {@code force} it is durable on return. By the thread that marks. */
+    default void voteCopy(byte[] content, boolean force) throws IOException {}
+
+    /** A positive number that stays the same as long as the page cache does; 0 if there is none. */
+    default long bootId() {
+        return 0;
+    }
 
     /** Releases everything after a bounded wait. Idempotent. */
     @Override

@@ -80,6 +80,13 @@ public final class Simulation implements AutoCloseable {
      */
     public final ClientRestarts restarts = new ClientRestarts(this, time);
 
+    /**
+     * The nodes' checks for divergence, and the fault that they find.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public final Divergences divergences = new Divergences(this);
+
     private long lastOperationId;
     private boolean hasSessions;
     private boolean isClosed;

@@ -4,8 +4,10 @@ import io.balsa.simulator.machine.DiskFaults;
 import io.balsa.simulator.machine.DiskPace;
 import io.balsa.simulator.machine.EventQueue;
 import io.balsa.simulator.machine.FailedSync;
+import io.balsa.simulator.machine.SimReserve;
 import io.balsa.simulator.machine.SimSnapshots;
 import io.balsa.simulator.machine.SimStore;
+import io.balsa.spi.Journal;
 import java.time.Duration;
 import java.util.List;
 
@@ -130,7 +132,31 @@ public final class Storage {
         faults.failedSync(fate);
     }
 
-    /** Fills the disk: every write fails until {@link #empty}. */
+    /**
+     * The disk becomes full until {@link #freeSpace}. Its node keeps running on the journal's reserve.
+     *
+     * @param reserveBytes what the reserve holds of commands
+     */
+    public void runOutOfSpace(long reserveBytes) {
+        store.reserve().fill(reserveBytes);
+    }
+
+    /** Ends {@link #runOutOfSpace}. */
+    public void freeSpace() {
+        store.reserve().free();
+    }
+
+    /** Whether the disk is full since {@link #runOutOfSpace}. */
+    public boolean isOutOfSpace() {
+        return store.reserve().spareBytes() != Journal.UNLIMITED;
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public SimReserve reserve() {
+        return store.reserve();
+    }
+
+    /** Fills a disk on which the journal has no usable reserve: every write fails until {@link #empty}, and stops the node. */
     public void fill() {
         faults.full(true);
     }
@@ -168,6 +194,20 @@ public final class Storage {
         store.corrupt(segment, offset, mask);
     }
 
+    /**
+     * Deletes the file of a segment.
+     *
+     * @throws IllegalArgumentException when there is no such segment
+     */
+    public void deleteSegment(long segment) {
+        store.deleteSegment(segment);
+    }
+
+    /** Deletes the file of a random segment. @return false when there is none */
+    public boolean deleteSegment() {
+        return store.deleteSegment();
+    }
+
     /** Deletes a file that the engine keeps beside the log, such as {@code members}. Its node must be down. */
     public void deleteNote(String name) {
         store.deleteNote(name);
@@ -198,9 +238,35 @@ public final class Storage {
         return snapshots.deleteNewest();
     }
 
+    /** Changes one bit in each snapshot. @return false when there is none */
+    public boolean damageAllSnapshots() {
+        return snapshots.loseAll(false);
+    }
+
+    /** Deletes the files of all snapshots. A node that runs still lists them. @return false when there is none */
+    public boolean deleteAllSnapshots() {
+        return snapshots.loseAll(true);
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public boolean hasLostSnapshots() {
+        return snapshots.hasLostAll();
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public boolean wasSnapshotHarmed() {
+        return snapshots.wasHarmed();
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public int harmedSnapshotCount() {
+        return snapshots.harmedCount();
+    }
+
     /** Nothing fails from now on, and nothing stalls; what is damaged stays so. */
     public void heal() {
         faults.heal();
+        freeSpace();
         goOn();
     }
 
@@ -225,7 +291,12 @@ public final class Storage {
         return store.isDamaged() || snapshots.isDamaged();
     }
 
-    /** Whether operations fail or are set to fail, or the disk is stalled. */
+    /** The same for the journal alone. */
+ public boolean isJournalDamaged() {
+ return store.isDamaged();
+ }
+
+ /** Whether operations fail or are set to fail, or the disk is stalled. */
     public boolean isInTrouble() {
         return isStalled() || faults.isAny();
     }

@@ -80,6 +80,15 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     }
 
     /**
+     * Whether a command makes the state smaller, so that a cluster whose disks are full still accepts it. Decide by the command alone.
+     *
+     * @return false unless overridden
+     */
+    protected boolean freesSpace(C command) {
+        return false;
+    }
+
+    /**
      * A copy of the state that later commands do not change, so that another thread can encode the snapshot. For an immutable state,
      * return {@link #state} itself.
      *
@@ -136,7 +145,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
 
     @Override
     public final void apply(Command entry, ResultWriter result) {
-        C command = decodeOrNull(entry);
+        C command = decodeOrNull(entry.buffer(), entry.offset(), entry.length());
         if (command == null || !accepts(command)) {
             // Without the codec's message, which can differ between replicas and between releases.
             Protocol.writeRejection("", result);
@@ -145,9 +154,15 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
         }
     }
 
-    private @Nullable C decodeOrNull(Command entry) {
+    @Override
+    public final boolean freesSpace(DirectBuffer bytes, int offset, int length) {
+        C command = decodeOrNull(bytes, offset, length);
+        return command != null && freesSpace(command);
+    }
+
+    private @Nullable C decodeOrNull(DirectBuffer bytes, int offset, int length) {
         try {
-            return protocol.decodeCommand(entry.buffer(), entry.offset(), entry.length());
+            return protocol.decodeCommand(bytes, offset, length);
         } catch (RuntimeException malformed) {
             return null;
         }

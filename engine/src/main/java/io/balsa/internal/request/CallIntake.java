@@ -6,12 +6,14 @@ import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.Request;
 import io.balsa.internal.client.Sender;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.agrona.collections.LongArrayQueue;
 
 /** Takes the requests of this process: the node answers reads itself, and everything else goes to the sender. Loop thread. */
 public final class CallIntake {
     private final Requester requester = new Requester();
     private final Consumer<Request> taker = this::onRequest;
+    private final LongConsumer forwarder = this::forward;
 
     /** Tokens of reads that the state may answer as it is, in their order. */
     private LongArrayQueue late = new LongArrayQueue();
@@ -19,6 +21,7 @@ public final class CallIntake {
     private final PendingCalls calls;
     private final Sender sender;
     private final Queries queries;
+    private boolean forwardsReads;
 
     public CallIntake(PendingCalls calls, Sender sender, Queries queries) {
         this.calls = calls;
@@ -28,6 +31,7 @@ public final class CallIntake {
 
     /** Takes what callers have queued, and answers reads that an earlier turn had no time for. @return how many calls these were */
     public int take(long nowNs) {
+        forwardsReads = queries.checkBehindFullDisk(forwarder);
         int work = calls.take(nowNs, taker);
         while (!late.isEmpty() && (calls.find(late.peekLong()) == null || queries.hasTimeNow())) {
             Request read = calls.find(late.pollLong());
@@ -69,7 +73,21 @@ public final class CallIntake {
         }
     }
 
+    private void forward(long token) {
+        Request read = calls.find(token);
+        if (read != null && read.kind() == CallForms.QUERY) {
+            queries.onForwarded();
+            sender.forward(read);
+        } else if (read != null) {
+            calls.notAppended(read, Reason.DISK_FULL);
+        }
+    }
+
     private void query(Request request) {
+        if (forwardsReads) {
+            forward(request.token());
+            return;
+        }
         if (!queries.add(
                 requester.local(request.token()),
                 request.deadlineNs(),

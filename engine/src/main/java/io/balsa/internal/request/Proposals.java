@@ -52,6 +52,7 @@ public final class Proposals implements Sender.LocalLeader {
     private final StageTimes stages;
     private final CallerIds callerIds;
     private final CursorRequests cursors;
+    private final SpaceGate space;
 
     /** Of the frame that is being handled; null unless it comes from an authenticated client. */
     private @Nullable Principal client;
@@ -82,6 +83,7 @@ public final class Proposals implements Sender.LocalLeader {
         this.stages = stages;
         this.callerIds = new CallerIds(context, service, versions);
         this.cursors = new CursorRequests(context, service, versions, answers);
+        this.space = new SpaceGate(context, service);
     }
 
     /** Requests that a member forwards. */
@@ -178,6 +180,8 @@ public final class Proposals implements Sender.LocalLeader {
         if (!raft.takesCommands() || (isBatch(kind) && raft.maxBatchLength() == 0)) {
             // The sender asks who leads, and hears the limit with the answer.
             answers.notAppended(from, Reason.NOT_LEADER);
+        } else if (space.refuses(isBatch(kind), payload, offset, length)) {
+            answers.notAppended(from, SpaceGate.reasonFor(version));
         } else if (isOnce(kind) && !service.takes(session, sequence, count)) {
             answers.notAppended(from, Reason.BUSY);
         } else if (isBatch(kind) && length > raft.maxBatchLength()) {
@@ -204,6 +208,14 @@ public final class Proposals implements Sender.LocalLeader {
         }
         if (request.kind() == CallForms.SESSION || request.kind() == CallForms.LOOKUP) {
             changeSession(request.buffer(), request.offset(), request.length());
+            return true;
+        }
+        if (request.kind() == CallForms.QUERY) {
+            // It was to be forwarded, and this node has become the leader since.
+            return queries.add(from, request.deadlineNs(), 0, request.buffer(), request.offset(), request.length());
+        }
+        if (space.refuses(request.count() > 1, request.buffer(), request.offset(), request.length())) {
+            answers.notAppended(from, Reason.DISK_FULL);
             return true;
         }
         if (stages.isDue()) {
@@ -281,6 +293,10 @@ public final class Proposals implements Sender.LocalLeader {
 
     private void changeSession(DirectBuffer payload, int offset, int length) {
         Reason refusal = context.isLeader() ? sessions.prepare(payload, offset, length) : Reason.NOT_LEADER;
+        if (refusal == null && sessions.opens() && space.isExhausted(sessions.entryLength())) {
+            // The commands that wait for the session leave without one, and each gets its own refusal.
+            refusal = Reason.FAILED;
+        }
         if (refusal != null) {
             answers.notAppended(from, refusal);
             return;
@@ -304,6 +320,7 @@ public final class Proposals implements Sender.LocalLeader {
         callerIds.poll();
         cursors.poll();
         sessions.poll();
+        space.publish();
         if (commandsInTurn > 0) {
             context.counters().add(Counter.BATCHES, 1);
             context.counters().add(Counter.COMMANDS, commandsInTurn);

@@ -4,6 +4,7 @@ import io.balsa.api.Reason;
 import io.balsa.codec.ReadIndexRequestEncoder;
 import io.balsa.codec.RequestsDecoder.RequestDecoder;
 import io.balsa.config.LimitsConfig;
+import io.balsa.core.Raft;
 import io.balsa.internal.client.RecordQueue;
 import io.balsa.internal.eventloop.TimeBudget;
 import io.balsa.internal.peer.Links.Link;
@@ -13,6 +14,7 @@ import io.balsa.internal.wire.Envelope;
 import io.balsa.node.Counter;
 import io.balsa.spi.Plausible;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -55,6 +57,7 @@ public final class Queries {
     private long turnNs = NEVER;
 
     private long appliedIndex;
+    private boolean isBehindFullDisk;
     /** Whatever was acknowledged before is in the state; {@link #NEVER} while that is not known. */
     private long freshAtNs = NEVER;
 
@@ -113,6 +116,9 @@ public final class Queries {
 
     /** Whether the state reflects that index and was the newest so long ago. 0 is no demand; without any, only the newest state will do. */
     boolean isNewEnough(long index, long ageNs) {
+        if (machine.service().isFenced()) {
+            return false;
+        }
         if (ageNs == 0) {
             return index > 0 && appliedIndex >= index;
         }
@@ -134,6 +140,31 @@ public final class Queries {
     void answerNow(Requester from, DirectBuffer query, int offset, int length) {
         answer(from, query, offset, length);
         context.counters().add(Counter.QUERIES, 1);
+    }
+
+    /**
+     * Whether reads have to go to the leader: this node lacks committed entries because its disk is full, or was until a moment ago (Rule 46).
+     * Once a turn. The reads that wait are then removed, and those of this process passed to {@code forward}.
+     */
+    boolean checkBehindFullDisk(LongConsumer forward) {
+        Raft raft = context.raft();
+        isBehindFullDisk =
+                (isBehindFullDisk || raft.diskSpace().isFull()) && raft.commitIndex() < raft.knownCommitIndex();
+        while (isBehindFullDisk && !reads.isEmpty()) {
+            Requester from = requesterAt(reads.head());
+            remove(reads.head());
+            askAnew();
+            if (from.kind == Requester.LOCAL) {
+                forward.accept(from.correlationId);
+            } else {
+                answers.notAppended(from, Reason.NOT_LEADER);
+            }
+        }
+        return isBehindFullDisk;
+    }
+
+    void onForwarded() {
+        context.counters().add(Counter.QUERIES_FORWARDED, 1);
     }
 
     /** How many wait for their answer. */
@@ -159,6 +190,10 @@ public final class Queries {
     /** Asks on behalf of the reads that nothing was asked for yet. Before the core replicates. */
     public void ask() {
         if (reads.isEmpty()) {
+            return;
+        }
+        if (machine.service().isFenced()) {
+            refuseAll();
             return;
         }
         watchLeader();
@@ -197,7 +232,10 @@ public final class Queries {
 
     /** Answers what may be answered now, as far as the turn has time for it. @return how many */
     public int serve(long reflected) {
-        appliedIndex = reflected;
+        if (reflected != appliedIndex) {
+            appliedIndex = reflected;
+            context.counters().set(Counter.APPLIED_INDEX, reflected);
+        }
         if (questions.isEmpty() || !machine.service().isReadable()) {
             return 0;
         }
@@ -287,6 +325,16 @@ public final class Queries {
     private void askAnew() {
         questions.clear();
         askedUpTo = reads.head();
+    }
+
+    /** Rule 49. A client looks for another node when it hears that this one does not lead. */
+    private void refuseAll() {
+        while (!reads.isEmpty()) {
+            Requester from = requesterAt(reads.head());
+            answers.notAppended(from, from.kind == Requester.LOCAL ? Reason.DIVERGED : Reason.NOT_LEADER);
+            remove(reads.head());
+        }
+        askAnew();
     }
 
     /** Without a leader that answers nothing is served: make room for others where nobody waits any more. */

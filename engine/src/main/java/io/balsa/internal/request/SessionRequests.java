@@ -33,6 +33,7 @@ final class SessionRequests {
     private final Service service;
     private final MemberVersions versions;
     private int entryLength;
+    private boolean opens;
 
     /** In which a member was missed that may know no sessions. */
     private long missedTerm;
@@ -53,6 +54,11 @@ final class SessionRequests {
 
     int entryLength() {
         return entryLength;
+    }
+
+    /** Whether the entry that {@link #prepare} made opens a session. */
+    boolean opens() {
+        return opens;
     }
 
     /** @return why the request is refused; null when its entry is ready */
@@ -112,6 +118,7 @@ final class SessionRequests {
     private void encode(SessionChange change, boolean hasEvents) {
         long timeoutMs = service.sessionTimeoutMs();
         new SessionEntryEncoder().wrap(entry, 0).timeoutMs(timeoutMs).change(change);
+        opens = change == SessionChange.OPEN || change == SessionChange.BEGIN;
         entryLength = hasEvents ? WITH_TERMS : TERMS_AT;
         if (!hasEvents) {
             return;

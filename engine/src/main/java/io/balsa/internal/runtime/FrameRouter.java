@@ -1,6 +1,7 @@
 package io.balsa.internal.runtime;
 
 import io.balsa.codec.AppendReplyDecoder;
+import io.balsa.codec.CheckReportDecoder;
 import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.codec.ClockNoticeDecoder;
 import io.balsa.codec.FeedPageDecoder;
@@ -10,14 +11,20 @@ import io.balsa.codec.ReadIndexReplyDecoder;
 import io.balsa.codec.ReadIndexRequestDecoder;
 import io.balsa.codec.ReadmissionDecoder;
 import io.balsa.codec.ReadmissionReplyDecoder;
+import io.balsa.codec.RepairReplyDecoder;
+import io.balsa.codec.RepairRequestDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
+import io.balsa.codec.SnapshotUnavailableDecoder;
+import io.balsa.codec.SnapshotWantedDecoder;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.core.Raft;
 import io.balsa.internal.feed.Feed;
+import io.balsa.internal.divergence.DivergenceMonitor;
+import io.balsa.internal.repair.Repairer;
 import io.balsa.internal.request.Authorizer;
 import io.balsa.internal.request.Clients;
 import io.balsa.internal.request.ClockMonitor;
@@ -62,11 +69,13 @@ final class FrameRouter implements TransportHandler {
     private final ClockMonitor clocks;
     private final @Nullable NodeSnapshots snapshots;
     private final Feed feed;
+    private final DivergenceMonitor divergence;
 
     private final LongFrames longFrames;
     private final RemovedMembers removed;
     private final Authorizer authorizer;
     private final StatusAnswers status;
+    private @Nullable Repairer repairer;
 
     FrameRouter(
             LoopContext context,
@@ -81,7 +90,8 @@ final class FrameRouter implements TransportHandler {
             PendingEntries pending,
             ClockMonitor clocks,
             @Nullable NodeSnapshots snapshots,
-            Feed feed) {
+            Feed feed,
+            DivergenceMonitor divergence) {
         this.raft = context.raft();
         this.admission = admission;
         this.status = status;
@@ -97,6 +107,7 @@ final class FrameRouter implements TransportHandler {
         this.clocks = clocks;
         this.snapshots = snapshots;
         this.feed = feed;
+        this.divergence = divergence;
         this.longFrames = new LongFrames(raft);
         this.removed = new RemovedMembers(raft);
         this.authorizer = context.authorizer();
@@ -127,14 +138,17 @@ final class FrameRouter implements TransportHandler {
             case SnapshotOfferDecoder.TEMPLATE_ID,
                     SnapshotRequestDecoder.TEMPLATE_ID,
                     SnapshotChunkDecoder.TEMPLATE_ID -> onSnapshot(frame);
+            case SnapshotWantedDecoder.TEMPLATE_ID, SnapshotUnavailableDecoder.TEMPLATE_ID -> onSnapshot(frame);
             case ReadmissionDecoder.TEMPLATE_ID, ReadmissionReplyDecoder.TEMPLATE_ID ->
                 raft.members().onReadmission(received, frame);
             case AppendReplyDecoder.TEMPLATE_ID, VoteReplyDecoder.TEMPLATE_ID -> {
                 clocks.onReply(received, frame);
                 raft.onMessage(frame, offset, length);
             }
+            case RepairRequestDecoder.TEMPLATE_ID, RepairReplyDecoder.TEMPLATE_ID -> onRepair(frame);
             case ClockNoticeDecoder.TEMPLATE_ID -> clocks.onNotice(received, frame);
             case FeedRequestDecoder.TEMPLATE_ID, FeedPageDecoder.TEMPLATE_ID -> feed.onMemberFrame(received, frame);
+            case CheckReportDecoder.TEMPLATE_ID -> divergence.onReport(received, frame);
             default -> raft.onMessage(frame, offset, length);
         }
     }
@@ -160,6 +174,30 @@ final class FrameRouter implements TransportHandler {
         clients.onProgress(clientLink);
     }
 
+    /** Lets the node repair its journal, if that supports it. Before the first turn. */
+    void repairWith(@Nullable Repairer newRepairer) {
+        repairer = newRepairer;
+    }
+
+    @Nullable
+ Repairer repairer() {
+ return repairer;
+ }
+
+ void pollRepair(long nowNs) {
+ if (repairer != null) {
+ repairer.poll(nowNs);
+ }
+ }
+
+ private void onRepair(DirectBuffer frame) {
+        if (repairer == null) {
+            counters.dropped(DropReason.TEMPLATE);
+        } else {
+            repairer.onMessage(received, frame);
+        }
+    }
+
     private void onSnapshot(DirectBuffer frame) {
 
         if (snapshots == null) {
@@ -173,6 +211,8 @@ final class FrameRouter implements TransportHandler {
                 snapshots.onOffer(received.sender(), snapshotOffer.wrap(frame, body, block, received.version()));
             case SnapshotRequestDecoder.TEMPLATE_ID ->
                 snapshots.onRequest(received.sender(), snapshotRequest.wrap(frame, body, block, received.version()));
+            case SnapshotWantedDecoder.TEMPLATE_ID, SnapshotUnavailableDecoder.TEMPLATE_ID ->
+                snapshots.onLostState(received, frame);
             default -> snapshots.onChunk(received.sender(), snapshotChunk.wrap(frame, body, block, received.version()));
         }
     }

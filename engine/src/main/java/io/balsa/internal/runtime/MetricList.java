@@ -2,8 +2,10 @@ package io.balsa.internal.runtime;
 
 import io.balsa.api.MemberStatus;
 import io.balsa.api.NodeStatus;
+import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.api.Reason;
 import io.balsa.api.RoleName;
+import io.balsa.internal.divergence.DivergenceMetrics;
 import io.balsa.metrics.Durations;
 import io.balsa.metrics.Metric;
 import io.balsa.metrics.NodeMetrics;
@@ -42,6 +44,9 @@ final class MetricList {
         status.members().forEach(this::member);
         values.addAll(SecurityMetrics.of(status.security()));
         snapshots();
+        divergence();
+        disk();
+        scrub();
         clocks();
         turns();
         times();
@@ -128,6 +133,14 @@ final class MetricList {
     private void member(MemberStatus member) {
         Map<String, String> tags = Map.of("member", Integer.toString(member.nodeId()));
         gauge("balsa.member.answers", "", "1 while the member is heard.", tags, member.answers() ? 1 : 0);
+        if (status.role() == RoleName.LEADER) {
+            gauge(
+                    "balsa.member.disk.full",
+                    "",
+                    "1 while the member's disk is full.",
+                    tags,
+                    member.isDiskFull() ? 1 : 0);
+        }
         if (member.lag() != MemberStatus.UNKNOWN) {
             gauge("balsa.member.lag", "", "Entries that the member lacks.", tags, member.lag());
         }
@@ -146,7 +159,40 @@ final class MetricList {
         count("balsa.snapshots", "Snapshots written.", Counter.SNAPSHOTS);
         count("balsa.snapshots.failed", "Snapshots that could not be written.", Counter.SNAPSHOT_FAILURES);
         count("balsa.snapshots.installed", "Snapshots taken over from other members.", Counter.SNAPSHOTS_INSTALLED);
+        count("balsa.snapshots.damaged", "Snapshots found damaged or missing.", Counter.SNAPSHOTS_DAMAGED);
+        count("balsa.snapshots.repaired", "Those that an intact snapshot covers again.", Counter.SNAPSHOTS_REPAIRED);
+        String missing = "Index up to which the node waits for another member's snapshot; 0 while it has its state.";
+        gauge("balsa.state.missing.index", "", missing, Counter.MISSING_STATE_INDEX);
         gauge("balsa.snapshot.index", "", "Last index in the newest snapshot.", NO_TAGS, loop.snapshotIndex());
+    }
+
+    private void divergence() {
+        NodeStatus.Divergence divergence = status.divergence();
+        values.addAll(DivergenceMetrics.gauges(
+                divergence.state() == State.FENCED ? 1 : 0, divergence.state() == State.DISPUTED ? 1 : 0));
+        values.addAll(DivergenceMetrics.counters(
+                counters.get(Counter.DIVERGENCES), counters.get(Counter.DIVERGENCE_REPAIRS)));
+        String help = "Last index at which a majority agreed with this state machine.";
+        gauge("balsa.divergence.checked.index", "", help, NO_TAGS, divergence.checkedIndex());
+    }
+
+    private void disk() {
+        gauge("balsa.disk.full", "", "1 while the disk of this node is full.", Counter.DISK_FULL);
+        gauge("balsa.read.only", "", "1 on a leader that refuses commands because disks are full.", Counter.READ_ONLY);
+        count(
+                "balsa.queries.forwarded",
+                "Queries passed to the leader because the disk is full.",
+                Counter.QUERIES_FORWARDED);
+    }
+
+    private void scrub() {
+        count("balsa.journal.damaged", "Damaged or missing parts of the journal found.", Counter.JOURNAL_DAMAGE_FOUND);
+        count("balsa.journal.repaired", "Those that are repaired.", Counter.JOURNAL_DAMAGE_REPAIRED);
+        gauge("balsa.journal.entries.lost", "", "Entries of which no member has a copy.", Counter.JOURNAL_ENTRIES_LOST);
+        count("balsa.scrub.passes", "Completed passes of the scrub.", NO_TAGS, loop.journal.scrubPasses());
+        String help = "Read by the scrub from the journal and the snapshots.";
+        values.add(new Metric(
+                Metric.Kind.COUNTER, "balsa.scrub.read", "bytes", help, NO_TAGS, loop.journal.scrubbedBytes()));
     }
 
     private void turns() {

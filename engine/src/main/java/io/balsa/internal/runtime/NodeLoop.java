@@ -7,12 +7,12 @@ import io.balsa.codec.EntryType;
 import io.balsa.config.LimitsConfig;
 import io.balsa.core.Quiescence;
 import io.balsa.core.Raft;
-import io.balsa.core.Setup;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.MessageTaker;
 import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.Sender;
+import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.internal.eventloop.Loop;
@@ -25,6 +25,8 @@ import io.balsa.internal.peer.FailureDetector;
 import io.balsa.internal.peer.Introductions;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.platform.BufferPool;
+
+import io.balsa.internal.repair.Repairer;
 import io.balsa.internal.request.Answers;
 import io.balsa.internal.request.Authorizer;
 import io.balsa.internal.request.CallIntake;
@@ -41,7 +43,6 @@ import io.balsa.internal.request.ReadGrants;
 import io.balsa.internal.request.Requester;
 import io.balsa.internal.request.SessionMessages;
 import io.balsa.internal.request.StageTimes;
-import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.statemachine.GuardedStateMachine;
 import io.balsa.internal.statemachine.ResultBuffer;
 import io.balsa.internal.statemachine.Service;
@@ -52,6 +53,7 @@ import io.balsa.node.LoopCounters;
 import io.balsa.spi.Arrivals;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
+
 import io.balsa.spi.Transport;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -99,12 +101,13 @@ public final class NodeLoop implements Loop, JournalEvents {
     private final ClockMonitor clocks;
     private final SessionMessages messages;
     private final Resignation resignation;
+    
 
     @SuppressWarnings("NullAway.Init") // set by connect
     private Feed feed;
 
     private final Admission admission;
-    private final Journal journal;
+    final Journal journal;
     private final Transport transport;
     private final LimitsConfig limits;
 
@@ -128,7 +131,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         CoreEvents events = new CoreEvents(counters, setup.listener(), introductions, failureDetector);
         long process = setup.clocks().random().getAsLong();
         NameSource names = new NameSource(process);
-        raft = newRaft(setup, events, names);
+        raft = setup.newRaft(events, names);
         clock = new LoopClock(setup.clocks().monotonic(), setup.clocks().wall());
         context = newContext(setup);
         admission = new Admission(raft.envelope(), counters, events);
@@ -150,27 +153,13 @@ public final class NodeLoop implements Loop, JournalEvents {
                 context, service, pending, answers, queries, cluster, probes, admission.versions(), stages);
         forwards = new Forwards(context, pendingCalls, sender, session, proposals, pending);
         intake = new CallIntake(pendingCalls, sender, queries);
-        applier = new Applier(context, journal, machine, pending, answers, setup.restored());
+        var divergence = new DivergenceMonitor(context, machine, journal, setup.listener(), admission.versions());
+        applier = new Applier(context, journal, machine, pending, answers, divergence, setup.restored());
         messages = new SessionMessages(context, service, session, applier::appliedIndex);
-        SnapshotSetup keeping = setup.snapshots();
-        snapshots = keeping == null ? null : new NodeSnapshots(context, keeping, service, applier, names);
-        router = connect(events, new StatusAnswers(this, context, events.refusals(), keeping));
+        snapshots = setup.newSnapshots(context, applier, names);
+        router = connect(events, new StatusAnswers(this, context, events.refusals(), setup.snapshots()));
+        router.repairWith(NodeRepair.of(context, journal, admission.versions(), this));
         statusBoard = new StatusBoard(this::status, setup.clocks().monotonic());
-    }
-
-    private static Raft newRaft(LoopSetup setup, CoreEvents events, NameSource names) {
-        FrameFit.check(setup.transport().maxFrameLength(), setup.limits());
-        return new Raft(new Setup(
-                setup.identity(),
-                setup.initialMembers(),
-                setup.raft(),
-                setup.journal(),
-                setup.transport(),
-                setup.clocks().random(),
-                names,
-                events,
-                setup.restored(),
-                setup.pool()));
     }
 
     private LoopContext newContext(LoopSetup setup) {
@@ -189,6 +178,8 @@ public final class NodeLoop implements Loop, JournalEvents {
                 limits, sources.monotonic(), (int) sources.random().getAsLong(), counters.ofCalls(), pool);
     }
 
+    
+
     /** Leads the core's events and the received frames to their handlers. */
     private FrameRouter connect(CoreEvents events, StatusAnswers status) {
         raft.limitBatches(PendingCalls.batchLimit(limits));
@@ -198,7 +189,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         feed = new Feed(context, service, journal, admission.versions(), pendingCalls.forms(), readers);
         return new FrameRouter(
                 context, admission, status, proposals, forwards, queries, grants, clients, messages, pending, clocks,
-                snapshots, feed);
+                snapshots, feed, divergence());
     }
 
     /**
@@ -268,6 +259,7 @@ public final class NodeLoop implements Loop, JournalEvents {
     private void persist() {
         work += raft.persist();
         upkeep += journal.poll(this);
+        router.pollRepair(clock.nowNs());
         raft.acknowledge();
     }
 
@@ -400,9 +392,19 @@ public final class NodeLoop implements Loop, JournalEvents {
         return snapshots == null ? 0 : snapshots.newestIndex();
     }
 
+    /** Null if the journal cannot be repaired. Loop thread. */
+    public @Nullable Repairer repairer() {
+        return router.repairer();
+    }
+
     /** Numbers about this loop; any thread. */
     public Counters counters() {
         return counters;
+    }
+
+    /** Compares the state machine with those of the other members. Loop thread, or before the first turn. */
+    public DivergenceMonitor divergence() {
+        return applier.divergence;
     }
 
     /** The core, for inspection. Loop thread. */
@@ -432,7 +434,8 @@ public final class NodeLoop implements Loop, JournalEvents {
                 raft.membership(),
                 raft.peers(),
                 members(),
-                transport.security());
+                transport.security(),
+                divergence().status());
     }
 
     private List<MemberStatus> members() {
@@ -444,6 +447,7 @@ public final class NodeLoop implements Loop, JournalEvents {
                                 member.id(),
                                 raft.lagOf(member.id()),
                                 raft.members().replication().roundTripNs(member.id())))
+                .map(member -> member.withDiskFull(raft.diskSpace().isFull(member.nodeId())))
                 .toList();
     }
 
@@ -468,6 +472,7 @@ public final class NodeLoop implements Loop, JournalEvents {
                 && clients.areWelcomed()
                 && applier.appliedIndex() == raft.commitIndex()
                 && service.isBetweenEntries()
+                && divergence().isIdle()
                 && (snapshots == null || snapshots.isIdle());
     }
 

@@ -8,9 +8,11 @@ import io.balsa.codec.ReadIndexReplyDecoder;
 import io.balsa.codec.ReadIndexRequestDecoder;
 import io.balsa.codec.ReadmissionDecoder;
 import io.balsa.codec.ReadmissionReplyDecoder;
+import io.balsa.codec.RepairRequestDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
+import io.balsa.codec.SnapshotWantedDecoder;
 import io.balsa.core.Raft;
 
 /**
@@ -42,6 +44,8 @@ final class RemovedMembers {
                     ReadIndexRequestDecoder.TEMPLATE_ID,
                     SnapshotRequestDecoder.TEMPLATE_ID,
                     FeedRequestDecoder.TEMPLATE_ID,
+                    SnapshotWantedDecoder.TEMPLATE_ID,
+                    RepairRequestDecoder.TEMPLATE_ID,
                     ReadmissionDecoder.TEMPLATE_ID,
                     ReadmissionReplyDecoder.TEMPLATE_ID -> false;
             case AppendEntriesDecoder.TEMPLATE_ID, CampaignNowDecoder.TEMPLATE_ID, ReadIndexReplyDecoder.TEMPLATE_ID ->

@@ -110,6 +110,7 @@ final class StatusAnswers {
         }
         values.putAll(context.transport().statusValues());
         StatusValues.addPlainText(values, status.security());
+        StatusValues.addStorage(values, context.counters());
         for (Counter counter : Counter.values()) {
             values.putIfAbsent(StatusValues.word(counter), context.counters().get(counter));
         }

@@ -3,6 +3,8 @@ package io.balsa.internal.runtime;
 import io.balsa.api.Member;
 import io.balsa.api.MemberStatus;
 import io.balsa.api.NodeStatus;
+import io.balsa.node.Counter;
+import io.balsa.node.Counters;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,10 +36,26 @@ public final class StatusValues {
         values.put("durability", status.durability());
         values.put("members", list(status.membership().all(), true));
         values.put("learners", list(status.membership().learners(), false));
+        values.put("divergence", word(status.divergence().state()));
+        values.put("diverged_from", status.divergence().fromIndex());
+        values.put("diverged_to", status.divergence().toIndex());
+        values.put("checked_index", status.divergence().checkedIndex());
         for (MemberStatus member : status.members()) {
             values.put("member" + member.nodeId(), describe(member));
         }
         return values;
+    }
+
+    /** Adds whether the disk is full, and what damage was found and repaired. */
+    public static void addStorage(Map<String, Object> values, Counters counters) {
+        values.put("disk_full", counters.get(Counter.DISK_FULL) == 0 ? "no" : "yes");
+        values.put("read_only", counters.get(Counter.READ_ONLY) == 0 ? "no" : "yes");
+        values.put("journal_damaged", counters.get(Counter.JOURNAL_DAMAGE_FOUND));
+        values.put("journal_repaired", counters.get(Counter.JOURNAL_DAMAGE_REPAIRED));
+        values.put("journal_entries_lost", counters.get(Counter.JOURNAL_ENTRIES_LOST));
+        values.put("snapshots_damaged", counters.get(Counter.SNAPSHOTS_DAMAGED));
+        values.put("snapshots_repaired", counters.get(Counter.SNAPSHOTS_REPAIRED));
+        values.put("missing_state_index", counters.get(Counter.MISSING_STATE_INDEX));
     }
 
     /** Adds who speaks plain text with a node that has TLS. */

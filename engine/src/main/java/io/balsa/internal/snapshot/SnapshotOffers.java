@@ -2,6 +2,7 @@ package io.balsa.internal.snapshot;
 
 import io.balsa.api.Member;
 import io.balsa.codec.SnapshotOfferEncoder;
+import io.balsa.codec.SnapshotUnavailableEncoder;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.core.Raft;
 import io.balsa.internal.eventloop.BackgroundTasks;
@@ -82,6 +83,9 @@ public final class SnapshotOffers {
         List<Member> members = raft.membership().all();
         for (int i = 0; i < members.size(); i++) {
             int member = members.get(i).id();
+            if (raft.diskSpace().isPaused(member)) {
+                continue;
+            }
             if (raft.needsSnapshot(member)) {
                 SnapshotHead begun = source.fetchedBy(member);
                 offer(raft, member, begun == null ? newest : begun);
@@ -89,6 +93,24 @@ public final class SnapshotOffers {
                 offerIfShorter(raft, member, newest);
             }
         }
+    }
+
+    /** Offers the newest snapshot to a member that asks for one. @return false when it does not reach that index */
+    public boolean offerFrom(Raft raft, int member, long leastIndex) {
+        SnapshotHead newest = usable.newest();
+        if (newest == null || newest.index() < leastIndex) {
+            return false;
+        }
+        offer(raft, member, newest);
+        return true;
+    }
+
+    /** Tells a member that has lost its state where the log ends from which this node could make one. */
+    public void refuse(int member, long lastIndex) {
+        Link link = links.to(member);
+        link.envelope(frame, SnapshotUnavailableEncoder.TEMPLATE_ID, SnapshotUnavailableEncoder.BLOCK_LENGTH);
+        SnapshotUnavailableEncoder reply = new SnapshotUnavailableEncoder().wrap(frame, Envelope.LENGTH);
+        link.send(frame, 0, reply.lastIndex(lastIndex).limit());
     }
 
     private void offerIfShorter(Raft raft, int member, SnapshotHead newest) {

@@ -35,6 +35,7 @@ public final class SnapshotTaker {
     private boolean isPaused;
     private boolean isStarted;
     private volatile boolean isWanted;
+    private boolean mayRepeatIndex;
     private boolean isWriting;
     private boolean isWithout;
     private long writtenCount;
@@ -68,18 +69,29 @@ public final class SnapshotTaker {
         isWanted = true;
     }
 
+    /** As {@link #want}, also if the newest snapshot is of the same index, and without the pause after a failure. */
+    void wantAnother() {
+        isWanted = true;
+        isPaused = false;
+        mayRepeatIndex = true;
+    }
+
+    boolean isWanted() {
+        return isWanted;
+    }
+
     /**
      * Once a turn, after commands were applied.
      *
      * @param percent  of the log that is due, for nodes that take turns: 100 or more
      * @param position where the state machine stands; asked only when a snapshot is taken
      */
-    public void poll(long nowNs, int percent, Supplier<SnapshotHead> position) {
+    public void poll(long nowNs, int percent, long appliedIndex, Supplier<SnapshotHead> position) {
         if (!isStarted) {
             isStarted = true;
             newestAtNs = nowNs;
         }
-        if (usable.poll(nowNs)) {
+        if (usable.poll(nowNs, isWriting || service.isDiscarded() ? 0 : appliedIndex)) {
             isWanted = true;
         }
         if (isWriting || isWithout || !service.isBetweenEntries() || isPaused && nowNs - pausedUntilNs < 0) {
@@ -99,7 +111,9 @@ public final class SnapshotTaker {
 
     private void take(long nowNs, Supplier<SnapshotHead> position) {
         SnapshotHead head = position.get();
-        if (head.index() <= newestIndex()) {
+        long leastIndex = mayRepeatIndex ? newestIndex() : newestIndex() + 1;
+        mayRepeatIndex = false;
+        if (head.index() < leastIndex) {
             return;
         }
         Service.Snapshot state;
@@ -184,6 +198,21 @@ public final class SnapshotTaker {
     @Nullable
     Throwable lastFailure() {
         return lastFailure;
+    }
+
+    /** Whether a snapshot is being written, or is wanted and not put off after a failure. */
+    public boolean isTaking() {
+        return isWriting || (isWanted && !isPaused && !isWithout);
+    }
+
+    /** False once the state machine has declined to give one. */
+    public boolean isSupported() {
+        return !isWithout;
+    }
+
+    /** Whether a lost snapshot is still to be replaced, which takes turns of the loop. */
+    public boolean isReplacing() {
+        return !isWithout && usable.isReplacementPending();
     }
 
     /** How many snapshots were written. */

@@ -54,8 +54,13 @@ public final class Service implements Effects {
     private boolean isApplying;
     private boolean isDiscarded;
     private boolean isOpeningSession;
+    private boolean isFenced;
     private long begunWith;
     private Outbox outbox = Outbox.NOWHERE;
+
+    /** Null while replicas are not compared. */
+    @Nullable
+    Digest digest;
 
     private Service(StateMachine stateMachine, SessionConfig config) {
         this.stateMachine = stateMachine;
@@ -125,6 +130,15 @@ public final class Service implements Effects {
         return isDiscarded;
     }
 
+    /** Whether the state differs from the majority's (Rule 49). No further entry may begin, and no read may see it. */
+    public boolean isFenced() {
+        return isFenced;
+    }
+
+    public void setFenced(boolean fenced) {
+        isFenced = fenced;
+    }
+
     /** Whether the state is that after a whole command, so that a read may see it. */
     public boolean isReadable() {
         return !isDiscarded && !isFiring();
@@ -151,6 +165,9 @@ public final class Service implements Effects {
 
     private void fire(long timer, long index) {
         message.at(index);
+        if (digest != null) {
+            digest.addTimer(timer, index);
+        }
         isApplying = true;
         try {
             stateMachine.onTimer(timer, index, nowMs);
@@ -396,6 +413,11 @@ public final class Service implements Effects {
         stateMachine.query(caller, query, offset, length, result);
     }
 
+    /** As {@link StateMachine#freesSpace}. */
+    public boolean freesSpace(DirectBuffer command, int offset, int length) {
+        return !isDiscarded && stateMachine.freesSpace(command, offset, length);
+    }
+
     /** When the next timer is due, in the cluster's time; {@link Long#MAX_VALUE} for never. */
     public long nextTimerMs() {
         return timers.nextAtMs();
@@ -444,6 +466,9 @@ public final class Service implements Effects {
             return false;
         }
         to.messages(to.messages() + 1);
+        if (digest != null) {
+            digest.addMessage(session, buffer, offset, length);
+        }
         outbox.send(message.to(to.id, to.messages()).payload(buffer, offset, length));
         if (to.isKeptAlive() || isOpeningSession) {
             outbox.keep(session, message);
@@ -460,6 +485,14 @@ public final class Service implements Effects {
         }
     }
 
+    StateMachine stateMachine() {
+        return stateMachine;
+    }
+
+    long timersHash() {
+        return timers.hash();
+    }
+
     /** All of it as it is now; null when the state machine has no snapshots. */
     public @Nullable Snapshot snapshot() {
         StateSnapshot state = stateMachine.snapshot();
@@ -469,6 +502,11 @@ public final class Service implements Effects {
     /** As {@link StateMachine#canRestoreBeside}. */
     public boolean canRestoreBeside(long snapshotBytes) {
         return stateMachine.canRestoreBeside(snapshotBytes);
+    }
+
+    /** The state that precedes the log is lost. Nothing is applied or read until a snapshot is in place. */
+    public void awaitState() {
+        isDiscarded = true;
     }
 
     /** Makes room for {@link #restore}, which must follow. */

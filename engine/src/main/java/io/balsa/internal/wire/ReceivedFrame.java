@@ -3,6 +3,7 @@ package io.balsa.internal.wire;
 import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.codec.CampaignNowDecoder;
+import io.balsa.codec.CheckReportDecoder;
 import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.codec.ClockNoticeDecoder;
 import io.balsa.codec.FeedPageDecoder;
@@ -16,6 +17,8 @@ import io.balsa.codec.ReadIndexReplyDecoder;
 import io.balsa.codec.ReadIndexRequestDecoder;
 import io.balsa.codec.ReadmissionDecoder;
 import io.balsa.codec.ReadmissionReplyDecoder;
+import io.balsa.codec.RepairReplyDecoder;
+import io.balsa.codec.RepairRequestDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.RepliesDecoder.ReplyDecoder;
 import io.balsa.codec.RequestsDecoder;
@@ -23,6 +26,8 @@ import io.balsa.codec.RequestsDecoder.RequestDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
+import io.balsa.codec.SnapshotUnavailableDecoder;
+import io.balsa.codec.SnapshotWantedDecoder;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.codec.VoteRequestDecoder;
 import io.balsa.codec.WelcomeDecoder;
@@ -177,6 +182,9 @@ public final class ReceivedFrame {
                 && version < AppendReplyDecoder.votesWithheldNsSinceVersion()) {
             return AppendReplyDecoder.votesWithheldNsEncodingOffset();
         }
+        if (templateId == AppendReplyDecoder.TEMPLATE_ID && version < AppendReplyDecoder.diskFullSinceVersion()) {
+            return inVersion(version, templateId, AppendReplyDecoder.diskFullEncodingOffset());
+        }
         return inVersion(version, templateId, ofMember(templateId));
     }
 
@@ -213,9 +221,13 @@ public final class ReceivedFrame {
             case ReadIndexRequestDecoder.TEMPLATE_ID -> ReadIndexRequestDecoder.historyEncodingOffset();
             case ReadIndexReplyDecoder.TEMPLATE_ID -> ReadIndexReplyDecoder.historyEncodingOffset();
             case SnapshotOfferDecoder.TEMPLATE_ID -> SnapshotOfferDecoder.historyEncodingOffset();
+            case SnapshotWantedDecoder.TEMPLATE_ID -> SnapshotWantedDecoder.historyEncodingOffset();
             case IntroductionDecoder.TEMPLATE_ID -> IntroductionDecoder.historyEncodingOffset();
             case ReadmissionDecoder.TEMPLATE_ID -> ReadmissionDecoder.historyEncodingOffset();
             case WelcomeDecoder.TEMPLATE_ID -> WelcomeDecoder.historyEncodingOffset();
+            case CheckReportDecoder.TEMPLATE_ID -> CheckReportDecoder.historyEncodingOffset();
+            case RepairRequestDecoder.TEMPLATE_ID -> RepairRequestDecoder.historyEncodingOffset();
+            case RepairReplyDecoder.TEMPLATE_ID -> RepairReplyDecoder.historyEncodingOffset();
             default -> NO_HISTORY;
         };
     }
@@ -233,13 +245,18 @@ public final class ReceivedFrame {
             case SnapshotOfferDecoder.TEMPLATE_ID -> SnapshotOfferDecoder.BLOCK_LENGTH;
             case SnapshotRequestDecoder.TEMPLATE_ID -> SnapshotRequestDecoder.BLOCK_LENGTH;
             case SnapshotChunkDecoder.TEMPLATE_ID -> SnapshotChunkDecoder.BLOCK_LENGTH;
+            case SnapshotWantedDecoder.TEMPLATE_ID -> SnapshotWantedDecoder.BLOCK_LENGTH;
+            case SnapshotUnavailableDecoder.TEMPLATE_ID -> SnapshotUnavailableDecoder.BLOCK_LENGTH;
             case IntroductionDecoder.TEMPLATE_ID -> IntroductionDecoder.BLOCK_LENGTH;
             case CampaignNowDecoder.TEMPLATE_ID -> CampaignNowDecoder.BLOCK_LENGTH;
+            case CheckReportDecoder.TEMPLATE_ID -> CheckReportDecoder.BLOCK_LENGTH;
             case ReadmissionDecoder.TEMPLATE_ID -> ReadmissionDecoder.BLOCK_LENGTH;
             case ReadmissionReplyDecoder.TEMPLATE_ID -> ReadmissionReplyDecoder.BLOCK_LENGTH;
             case ClockNoticeDecoder.TEMPLATE_ID -> ClockNoticeDecoder.BLOCK_LENGTH;
             case FeedRequestDecoder.TEMPLATE_ID -> FeedRequestDecoder.BLOCK_LENGTH;
             case FeedPageDecoder.TEMPLATE_ID -> FeedPageDecoder.BLOCK_LENGTH;
+            case RepairRequestDecoder.TEMPLATE_ID -> RepairRequestDecoder.BLOCK_LENGTH;
+            case RepairReplyDecoder.TEMPLATE_ID -> RepairReplyDecoder.BLOCK_LENGTH;
             default -> NOT_SPOKEN;
         };
     }
@@ -274,7 +291,12 @@ public final class ReceivedFrame {
                     SnapshotOfferDecoder.TEMPLATE_ID,
                     SnapshotChunkDecoder.TEMPLATE_ID,
                     FeedPageDecoder.TEMPLATE_ID,
+                    CheckReportDecoder.TEMPLATE_ID,
                     IntroductionDecoder.TEMPLATE_ID -> afterData(frame, offset, end) >= 0;
+            case RepairReplyDecoder.TEMPLATE_ID -> {
+                int frames = afterData(frame, offset, end);
+                yield frames >= 0 && afterData(frame, frames, end) >= 0;
+            }
             case RequestsDecoder.TEMPLATE_ID -> groupFits(RequestDecoder.sbeBlockLength(), frame, offset, end);
             case RepliesDecoder.TEMPLATE_ID -> groupFits(ReplyDecoder.sbeBlockLength(), frame, offset, end);
             case WelcomeDecoder.TEMPLATE_ID -> groupFits(MemberDecoder.sbeBlockLength(), frame, offset, end);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ public final class ChronicleRecordStore implements RecordStore {
     private final Syncs syncs;
     private final DirectoryLock lock;
     private final FilePool pool;
+    private final DiskReserve reserve;
     private final SegmentFiles files;
     private final MarkFile mark;
     private final Map<Long, PreparedFile> unforced = new ConcurrentHashMap<>();
@@ -101,9 +103,9 @@ public final class ChronicleRecordStore implements RecordStore {
         ChronicleQueues.loadInBackground();
     }
 
-    /** Disk space of purged files, which go when others need it. */
+    /** Disk space of purged files and of the reserve, which a snapshot gets when it needs it. */
     public SpareRoom spareRoom() {
-        return new SpareRoom(pool::bytes, pool::clear);
+        return reserve.forSnapshots();
     }
 
     private ChronicleRecordStore(JournalConfig config, Syncs syncs, DirectoryLock lock, int nodeId) throws IOException {
@@ -112,6 +114,7 @@ public final class ChronicleRecordStore implements RecordStore {
         this.rewritten = new RewrittenFiles(syncs);
         this.lock = lock;
         this.pool = new FilePool(config.directory(), config.poolSize(), CycleWriter.blockSize(config.segmentSize()));
+        this.reserve = new DiskReserve(config, pool, syncs);
         this.files = new SegmentFiles(config.directory(), syncs, pool);
         this.mark = new MarkFile(config.directory(), syncs);
         this.firstLength = CycleWriter.firstLength(config.segmentSize(), nodeId);
@@ -145,11 +148,25 @@ public final class ChronicleRecordStore implements RecordStore {
 
     @Override
     public SegmentBytes read(long segment) throws IOException {
+        return new CycleFile(pathOf(segment));
+    }
+
+    @Override
+    public SegmentBytes readDirect(long segment, IntConsumer pace) throws IOException {
+        return new DirectSegment(pathOf(segment), pace);
+    }
+
+    private Path pathOf(long segment) throws NoSuchFileException {
         Path path = files.find(segment);
         if (path == null) {
             throw new NoSuchFileException(nameOf(segment));
         }
-        return new CycleFile(path);
+        return path;
+    }
+
+    @Override
+    public boolean canBegin() {
+        return filesAhead().next() != null;
     }
 
     @Override
@@ -196,23 +213,27 @@ public final class ChronicleRecordStore implements RecordStore {
         try {
             pool.trim();
             // Chronicle writes the metadata through a mapping; where that is really allocated, it meets no full disk.
-            files.beginLife(life, new byte[METADATA_LENGTH]);
+            reserve.retrying(() -> {
+                files.beginLife(life, new byte[METADATA_LENGTH]);
+                return life;
+            });
             opened = config.writeMode() == WriteMode.CHANNEL
-                    ? new ChannelWriter(life, config.segmentSize())
+                    ? new ChannelWriter(life, config.segmentSize(), reserve::release)
                     : new MappedWriter(life, config.segmentSize(), config.durability());
         } catch (IOException failure) {
             throw cannotBegin(life, failure);
         } catch (RuntimeException | InternalError ofChronicle) {
             throw cannotBegin(life, new IOException(ofChronicle));
         }
-        FilesAhead made = new FilesAhead(files, pool, life, config, this::onReady);
-        SpaceAhead ahead = new SpaceAhead(files.directoryName(), made, syncs, config, this::onReady);
+        FilesAhead made = new FilesAhead(files, pool, reserve, life, config, this::onReady);
+        SpaceAhead ahead = new SpaceAhead(files.directoryName(), made, syncs, reserve, config, this::onReady);
         firstSegment = segment;
         writer = opened;
         filesAhead = made;
         space = ahead;
         made.start(segment);
         ahead.start();
+        reserve.start(this::onReady);
     }
 
     private static JournalException cannotBegin(Path life, IOException failure) {
@@ -245,13 +266,22 @@ public final class ChronicleRecordStore implements RecordStore {
         }
         isAwaited = true;
         long nowNs = System.nanoTime();
-        notReadySinceNs = notReadySinceNs == 0 ? nowNs : notReadySinceNs;
+        // A full disk does answer, so it may last for any time.
+        notReadySinceNs = notReadySinceNs == 0 || reserve.isShort() ? nowNs : notReadySinceNs;
         // What became ready before the loop was known to wait is seen here. A disk that never answers is told of by the
         // write.
         return isReadyNow(length) || nowNs - notReadySinceNs > config.stallNs();
     }
 
+    @Override
+    public long spareBytes() {
+        return reserve.spareBytes();
+    }
+
     private boolean isReadyNow(int length) {
+        if (!reserve.admits(length)) {
+            return false;
+        }
         PreparedFile present = file;
         long end = endOf(writer(), length);
         if (present != null && end + RESERVE <= length()) {
@@ -339,7 +369,10 @@ public final class ChronicleRecordStore implements RecordStore {
 
     @Override
     public void note(String name, byte[] content) throws IOException {
-        files.note(name, content);
+        reserve.retrying(() -> {
+            files.note(name, content);
+            return name;
+        });
     }
 
     @Override
@@ -350,6 +383,21 @@ public final class ChronicleRecordStore implements RecordStore {
     @Override
     public void mark(long position) throws IOException {
         mark.write(position);
+    }
+
+    @Override
+    public byte[] voteCopy() throws IOException {
+        return mark.readVoteCopy();
+    }
+
+    @Override
+    public void voteCopy(byte[] content, boolean force) throws IOException {
+        mark.writeVoteCopy(content, force);
+    }
+
+    @Override
+    public long bootId() {
+        return MarkFile.bootId();
     }
 
     private SpaceAhead space() {
@@ -403,6 +451,7 @@ public final class ChronicleRecordStore implements RecordStore {
         if (writer == null) {
             return;
         }
+        reserve.stop();
         space().stop();
         writer().close();
         try {

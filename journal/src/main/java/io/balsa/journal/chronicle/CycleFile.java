@@ -1,5 +1,6 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.journal.DamageException;
 import io.balsa.journal.SegmentBytes;
 import io.balsa.spi.JournalException;
 import java.io.IOException;
@@ -120,7 +121,7 @@ final class CycleFile implements SegmentBytes {
     }
 
     private JournalException unreadable(int offset, String why, @org.jspecify.annotations.Nullable Throwable cause) {
-        return new JournalException(
+        return new DamageException(
                 file + " cannot be read at offset " + offset + " (" + why + "); check the disk under it, and put back"
                         + " exactly the file that was there",
                 cause);
@@ -128,11 +129,17 @@ final class CycleFile implements SegmentBytes {
 
     @Override
     public int recordAt(int from) {
+        return recordAt(this, from);
+    }
+
+    /** {@link SegmentBytes#recordAt} for any view of a cycle file. */
+    static int recordAt(SegmentBytes file, int from) {
         int record = from == 0 ? FIRST_RECORD : from + GAP;
-        if (record > length - Integer.BYTES) {
+        if (record > file.length() - Integer.BYTES) {
             return NONE;
         }
-        int at = load(record - GAP, GAP + Integer.BYTES);
+        int at = file.load(record - GAP, GAP + Integer.BYTES);
+        DirectBuffer buffer = file.buffer();
         int header = buffer.getInt(at);
         boolean untouched = header == 0 && buffer.getInt(at + GAP) == 0;
         return untouched || header == END_OF_DATA ? NONE : record;

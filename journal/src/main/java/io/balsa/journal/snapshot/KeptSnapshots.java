@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The whole snapshots: the two newest, and older ones for as long as somebody reads them. Any thread. */
 final class KeptSnapshots {
@@ -50,6 +51,7 @@ final class KeptSnapshots {
             deleteUnlessRead(old);
         }
         publish();
+        folder.journal().onNewestSnapshot(newestFirst.getFirst().file.toFile().length());
     }
 
     private void publish() {
@@ -76,11 +78,21 @@ final class KeptSnapshots {
     }
 
     /** Takes a snapshot off the list in any case, and gives its file another name. Who reads it goes on. */
-    synchronized void reject(SnapshotHead head) throws IOException {
+    synchronized void setAside(SnapshotHead head, String ending) throws IOException {
         Kept kept = find(head);
         newestFirst.remove(kept);
         publish();
-        folder.reject(kept.file);
+        folder.setAside(kept.file, ending);
+    }
+
+    /** Null if it is not kept any more. */
+    synchronized @Nullable Path fileOf(SnapshotHead head) {
+        for (Kept kept : newestFirst) {
+            if (kept.head.isSame(head)) {
+                return kept.file;
+            }
+        }
+        return null;
     }
 
     private Kept find(SnapshotHead head) throws IOException {

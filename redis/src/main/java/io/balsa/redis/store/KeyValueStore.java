@@ -32,6 +32,8 @@ public final class KeyValueStore implements StateMachine {
     private final UserTable users;
     private final KeyspaceCell published = new KeyspaceCell();
     private final Occupancy occupancy;
+    private final long codeVersion;
+    private final FreeingRequests freeing = new FreeingRequests();
     /** Of the command that is being applied. */
     private boolean mayOperate = true;
 
@@ -43,6 +45,7 @@ public final class KeyValueStore implements StateMachine {
      * @param maxScan most keys that one SCAN looks at, whatever it asks for
      */
     public KeyValueStore(int maxResultLength, int maxScan) {
+        codeVersion = Hash64.pair(Operation.VERSION, Hash64.pair(maxResultLength, maxScan));
         answer = new Answer(maxResultLength);
         occupancy = new Occupancy(maxResultLength);
         introductions = new Introductions(request, answer);
@@ -121,13 +124,29 @@ public final class KeyValueStore implements StateMachine {
     public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
         request.wrap(query, offset, length);
         answer.wrap(result);
-        dispatcher.read(request.readByte());
+        byte operation = request.readByte();
+        if (operation == Users.HASH_QUERY) {
+            answer.putInteger(users.users().hash());
+        } else {
+            dispatcher.read(operation);
+        }
+    }
+
+    @Override
+    public boolean freesSpace(DirectBuffer command, int offset, int length) {
+        return freeing.includes(command, offset, length);
     }
 
     /** Maintained with every write, in time that depends on the bytes that it changes. */
     @Override
     public long stateHash() {
         return table.stateHash() + users.users().hash();
+    }
+
+    /** The store version, and the two limits that change results: nodes that differ in one of them are not compared. */
+    @Override
+    public long codeVersion() {
+        return codeVersion;
     }
 
     /** Later commands copy an entry before they change it, while the snapshot is written. */

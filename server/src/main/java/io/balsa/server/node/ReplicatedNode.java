@@ -5,6 +5,7 @@ import io.balsa.api.NodeStatus;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.api.Refusal;
+import io.balsa.internal.runtime.StatusValues;
 import io.balsa.internal.security.Credentials;
 import io.balsa.node.Counter;
 import io.balsa.redis.Replicated;
@@ -55,6 +56,11 @@ final class ReplicatedNode implements Replicated {
     }
 
     @Override
+    public boolean hasApplied(long index) {
+        return node.counters().get(Counter.APPLIED_INDEX) >= index;
+    }
+
+    @Override
     public NodeStatus status() {
         return node.status();
     }
@@ -89,6 +95,7 @@ final class ReplicatedNode implements Replicated {
         Map<String, Object> facts = new LinkedHashMap<>(home.facts());
         facts.put("clock_skew_ms", node.counters().get(Counter.CLOCK_SKEW_MS));
         facts.put("cluster_time_ahead_ms", node.counters().get(Counter.CLUSTER_TIME_AHEAD_MS));
+        StatusValues.addStorage(facts, node.counters());
         SecurityFacts.add(facts, credentials, node);
         return facts;
     }

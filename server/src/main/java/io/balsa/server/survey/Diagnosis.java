@@ -109,12 +109,13 @@ final class Diagnosis {
                                     ? "takes no more clients; "
                                     : "does not answer clients; ")
                             + unwell + " of " + members.size() + " members need help";
-            return new ClusterReport(false, followed, term, commit, summary, reports, tls());
+            return new ClusterReport(false, followed, term, commit, summary, reports, tls(), storage());
         }
         int id = (int) leader.number("node_id");
         String others = unwell == 0 ? "all members are well" : unwell + " of " + members.size() + " members need help";
-        String summary = "node " + id + " leads in term " + leader.term() + ", " + others;
-        return new ClusterReport(unwell == 0, id, leader.term(), commit, summary, reports, tls());
+        String writes = leader.text("read_only").equals("yes") ? "commands are refused because disks are full, " : "";
+        String summary = "node " + id + " leads in term " + leader.term() + ", " + writes + others;
+        return new ClusterReport(unwell == 0, id, leader.term(), commit, summary, reports, tls(), storage());
     }
 
     /** Id of a leader that works and does not answer this question; 0 for none. A majority has to name it, itself included. */
@@ -141,6 +142,13 @@ final class Diagnosis {
         return answers.values().stream()
                 .map(TlsReport::of)
                 .sorted(Comparator.comparingInt(TlsReport::id))
+                .toList();
+    }
+
+    private List<StorageReport> storage() {
+        return answers.values().stream()
+                .map(StorageReport::of)
+                .sorted(Comparator.comparingInt(StorageReport::id))
                 .toList();
     }
 
@@ -206,7 +214,12 @@ final class Diagnosis {
         NodeInfo own = answers.get(member.id());
         String note = own == null
                 ? silent(member)
-                : Stream.of(note(member, own), fullDisk(own), ClockNotes.of(own, leader))
+                : Stream.of(
+                                StorageReport.of(own).note(),
+                                note(member, own),
+                                fullDisk(own),
+                                ClockNotes.of(own, leader),
+                                DivergenceNotes.of(own))
                         .filter(text -> !text.isEmpty())
                         .collect(Collectors.joining("; "));
         return new MemberReport(
@@ -294,6 +307,10 @@ final class Diagnosis {
     }
 
     private static String fullDisk(NodeInfo own) {
+        if (own.text("disk_full").equals("yes")) {
+            return "its disk is full" + (own.text("read_only").equals("yes") ? ", and the cluster is read-only" : "")
+                    + ": make room there, and it recovers without a restart";
+        }
         return hasFullDisk(own)
                 ? "its disk has " + own.number("disk_free") / MIB
                         + " MiB left, less than balsa.snapshots.min-free-space: make room there"
@@ -328,6 +345,9 @@ final class Diagnosis {
         long lag = known < 0 ? Math.max(0, of.lastIndex() - own.lastIndex()) : known;
         long has = of.lastIndex() - lag;
         if (has < committedBefore) {
+            if (own.text("disk_full").equals("yes")) {
+                return "lacks " + lag + " entries";
+            }
             String what = "lacks " + lag + " entries: ";
             if (has + 1 < of.number("first_index")) {
                 return what + "it gets a snapshot, because the leader's log begins later";
@@ -336,7 +356,7 @@ final class Diagnosis {
                     ? what + "its disk is slow"
                     : what + "it gets what it missed";
         }
-        return own.appliedIndex() < committedBefore
+        return own.appliedIndex() < committedBefore && StorageReport.of(own).missingStateIndex() == 0
                 ? "has the log, and applies it: " + own.appliedIndex() + " of " + of.commitIndex() + " entries are done"
                 : "";
     }

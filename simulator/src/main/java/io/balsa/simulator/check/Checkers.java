@@ -49,10 +49,13 @@ public final class Checkers implements StepObserver, NodeObserver {
             FailStop::new,
             StopsOnlyOnFaults::new,
             RecoveryTruth::new,
+            RepairKeepsPromises::new,
             ExactlyOnce::new,
             MessagesInOrder::new,
             FreshReads::new,
             SnapshotTruth::new,
+            DivergedFenced::new,
+            StateRecovery::new,
             WithinLimits::new,
             LatestConfiguration::new,
             JointChanges::new,
@@ -63,6 +66,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             LivesApart::new,
             WholeBatches::new,
             BatchesAgreed::new,
+            ReservesKept::new,
             TrueCallers::new,
             SessionEvents::new);
 
@@ -325,6 +329,8 @@ public final class Checkers implements StepObserver, NodeObserver {
             frame.wrap(taken.get(i).frame(), taken.get(i).length());
             if (frame.isAppend()) {
                 view.took(frame);
+            } else if (frame.wantsSnapshot()) {
+                view.tookNotice(frame);
             }
             for (int k = 0; k < ofTaken.size(); k++) {
                 ofTaken.get(k).onTaken(view, frame);

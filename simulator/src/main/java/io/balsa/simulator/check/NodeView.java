@@ -5,6 +5,7 @@ import io.balsa.api.RoleName;
 import io.balsa.core.Raft;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
+import io.balsa.spi.LogEnd;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import java.util.List;
@@ -15,6 +16,7 @@ final class NodeView {
     private final int id;
     private final @Nullable Node node;
     private final WrittenLog journal;
+    private final Terms lostLog = new Terms();
     private Membership membership;
     private Membership membershipBefore;
     private Seen before = Seen.NOTHING;
@@ -98,8 +100,53 @@ final class NodeView {
         return raft == null ? 0 : raft.members().generationOf(member);
     }
 
+    /** Whether it waits for another member's snapshot; {@link StateRecovery} checks that it may. */
+    boolean isMissingState() {
+        return node != null && node.isMissingState();
+    }
+
     WrittenLog journal() {
         return journal;
+    }
+
+    /** The term of an entry of its log, which may only be in memory while the disk is full; 0 outside of the log. */
+    long termAt(long index) {
+        Terms written = journal.written().log();
+        return index > written.last() && node != null && index <= lastInMemory()
+                ? node.termAt(index)
+                : written.termAt(index);
+    }
+
+    /** Its whole log, with the entries that the journal has not taken yet. */
+    Terms log() {
+        Terms written = journal.written().log();
+        if (lastInMemory() <= written.last()) {
+            return written;
+        }
+        Terms whole = new Terms();
+        whole.set(written);
+        while (whole.last() < lastInMemory()) {
+            whole.append(termAt(whole.last() + 1));
+        }
+        return whole;
+    }
+
+    private long lastInMemory() {
+        return node != null && node.isUp() ? node.lastIndex() : 0;
+    }
+
+    /** The most up-to-date log that it had stored and then lost to damage; empty for none. */
+    Terms lostLog() {
+        return lostLog;
+    }
+
+    /** It starts from a damaged journal. */
+    void loseLog() {
+        Terms log = journal.durable().log();
+        if (new LogEnd(lostLog.termAt(lostLog.last()), lostLog.last())
+                .isReachedBy(log.termAt(log.last()), log.last())) {
+            lostLog.set(log);
+        }
     }
 
     Seen before() {
@@ -168,6 +215,7 @@ final class NodeView {
     void beforeStart() {
         if (isWiped) {
             isWiped = false;
+            lostLog.truncateFrom(1);
             journal.restart(Recovered.empty(0));
         }
     }
@@ -184,14 +232,24 @@ final class NodeView {
 
     /**
      * It took an append in this turn. Only one of a leader whose term is not over, and that fits, verifies anything. After a
-     * truncation in the same turn nobody can tell from its log what fitted before.
+     * truncation in the same turn nobody can tell from its log what fitted before. Nor while entries wait for the journal: then an
+     * append may be taken in part, and a truncation leaves no record.
      */
     void took(SentFrame append) {
         long last = append.lastEntryIndex();
         Terms log = journal.written().log();
         boolean fits = last <= log.last() && log.termAt(append.prevLogIndex()) == append.prevLogTerm();
-        if (append.term() >= before.term() && (fits || hasTruncated)) {
+        if (append.term() >= before.term() && (fits || hasTruncated || lastInMemory() > log.last())) {
             warranted = Math.max(warranted, Math.min(last, append.leaderCommit()));
+        }
+    }
+
+    /** A member without state named a committed entry (Rule 52). That counts if this log has the entry, and its term is no earlier. */
+    void tookNotice(SentFrame wanted) {
+        long index = wanted.committedIndex();
+        Terms log = journal.written().log();
+        if (wanted.term() <= now.term() && index <= log.last() && log.termAt(index) == wanted.committedTerm()) {
+            warranted = Math.max(warranted, index);
         }
     }
 

@@ -2,6 +2,7 @@ package io.balsa.simulator.machine;
 
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
+import io.balsa.spi.JournalRepair;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
@@ -68,6 +69,11 @@ final class ObservedJournal implements Journal {
     }
 
     @Override
+    public long spareBytes() {
+        return journal.spareBytes();
+    }
+
+    @Override
     public int maxReadyLength() {
         return journal.maxReadyLength();
     }
@@ -125,6 +131,11 @@ final class ObservedJournal implements Journal {
     @Override
     public void awaitNotes() {
         journal.awaitNotes();
+    }
+
+    @Override
+    public @Nullable JournalRepair repair() {
+        return journal.repair();
     }
 
     @Override

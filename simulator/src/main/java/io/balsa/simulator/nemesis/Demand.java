@@ -12,6 +12,8 @@ public enum Demand {
     EQUAL_COMMIT_INDEXES,
     EVERYTHING_APPLIED,
     EQUAL_STATES,
+    /** A node whose state machine has diverged is fenced, and gets the majority's state. */
+    A_DIVERGED_NODE_REPAIRED,
     NO_CHANGE_UNDER_WAY,
     NO_REMOVED_NODE_RUNS,
     AN_OUTCOME_FOR_EACH_CALL,
@@ -23,8 +25,16 @@ public enum Demand {
     EVERY_GAP_TOLD,
     /** The state machine hears the end of each session whose client kept it alive and is gone. */
     EVERY_SESSION_ENDS,
+    /** After a scrub, every node has only intact snapshots, and one of them reaches its log. */
+    INTACT_SNAPSHOTS,
     /** Of written plans: {@link DemandAction.ElectWithin}. */
     A_LEADER_ELECTED,
+    /** While a minority has full disks, another node leads, and writes and reads through every node succeed. */
+    A_FULL_MINORITY_STOPS_NOBODY,
+    /** While all disks are full, a write through any node is refused for that reason. */
+    A_FULL_MAJORITY_REFUSES,
+    /** While all disks are full, reads and commands that free space succeed, also after the leader has restarted. */
+    A_FULL_MAJORITY_SERVES,
     /** Although something stays wrong, as all that follow. */
     A_LEADER_STAYS,
     A_MAJORITY_COMMITS,

@@ -50,7 +50,28 @@ public sealed interface DiskAction extends Action {
         }
     }
 
-    /** There is no room for another write. */
+    /** The disk becomes full, and the journal's reserve holds that many bytes of commands. */
+    record RunOutOfSpace(int node, long reserveBytes) implements DiskAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.ifThere(node, victim -> victim.storage().runOutOfSpace(reserveBytes));
+        }
+    }
+
+    /** A full disk has room again. */
+    record FreeSpace(int node) implements DiskAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.ifThere(node, victim -> victim.storage().freeSpace());
+        }
+
+        @Override
+        public boolean repairs() {
+            return true;
+        }
+    }
+
+    /** There is no room for another write, not even in the reserve. */
     record Fill(int node) implements DiskAction {
         @Override
         public boolean perform(Stage stage) {
@@ -58,11 +79,19 @@ public sealed interface DiskAction extends Action {
         }
     }
 
-    /** One bit of what was written changes. The node may find that out, and then never start again. */
+    /** One bit of what was written changes. The node repairs that when it finds it. */
     record Corrupt(int node) implements DiskAction {
         @Override
         public boolean perform(Stage stage) {
             return stage.ifThere(node, victim -> victim.storage().corrupt());
+        }
+    }
+
+    /** The file of one segment is deleted. */
+    record DeleteSegment(int node) implements DiskAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.ifThere(node, victim -> victim.storage().deleteSegment());
         }
     }
 
@@ -103,6 +132,34 @@ public sealed interface DiskAction extends Action {
         @Override
         public boolean perform(Stage stage) {
             return stage.deleteSnapshot(node);
+        }
+    }
+
+    /** All snapshots of a node are lost. It takes a new one if it notices in time, and else needs another member's. */
+    record LoseSnapshots(int node, How how) implements DiskAction {
+        /** What happens to the files. */
+        public enum How {
+            DAMAGED,
+            DELETED
+        }
+
+        @Override
+        public boolean perform(Stage stage) {
+            Node victim = stage.simulation().has(node) ? stage.simulation().node(node) : null;
+            if (victim == null || victim.snapshots().isEmpty() || victim.isUp() && Stage.isInstalling(victim)) {
+                return false;
+            }
+            return how == How.DAMAGED
+                    ? victim.storage().damageAllSnapshots()
+                    : victim.storage().deleteAllSnapshots();
+        }
+    }
+
+    /** The node reads all that it has stored, and repairs what is damaged. */
+    record Scrub(int node) implements DiskAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.ifUp(node, Node::scrub);
         }
     }
 

@@ -16,6 +16,7 @@ public final class Nemesis {
     private static final int CALAMITIES = 2;
     private static final int SNAPSHOTS = 1 << 8;
     private static final int LOST_SNAPSHOTS = SNAPSHOTS + 64;
+    private static final int SNAPSHOT_LOSS = SNAPSHOTS + 65;
     private static final int MEMBERS = 1 << 9;
     private static final int SESSIONS = 1 << 10;
     private static final int LEASES = 1 << 11;
@@ -26,11 +27,13 @@ public final class Nemesis {
     private static final int PROVISIONING = 1 << 16;
     private static final int MISTYPED_ADDRESSES = 1 << 20;
     private static final int NARROW_LINKS = 1 << 24;
+    private static final int JOURNALS = (1 << 24) + 4343;
     private static final int CLOCKS = 1 << 27;
     private static final int BATCHES = 1 << 28;
     private static final int FEED = 5_201;
-
     private static final int CLIENT_RESTARTS = 1 << 22;
+    private static final int DIVERGENCES = 48 << 20;
+    private static final int FULL_DISKS = 46 << 20;
     private static final long MIN_GAP_MS = 100;
     private static final long MAX_GAP_MS = 6_000;
     /** Of the plans with a minority, those in which something stays wrong before all is healed. */
@@ -63,6 +66,10 @@ public final class Nemesis {
 
     /** The plan of a seed for a cluster of that many nodes, at first. */
     public static Plan draw(long seed, int nodes) {
+        return DivergenceTrouble.draw(new Chance(seed).branch(DIVERGENCES), drawUnchecked(seed, nodes));
+    }
+
+    private static Plan drawUnchecked(long seed, int nodes) {
         Plan plan =
                 SnapshotTrouble.withLosses(new Chance(seed).branch(LOST_SNAPSHOTS), drawLastingSessions(seed, nodes));
         plan = plan.and(MemberMistakes.draw(new Chance(seed).branch(MISTYPED_ADDRESSES), plan));
@@ -72,7 +79,10 @@ public final class Nemesis {
         plan = hasSessions ? withShortSessions(plan, new Chance(seed).branch(EXPIRY)) : plan;
         plan = new BatchTrouble(new Chance(seed).branch(BATCHES), plan).draw();
         plan = plan.and(NarrowLinks.draw(new Chance(seed).branch(NARROW_LINKS), plan));
+        plan = plan.and(JournalTrouble.draw(new Chance(seed).branch(JOURNALS), plan));
         plan = new ClockTrouble(new Chance(seed).branch(CLOCKS), plan).draw();
+        plan = plan.and(FullDisks.draw(new Chance(seed).branch(FULL_DISKS), plan));
+        plan = plan.and(SnapshotLoss.draw(new Chance(seed).branch(SNAPSHOT_LOSS), plan));
         return withClientRestarts(plan, new Chance(seed).branch(CLIENT_RESTARTS));
     }
 

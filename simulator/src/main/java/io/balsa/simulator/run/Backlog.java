@@ -20,6 +20,7 @@ final class Backlog {
     private static final int STEPS_OF_A_TRANSFER = 4;
     private static final int STEPS_OF_A_PART = 3;
     private static final int TRANSFERS = 2;
+    private static final long SNAPSHOT_PAUSE_NS = 10_000_000_000L;
     /** Election timeouts after which a member that sends nothing more is left. */
     private static final int GIVEN_UP_AFTER = 20;
     /** A sync may have to wait for the one before it. */
@@ -67,13 +68,26 @@ final class Backlog {
     long patienceNs(Node leader, Iterable<Node> nodes) {
         long patienceNs = 0;
         long snapshotsNs = 0;
+        boolean hasLosses = false;
+        int harmed = 0;
         for (Node node : nodes) {
             if (node.isUp()) {
                 patienceNs = Math.max(patienceNs, patienceNs(leader, node));
-                snapshotsNs += mayNeedSnapshot(leader, node) ? installNs : 0;
+                snapshotsNs += node.isMissingState() || mayNeedSnapshot(leader, node) ? installNs : 0;
+                hasLosses |= node.storage().hasLostSnapshots();
+                harmed += node.storage().harmedSnapshotCount();
             }
         }
+        if (hasLosses && snapshotsNs > 0) {
+            // Each damaged snapshot may be sent in vain before its sender knows.
+            snapshotsNs += harmed * installNs;
+        }
         return snapshotsNs + patienceNs;
+    }
+
+    /** A diverged node writes a snapshot, and so does its leader, perhaps after the pause that follows a failure. Then it is fetched. */
+    long repairNs() {
+        return 2 * (SNAPSHOT_PAUSE_NS + installNs);
     }
 
     /** The log that the newest snapshot stands for may be purged as soon as there is another one. */

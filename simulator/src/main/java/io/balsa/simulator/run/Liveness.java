@@ -1,6 +1,8 @@
 package io.balsa.simulator.run;
 
+import io.balsa.node.Counter;
 import io.balsa.simulator.ClusterCall;
+import io.balsa.simulator.Divergences;
 import io.balsa.simulator.InFlight;
 import io.balsa.simulator.MessageType;
 import io.balsa.simulator.Network;
@@ -43,6 +45,11 @@ final class Liveness {
     /** All logs and states are equal: so long after the time that sending the {@link Backlog} takes. */
     static final int EQUAL_WITHIN = 20;
 
+    /** In intervals of the checks: two that all nodes apply whole, and the wait of a node that has diverged several times. */
+    static final int REPAIRED_WITHIN = 16;
+    /** A node pauses 10 s after a snapshot that failed, and 10 s between two replacements; the rest is for a slow disk. */
+    private static final long REPLACED_WITHIN_NS = Duration.ofSeconds(25).toNanos();
+
     private static final int OWN_KEY = 0;
 
     private final Simulation simulation;
@@ -55,6 +62,7 @@ final class Liveness {
     private final long electionNs;
     private final long submitNs;
     private final boolean isCancelling;
+    private final long checkNs;
 
     Liveness(Stage stage, Load load, Judge judge, Parameters parameters) {
         this.simulation = stage.simulation();
@@ -65,6 +73,7 @@ final class Liveness {
         this.electorate = new Electorate(stage);
         this.keys = parameters.get(Parameter.KEYS);
         this.electionNs = parameters.ns(Parameter.ELECTION_MS);
+        this.checkNs = parameters.ns(Parameter.CHECK_MS);
         this.submitNs = parameters.ns(Parameter.SUBMIT_MS);
         this.isCancelling = parameters.get(Parameter.CANCEL_PERCENT) > 0;
     }
@@ -75,6 +84,7 @@ final class Liveness {
         within(
                 () -> CHANGES_WITHIN * electionNs + stage.changesNs() + patienceWithLogsNs(stage.leading()),
                 () -> stage.hasMistypedMember() ? Demand.NO_CHANGE_UNDER_WAY : null);
+        repairDiverged();
         becomeEqual();
         endChanges();
         // Before others: a call that a lost message keeps open holds its node's place until the patience ends, and
@@ -100,8 +110,50 @@ final class Liveness {
         }
         recoverLostCalls();
         becomeEqual();
+        replaceSnapshots();
         stage.requireAllUp();
         bringBackLost();
+    }
+
+    /** Wrong results show only while there are commands, so another node writes until the diverged one is repaired. */
+    private void repairDiverged() {
+        if (up().stream().noneMatch(Divergences::wasMadeToDiverge)) {
+            return;
+        }
+        Node healthy = up().stream()
+                .filter(node -> !Divergences.wasMadeToDiverge(node))
+                .findFirst()
+                .orElse(up().getFirst());
+        SimClient client = simulation.client(healthy.id());
+        Operation[] last = {judge.write(client, OWN_KEY)};
+        LongSupplier patienceNs = () -> 2 * (LEADER_WITHIN * electionNs + patienceWithLogsNs(stage.leading()))
+                + submitNs
+                + REPAIRED_WITHIN * checkNs
+                + backlog.repairNs();
+        within(patienceNs, () -> {
+            boolean isWell = isEverywhere(node -> !Divergences.hasDiverged(node) && !Divergences.isFenced(node));
+
+            if (!last[0].isOpen() && simulation.nowNs() - last[0].invokedNs() >= checkNs / 2) {
+                last[0] = judge.write(client, OWN_KEY);
+            }
+            return isWell ? null : Demand.A_DIVERGED_NODE_REPAIRED;
+        });
+    }
+
+    /** In runs in which a node lost all its snapshots: each node could restart by itself again. */
+    private void replaceSnapshots() {
+        if (simulation.nodes().stream().anyMatch(node -> node.storage().hasLostSnapshots())) {
+            up().forEach(Node::scrub);
+            within(REPLACED_WITHIN_NS, Demand.INTACT_SNAPSHOTS, () -> isEverywhere(Liveness::hasIntactSnapshots));
+        }
+    }
+
+    private static boolean hasIntactSnapshots(Node node) {
+        long newest =
+                node.snapshots().isEmpty() ? 0 : node.snapshots().getFirst().index();
+        return newest >= node.firstIndex() - 1
+                && node.damagedSnapshotCount() == node.count(Counter.SNAPSHOTS_REPAIRED)
+                && node.storage().harmedSnapshotCount() == 0;
     }
 
     /** Calls through a follower and a remote client lose their requests, or their answers, while the leader stays. */

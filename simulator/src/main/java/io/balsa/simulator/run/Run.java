@@ -114,6 +114,7 @@ public final class Run {
         if (parameters.get(Parameter.RELEASE_PERCENT) != 0) {
             simulation.lender.begin(parameters.get(Parameter.RELEASE_PERCENT));
         }
+        simulation.divergences.begin(Duration.ofMillis(parameters.get(Parameter.CHECK_MS)));
     }
 
     private void play(Simulation simulation) {
@@ -134,9 +135,7 @@ public final class Run {
         stage.onBurst(burst -> bursts.perform(burst, stage));
         stage.restartNodes();
         stage.slowSnapshots();
-        for (Plan.Timed timed : plan.actions()) {
-            simulation.at(timed.atMs() * Stage.MS, () -> perform(stage, timed.action()));
-        }
+        plan.actions().forEach(timed -> simulation.at(timed.atMs() * Stage.MS, () -> perform(stage, timed.action())));
         simulation.advance(Duration.ofMillis(parameters.get(Parameter.SAFETY_MS)));
         churn.end();
         if (stage.isStanding()) {
@@ -149,6 +148,7 @@ public final class Run {
         new Liveness(stage, load, judge, stage.slowest()).check();
         readers.check(stage);
         churn.awaitEndOfSessions();
+        new FullDiskDrill(stage, judge).checkAfter(plan);
         if (!judge.atEnd()) {
             tally.notDecided();
         }
