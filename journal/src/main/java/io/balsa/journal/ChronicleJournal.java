@@ -31,7 +31,8 @@ public final class ChronicleJournal {
     public static Journal open(NodeIdentity identity, BalsaConfig config) {
         check(config, identity.groupId() == HOST_GROUP_ID ? HOST_OVERHEAD : 0);
         ScrubConfig scrub = config.section(ScrubConfig.class);
-        RecordJournal journal = open(identity, config.section(JournalConfig.class), identity.groupId() != HOST_GROUP_ID);
+        RecordJournal journal =
+                open(identity, config.section(JournalConfig.class), identity.groupId() != HOST_GROUP_ID);
         journal.scrubber().start(identity.nodeId(), scrub);
         return journal;
     }

@@ -7,7 +7,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** Closes the parts of a journal within a bounded time. */
-record Closing(RecordStore store, JournalThreads threads, @Nullable SnapshotStore snapshots, Scrubber scrubber) {
+record Closing(
+        RecordStore store, JournalThreads threads, @Nullable SnapshotStore snapshots, Scrubber scrubber) {
     private static final System.Logger LOG = new CarrierSafeLogger(RecordJournal.class.getName());
 
     /**

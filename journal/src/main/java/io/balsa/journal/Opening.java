@@ -71,7 +71,11 @@ record Opening(
     void warnOfImpossibleTerm(RecordStore store) {
         String warning = recovery.state().impossibleTermWarning();
         if (warning != null) {
-            LOG.log(System.Logger.Level.WARNING, "{0}: {1}", store.nameOf(store.segments().getLast()), warning);
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "{0}: {1}",
+                    store.nameOf(store.segments().getLast()),
+                    warning);
         }
     }
 

@@ -127,8 +127,8 @@ public final class RecordJournal implements Journal {
         this.scrubber = new Scrubber(store, this.snapshots, this::onScrubbed);
         scrubber.onRecovered(recovery.parts(), lowestSegment);
         this.salt = recovery.salt().isNone() ? Salt.from(store.newSalt()) : recovery.salt();
-        this.writer =
-                new RecordWriter(store, salt, recovery.position(), segment == 0 ? RecordWriter.seedOf(identity) : recovery.chain());
+        this.writer = new RecordWriter(
+                store, salt, recovery.position(), segment == 0 ? RecordWriter.seedOf(identity) : recovery.chain());
         this.votes = new VoteCopies(store, pageCache);
         startIncarnation(isRepaired);
         this.recovered = opening.recovered(incarnation, writer.position());

@@ -1,8 +1,8 @@
 package io.balsa.journal;
 
-import io.balsa.spi.NodeIdentity;
 import io.balsa.codec.RecordHeaderEncoder;
 import io.balsa.codec.RecordType;
+import io.balsa.spi.NodeIdentity;
 import org.agrona.MutableDirectBuffer;
 
 /** Writes records in place into a store, each chained to the one before. Loop thread. */

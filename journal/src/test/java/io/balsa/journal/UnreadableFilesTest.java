@@ -61,7 +61,8 @@ class UnreadableFilesTest {
         assertThat(JournalDump.print(directory, false, dump)).isFalse();
         assertThat(dump)
                 .contains(file + " cannot be read at offset 400 (")
-                .contains(Directories.cycles(directory).getLast() + "\n  offset 404 ").contains("DAMAGED");
+                .contains(Directories.cycles(directory).getLast() + "\n  offset 404 ")
+                .contains("DAMAGED");
     }
 
     @Test

@@ -292,11 +292,11 @@ public final class Storage {
     }
 
     /** The same for the journal alone. */
- public boolean isJournalDamaged() {
- return store.isDamaged();
- }
+    public boolean isJournalDamaged() {
+        return store.isDamaged();
+    }
 
- /** Whether operations fail or are set to fail, or the disk is stalled. */
+    /** Whether operations fail or are set to fail, or the disk is stalled. */
     public boolean isInTrouble() {
         return isStalled() || faults.isAny();
     }

@@ -1,9 +1,5 @@
 package io.balsa.simulator;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.logging.Logger;
-import java.util.logging.Level;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.codec.RecordHeaderDecoder;
@@ -15,8 +11,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,8 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damage to the journals of three nodes, whose logs have four entries: the configuration, a write, a later leader's no-op, and a write. */
 class RepairTest {
-    private static final List<Logger> LOGGERS = List.of(Logger.getLogger("io.balsa.journal.Repairs"), Logger.getLogger("io.balsa.internal.repair"));
- private static final int ENTRIES = 4;
+    private static final List<Logger> LOGGERS =
+            List.of(Logger.getLogger("io.balsa.journal.Repairs"), Logger.getLogger("io.balsa.internal.repair"));
+    private static final int ENTRIES = 4;
     private static final int PATTERNS = 1 << 3 * ENTRIES;
     private static final Duration LONG = Duration.ofSeconds(8);
     /** Offsets in a segment of the simulator, and in a record. */
@@ -59,21 +60,31 @@ class RepairTest {
 
     private static void write(Simulation simulation, long key) {
         Node leader = simulation.leader();
-        assertThat(simulation.await(simulation.client(leader.id()).propose(Registers.write(key, 10 * key))).isApplied()).isTrue();
+        assertThat(simulation
+                        .await(simulation.client(leader.id()).propose(Registers.write(key, 10 * key)))
+                        .isApplied())
+                .isTrue();
         awaitEqual(simulation, leader);
     }
 
     private static void awaitEqual(Simulation simulation, Node leader) {
-        simulation.until("all have all", () -> simulation.nodes().stream().filter(Node::isUp)
-                .allMatch(node -> node.appliedIndex() == leader.lastIndex() && node.durableIndex() == leader.lastIndex()));
+        simulation.until(
+                "all have all",
+                () -> simulation.nodes().stream()
+                        .filter(Node::isUp)
+                        .allMatch(node -> node.appliedIndex() == leader.lastIndex()
+                                && node.durableIndex() == leader.lastIndex()));
     }
 
     private static List<Place> records(Node node) {
         List<Place> places = new ArrayList<>();
         for (long segment : node.storage().segments()) {
             UnsafeBuffer bytes = new UnsafeBuffer(node.storage().content(segment));
-            for (int at = FIRST_RECORD; at < bytes.capacity(); at += places.getLast().length() + Integer.BYTES) {
-                RecordHeaderDecoder header = new RecordHeaderDecoder().wrap(bytes, at, 40, RecordHeaderDecoder.SCHEMA_VERSION);
+            for (int at = FIRST_RECORD;
+                    at < bytes.capacity();
+                    at += places.getLast().length() + Integer.BYTES) {
+                RecordHeaderDecoder header =
+                        new RecordHeaderDecoder().wrap(bytes, at, 40, RecordHeaderDecoder.SCHEMA_VERSION);
                 places.add(new Place(segment, at, header.length(), header.recordType()));
             }
         }
@@ -105,7 +116,9 @@ class RepairTest {
                 Operation read = simulation.await(simulation.client(node.id()).query(Registers.read(key)));
                 assertThat(Registers.value(read.result())).isEqualTo(10 * key);
             }
-            simulation.until("the repair ends", () -> count(node, Counter.JOURNAL_DAMAGE_FOUND) == count(node, Counter.JOURNAL_DAMAGE_REPAIRED));
+            simulation.until(
+                    "the repair ends",
+                    () -> count(node, Counter.JOURNAL_DAMAGE_FOUND) == count(node, Counter.JOURNAL_DAMAGE_REPAIRED));
         }
     }
 
@@ -140,17 +153,23 @@ class RepairTest {
                 assertStops(simulation, lost);
             }
         } catch (AssertionError | RuntimeException failure) {
-            throw new AssertionError("pattern " + Integer.toHexString(pattern) + (isCrashed ? " after a crash: " : ": ") + failure, failure);
+            throw new AssertionError(
+                    "pattern " + Integer.toHexString(pattern) + (isCrashed ? " after a crash: " : ": ") + failure,
+                    failure);
         }
     }
 
     private static void assertStops(Simulation simulation, int[] lost) {
-        simulation.until("all say why they stop", () -> simulation.nodes().stream().allMatch(node -> node.repairProblem() != null));
+        simulation.until(
+                "all say why they stop",
+                () -> simulation.nodes().stream().allMatch(node -> node.repairProblem() != null));
         simulation.advance(Duration.ofSeconds(1));
         for (Node node : simulation.nodes()) {
             assertThat(node.isLeader()).isFalse();
             assertThat(node.appliedIndex()).isZero();
-            assertThat(node.repairProblem()).startsWith("entries " + lost[0] + " to ").contains(lost[lost.length - 1] + " are gone");
+            assertThat(node.repairProblem())
+                    .startsWith("entries " + lost[0] + " to ")
+                    .contains(lost[lost.length - 1] + " are gone");
             assertThat(count(node, Counter.JOURNAL_ENTRIES_LOST)).isEqualTo(lost.length);
         }
     }
@@ -205,7 +224,8 @@ class RepairTest {
     void aNodeThatLostTheEndOfItsLogDoesNotHelpAShorterLogToWin() {
         try (Simulation simulation = cluster(2)) {
             Node leader = simulation.leader();
-            List<Node> followers = simulation.nodes().stream().filter(node -> node != leader).toList();
+            List<Node> followers =
+                    simulation.nodes().stream().filter(node -> node != leader).toList();
             Node behind = followers.getFirst();
             Node damaged = followers.getLast();
             behind.crash();
@@ -252,7 +272,9 @@ class RepairTest {
             node.start();
             simulation.until("it has its log again", () -> count(node, Counter.JOURNAL_DAMAGE_REPAIRED) > 0);
             assertThat(node.lastIndex()).isEqualTo(ENTRIES);
-            simulation.until("the damaged log is deleted", () -> node.storage().segments().size() == 1);
+            simulation.until(
+                    "the damaged log is deleted",
+                    () -> node.storage().segments().size() == 1);
         }
     }
 

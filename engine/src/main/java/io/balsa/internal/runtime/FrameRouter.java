@@ -22,8 +22,8 @@ import io.balsa.codec.SnapshotUnavailableDecoder;
 import io.balsa.codec.SnapshotWantedDecoder;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.core.Raft;
-import io.balsa.internal.feed.Feed;
 import io.balsa.internal.divergence.DivergenceMonitor;
+import io.balsa.internal.feed.Feed;
 import io.balsa.internal.repair.Repairer;
 import io.balsa.internal.request.Authorizer;
 import io.balsa.internal.request.Clients;
@@ -180,17 +180,17 @@ final class FrameRouter implements TransportHandler {
     }
 
     @Nullable
- Repairer repairer() {
- return repairer;
- }
+    Repairer repairer() {
+        return repairer;
+    }
 
- void pollRepair(long nowNs) {
- if (repairer != null) {
- repairer.poll(nowNs);
- }
- }
+    void pollRepair(long nowNs) {
+        if (repairer != null) {
+            repairer.poll(nowNs);
+        }
+    }
 
- private void onRepair(DirectBuffer frame) {
+    private void onRepair(DirectBuffer frame) {
         if (repairer == null) {
             counters.dropped(DropReason.TEMPLATE);
         } else {

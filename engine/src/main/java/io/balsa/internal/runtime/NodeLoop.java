@@ -25,7 +25,6 @@ import io.balsa.internal.peer.FailureDetector;
 import io.balsa.internal.peer.Introductions;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.platform.BufferPool;
-
 import io.balsa.internal.repair.Repairer;
 import io.balsa.internal.request.Answers;
 import io.balsa.internal.request.Authorizer;
@@ -53,7 +52,6 @@ import io.balsa.node.LoopCounters;
 import io.balsa.spi.Arrivals;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
-
 import io.balsa.spi.Transport;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -101,7 +99,6 @@ public final class NodeLoop implements Loop, JournalEvents {
     private final ClockMonitor clocks;
     private final SessionMessages messages;
     private final Resignation resignation;
-    
 
     @SuppressWarnings("NullAway.Init") // set by connect
     private Feed feed;
@@ -178,8 +175,6 @@ public final class NodeLoop implements Loop, JournalEvents {
                 limits, sources.monotonic(), (int) sources.random().getAsLong(), counters.ofCalls(), pool);
     }
 
-    
-
     /** Leads the core's events and the received frames to their handlers. */
     private FrameRouter connect(CoreEvents events, StatusAnswers status) {
         raft.limitBatches(PendingCalls.batchLimit(limits));
@@ -188,8 +183,20 @@ public final class NodeLoop implements Loop, JournalEvents {
         var readers = snapshots == null ? null : snapshots.readers;
         feed = new Feed(context, service, journal, admission.versions(), pendingCalls.forms(), readers);
         return new FrameRouter(
-                context, admission, status, proposals, forwards, queries, grants, clients, messages, pending, clocks,
-                snapshots, feed, divergence());
+                context,
+                admission,
+                status,
+                proposals,
+                forwards,
+                queries,
+                grants,
+                clients,
+                messages,
+                pending,
+                clocks,
+                snapshots,
+                feed,
+                divergence());
     }
 
     /**

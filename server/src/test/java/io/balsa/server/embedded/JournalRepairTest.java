@@ -69,11 +69,11 @@ class JournalRepairTest {
         }
         for (int id = 1; id <= ports.size(); id++) {
             String config = """
-                    balsa.cluster { name = repair, members = [ %s ] }
-                    balsa.node.id = %d
-                    balsa.journal { directory = "%s", segment-size = 1MiB, max-record-length = 256KiB }
-                    balsa.limits.max-command-length = 200KiB
-                    """.formatted(members, id, data(id));
+                balsa.cluster { name = repair, members = [ %s ] }
+                balsa.node.id = %d
+                balsa.journal { directory = "%s", segment-size = 1MiB, max-record-length = 256KiB }
+                balsa.limits.max-command-length = 200KiB
+                """.formatted(members, id, data(id));
             nodes.add(RaftNode.builder(BalsaConfig.parse(config, "repair"))
                     .journal(ChronicleJournal::open)
                     .transport(AeronTransport::open)
@@ -101,16 +101,23 @@ class JournalRepairTest {
     }
 
     private void assertAllServeEveryWrite() {
-        String all = String.join("", IntStream.range(0, COMMANDS).mapToObj(JournalRepairTest::name).toList());
+        String all = String.join(
+                "",
+                IntStream.range(0, COMMANDS).mapToObj(JournalRepairTest::name).toList());
         for (RaftNode node : nodes) {
             assertThat(node.query(new byte[1], PATIENCE).join())
-                    .isInstanceOfSatisfying(Outcome.Applied.class, read -> assertThat(read.result()).asString(ISO_8859_1).isEqualTo(all));
+                    .isInstanceOfSatisfying(
+                            Outcome.Applied.class,
+                            read -> assertThat(read.result())
+                                    .asString(ISO_8859_1)
+                                    .isEqualTo(all));
         }
     }
 
     private Path segmentWith(int id, int command) throws IOException {
         try (Stream<Path> files = Files.walk(data(id))) {
-            for (Path file : files.filter(one -> one.toString().endsWith(".cq4")).toList()) {
+            for (Path file :
+                    files.filter(one -> one.toString().endsWith(".cq4")).toList()) {
                 if (Files.readString(file, ISO_8859_1).contains(name(command))) {
                     return file;
                 }
@@ -144,10 +151,14 @@ class JournalRepairTest {
         startAll();
 
         assertAllServeEveryWrite();
-        await().atMost(PATIENCE).until(() -> nodes.stream().allMatch(node -> node.counters().get(Counter.JOURNAL_DAMAGE_REPAIRED) > 0));
-        await().atMost(PATIENCE).until(() -> IntStream.rangeClosed(1, 3).noneMatch(id -> Files.exists(data(id).resolve("life-0000000001"))));
+        await().atMost(PATIENCE)
+                .until(() -> nodes.stream().allMatch(node -> node.counters().get(Counter.JOURNAL_DAMAGE_REPAIRED) > 0));
+        await().atMost(PATIENCE)
+                .until(() ->
+                        IntStream.rangeClosed(1, 3).noneMatch(id -> Files.exists(data(id).resolve("life-0000000001"))));
         stopAll();
-        assertThat(List.of(verify(1), verify(2), verify(3))).allMatch(out -> out.contains("sound: entries 1 to") && !out.contains("INCOMPLETE"));
+        assertThat(List.of(verify(1), verify(2), verify(3)))
+                .allMatch(out -> out.contains("sound: entries 1 to") && !out.contains("INCOMPLETE"));
     }
 
     @Test

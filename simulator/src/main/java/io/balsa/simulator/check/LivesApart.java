@@ -57,7 +57,7 @@ final class LivesApart extends Checker {
         require(raft.term() >= since, node, "is in term %d, and was readmitted in term %d", raft.term(), since);
         int logged = node.generationOf(node.id());
         // While a log is rebuilt its floor decides, see RepairKeepsPromises.
- boolean mayVote = raft.candidacy().mayVote() && raft.repair().floor() == null;
+        boolean mayVote = raft.candidacy().mayVote() && raft.repair().floor() == null;
         // A configuration names no generation of a member that it removed, and counts no vote of it.
         boolean isRemoved = raft.membership().find(node.id()) == null;
         require(

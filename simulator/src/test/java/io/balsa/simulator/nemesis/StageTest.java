@@ -88,7 +88,7 @@ class StageTest {
                         case LifeAction.Wipe wipe -> wipe.node();
                         case DiskAction.Corrupt corrupt -> corrupt.node();
                         case DiskAction.DeleteSegment deleted -> deleted.node();
- case DiskAction.LoseSector lost -> lost.node();
+                        case DiskAction.LoseSector lost -> lost.node();
                         case DiskAction.MisdirectSector misdirected -> misdirected.node();
                         default -> 0;
                     })
