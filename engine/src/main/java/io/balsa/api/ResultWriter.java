@@ -54,6 +54,12 @@ public interface ResultWriter {
     /** Appends a copy of {@code length} bytes. */
     ResultWriter putBytes(byte[] source, int offset, int length);
 
+    /**
+     * Declares that this command's result may differ between replicas, as a figure of memory use does, so that it is not compared in the
+     * search for divergence. All replicas must call it for the same commands. Changes nothing in a query.
+     */
+    default void excludeFromComparison() {}
+
     /** Bytes written so far. */
     int length();
 }

@@ -8,6 +8,7 @@ import io.balsa.redis.store.Operation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
@@ -40,6 +41,14 @@ public final class Served implements AutoCloseable {
     /** For {@link #restart}, which needs a port that the system does not give to outgoing connections in the meantime. */
     public static Served onPort(int port) throws IOException {
         return new Served(config -> config(port));
+    }
+
+    /** From now on, each command that is applied is added to the list. */
+    public void recordInto(List<byte[]> log) {
+        node.fate = request -> {
+            log.add(request.clone());
+            return null;
+        };
     }
 
     public static int commandCount() {

@@ -13,21 +13,26 @@ final class Tee implements ResultWriter {
     private final ExpandableArrayBuffer copy = new ExpandableArrayBuffer(64);
     private @Nullable ResultWriter target;
     private int length;
+    private boolean isExcluded;
 
     /** Starts anew. */
     Tee over(@Nullable ResultWriter writer) {
         target = writer;
         length = 0;
+        isExcluded = false;
         return this;
     }
 
     boolean holdsTheSameAs(Tee other) {
+        if (isExcluded || other.isExcluded) {
+            return isExcluded == other.isExcluded;
+        }
         return Arrays.equals(copy.byteArray(), 0, length, other.copy.byteArray(), 0, other.length);
     }
 
     long checksum() {
         CRC32C crc = new CRC32C();
-        crc.update(copy.byteArray(), 0, length);
+        crc.update(copy.byteArray(), 0, isExcluded ? 0 : length);
         return crc.getValue();
     }
 
@@ -68,6 +73,14 @@ final class Tee implements ResultWriter {
         copy.putBytes(length, source, offset, bytes);
         length += bytes;
         return this;
+    }
+
+    @Override
+    public void excludeFromComparison() {
+        if (target != null) {
+            target.excludeFromComparison();
+        }
+        isExcluded = true;
     }
 
     @Override

@@ -23,10 +23,10 @@ final class Digest {
         this.coversResults = coversResults;
     }
 
-    /** Adds all results in the buffer, each with its length. */
+    /** Adds the compared results in the buffer, each with its length. */
     void addResults(ResultBuffer block) {
         if (coversResults) {
-            results.update(Objects.requireNonNull(block.bytes().byteArray()), 0, block.end());
+            results.update(Objects.requireNonNull(block.bytes().byteArray()), 0, block.comparedEnd());
         }
     }
 

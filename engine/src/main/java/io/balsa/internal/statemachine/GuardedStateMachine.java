@@ -185,7 +185,10 @@ public final class GuardedStateMachine {
                 service.apply(command, results.beginPrefixed());
                 results.endPrefixed();
                 interrupts.putAside();
-            } while (++count < limit && results.end() < BLOCK_LENGTH && budget.allowsAnother());
+            } while (++count < limit
+                    && results.end() < BLOCK_LENGTH
+                    && !results.endsExcluded()
+                    && budget.allowsAnother());
         } catch (Exception | StackOverflowError | LinkageError e) {
             interrupts.putAside();
             throw new StateMachineException(commands.index(), entry.term(), e);

@@ -22,6 +22,8 @@ public final class ResultBuffer implements ResultWriter {
     private int start;
 
     private int end;
+    /** Whether the last result may differ between replicas. */
+    private boolean isExcluded;
 
     public ResultBuffer(int maxLength) {
         this(maxLength, BufferPool.NONE);
@@ -37,6 +39,7 @@ public final class ResultBuffer implements ResultWriter {
     public ResultBuffer reset() {
         start = 0;
         end = 0;
+        isExcluded = false;
         limit = maxLength;
         return this;
     }
@@ -65,6 +68,21 @@ public final class ResultBuffer implements ResultWriter {
     /** Bytes of all results since {@link #reset}. */
     int end() {
         return end;
+    }
+
+    @Override
+    public void excludeFromComparison() {
+        isExcluded = true;
+    }
+
+    /** Whether the last result is not compared. Then no other may follow it before {@link #reset}. */
+    boolean endsExcluded() {
+        return isExcluded;
+    }
+
+    /** As {@link #end}, without an excluded result and its length. */
+    int comparedEnd() {
+        return isExcluded ? start - Integer.BYTES : end;
     }
 
     /**

@@ -31,6 +31,8 @@ final class Adder implements StateMachine {
     int answerPadding;
     /** Bytes that make the results of commands longer. */
     int resultPadding;
+    /** The results of commands that add this number are not compared; 0 for none. */
+    long excludedNumber;
     /** While the machine has too few files, for instance. */
     boolean failsToRestore;
 
@@ -138,6 +140,9 @@ final class Adder implements StateMachine {
         sum += number;
         added.add(number);
         result.putLong(sum);
+        if (excludedNumber != 0 && number == excludedNumber) {
+            result.putLong(System.identityHashCode(this)).excludeFromComparison();
+        }
         if (resultPadding > 0) {
             result.putBytes(new byte[resultPadding], 0, resultPadding);
         }

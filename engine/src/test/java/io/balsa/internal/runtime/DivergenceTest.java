@@ -13,6 +13,7 @@ import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
 import io.balsa.spi.SnapshotHead;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -110,6 +111,28 @@ class DivergenceTest {
 
         assertThat(events).isEmpty();
         assertThat(cluster.leader().loop.status().divergence().checkedIndex()).isPositive();
+    }
+
+    @Test
+    void anExcludedResultMayDifferAndTheOthersOfItsBatchAreCompared() {
+        cluster.nodes.values().forEach(node -> node.adder.excludedNumber = 7);
+        addBatch(1, 7, 7, 2, 7, 3);
+        cluster.turns(2_000);
+        assertThat(events).isEmpty();
+
+        Node follower = cluster.follower();
+        follower.adder.resultPadding = 1;
+        addBatch(7, 1, 7);
+        cluster.turns(2_000);
+
+        assertThat(statesOf(follower)).containsExactly(State.FENCED, State.REPAIRED);
+    }
+
+    private void addBatch(long... numbers) {
+        Arrays.stream(numbers)
+                .mapToObj(cluster.leader()::add)
+                .toList()
+                .forEach(call -> assertThat(cluster.outcome(call).isApplied()).isTrue());
     }
 
     @Test

@@ -13,7 +13,8 @@ import org.agrona.DirectBuffer;
 
 /**
  * The state machine of the server: binary-safe keys to binary-safe values and collections of them, driven by the requests of {@link Operation} and
- * answering as {@link Result} says. Deterministic, also in the order of KEYS and the cursors of SCAN. It never throws on
+ * answering as {@link Result} says. Deterministic, also in the order of KEYS, and a cursor of SCAN is valid on every replica. Only the answers of
+ * {@link Operation#isAnsweredDifferently} may differ. It never throws on
  * account of a request: what it cannot read it refuses, on every replica alike.
  *
  * <p>Belongs to the node's loop, except {@link #keyspace()}.
@@ -36,6 +37,8 @@ public final class KeyValueStore implements StateMachine {
     private final FreeingRequests freeing = new FreeingRequests();
     /** Of the command that is being applied. */
     private boolean mayOperate = true;
+    /** Whether the answer to that command depends on the layout of this replica's memory. */
+    private boolean isAnsweredDifferently;
 
     /**
      * An empty store.
@@ -88,6 +91,7 @@ public final class KeyValueStore implements StateMachine {
         users.begin(command.index());
         Identity caller = command.caller();
         mayOperate = caller == null || caller.role().includes(Identity.Role.OPERATE);
+        isAnsweredDifferently = false;
         byte operation = request.readByte();
         if (operation == Operation.EXECUTE && introductions.allKnow(Operation.EXPIRY_VERSION)) {
             transactions.execute(result);
@@ -96,12 +100,16 @@ public final class KeyValueStore implements StateMachine {
         } else {
             execute(operation);
         }
+        if (isAnsweredDifferently) {
+            result.excludeFromComparison();
+        }
         users.commit();
         expiryTimer.set();
         publish(command.index());
     }
 
     private void execute(byte operation) {
+        isAnsweredDifferently |= Operation.isAnsweredDifferently(operation);
         if (!mayOperate && Operation.needsOperator(operation)) {
             answer.put(Result.NOT_PERMITTED);
         } else if (operation == Operation.ROOM) {

@@ -399,9 +399,13 @@ public final class Operation {
         return operation != EXECUTE && operation != EXECUTE_WHOLE && operation != INTRODUCE && operation != ROOM;
     }
 
-    /** Whether replicas may answer differently: places in the table, where holes are, and limits of a node have a say. */
+    /** Whether replicas may answer differently: holes in the table, the capacity of arrays and the limits of a node have a say. */
     static boolean isAnsweredDifferently(byte operation) {
-        return operation == SCAN || operation == SCAN_TYPE || operation == SCAN_MEMBERS || operation == DRAW_KEY;
+        return operation == SCAN
+                || operation == SCAN_TYPE
+                || operation == SCAN_MEMBERS
+                || operation == DRAW_KEY
+                || operation == ROOM;
     }
 
     /** Whether all that an operation reads and changes are the keys that it names, so that a {@link Draft} can carry it out. */

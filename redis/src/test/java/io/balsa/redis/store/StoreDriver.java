@@ -30,6 +30,9 @@ final class StoreDriver implements Effects {
     long timerAtMs = NEVER;
 
     int firings;
+    /** Whether the result of the last command is not compared between replicas. */
+    boolean isExcluded;
+
     /** Of the next commands. */
     @Nullable
     Identity caller;
@@ -100,6 +103,7 @@ final class StoreDriver implements Effects {
         index++;
         fire();
         store.apply(new Bytes(index, nowMs(), request, caller), gathered);
+        isExcluded = gathered.isExcluded;
         return gathered.toArray();
     }
 
@@ -343,6 +347,12 @@ final class StoreDriver implements Effects {
     private static final class Gathered implements ResultWriter {
         private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         private int length;
+        private boolean isExcluded;
+
+        @Override
+        public void excludeFromComparison() {
+            isExcluded = true;
+        }
 
         byte[] toArray() {
             byte[] copy = new byte[length];
