@@ -31,6 +31,7 @@ public record Recovered(
         List<TermRun> runs,
         List<ConfigurationEntry> configurations,
         @Nullable LogEnd floor) {
+    /** @hidden Internal, not part of the API. */
     public Recovered {
         runs = List.copyOf(runs);
         configurations = List.copyOf(configurations);
@@ -48,6 +49,12 @@ public record Recovered(
             List<TermRun> runs,
             List<ConfigurationEntry> configurations) {
         this(incarnation, term, votedFor, firstIndex, lastIndex, position, clusterTimeMs, runs, configurations, null);
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public @Nullable LogEnd floor() {
+        return floor;
     }
 
     /** Entries from {@code firstIndex} up to the next run's first index, exclusive, have this term. */

@@ -21,38 +21,39 @@ class ArchitectureTest {
     private static final JavaClasses ENGINE =
             new ClassFileImporter(List.of(new ImportOption.DoNotIncludeTests())).importPackages("io.balsa");
 
+    private static final String ALLOWED_IMPORTS = """
+        api, ''
+        codec, ''
+        config, api
+        spi, api codec
+        internal.platform, config
+        internal.security, api config
+        internal.host.journal, api codec spi
+        internal.eventloop, api config spi internal.platform
+        internal.membership, api codec config spi
+        internal.wire, api codec spi internal.membership
+        core, api codec config spi internal.platform internal.membership internal.wire
+        metrics, api
+        internal.peer, api codec spi core internal.membership internal.wire
+        internal.client, api codec config spi internal.platform internal.eventloop internal.membership internal.wire
+        node, api internal.platform internal.client
+        internal.statemachine, api codec config spi node internal.platform internal.eventloop internal.wire \
+        internal.client
+        internal.snapshot, api codec config spi core metrics internal.platform internal.eventloop internal.wire \
+        internal.peer internal.statemachine
+        internal.repair, api codec config spi core node internal.membership internal.wire internal.peer
+        internal.request, api codec config spi core metrics node internal.platform internal.eventloop \
+        internal.membership internal.wire internal.peer internal.client internal.statemachine internal.security
+        internal.feed, api codec config spi core internal.platform internal.eventloop internal.membership \
+        internal.wire internal.peer internal.client internal.statemachine internal.request
+        internal.divergence, api codec config spi core metrics node internal.platform internal.eventloop \
+        internal.membership internal.wire internal.peer internal.statemachine internal.request
+        internal.runtime, api codec config spi core metrics node internal
+        internal.host, api codec config spi core metrics node internal
+        """;
+
     @ParameterizedTest(name = "{0} imports only: {1}")
-    @CsvSource({
-        "api, ''",
-        "codec, ''",
-        "config, api",
-        "spi, api codec",
-        "internal.platform, config",
-        "internal.security, api config",
-        "internal.host.journal, api codec spi",
-        "internal.eventloop, api config spi internal.platform",
-        "internal.membership, api codec config spi",
-        "internal.wire, api codec spi internal.membership",
-        "core, api codec config spi internal.platform internal.membership internal.wire",
-        "metrics, api",
-        "internal.peer, api codec spi core internal.membership internal.wire",
-        "internal.client, api codec config spi internal.platform internal.eventloop internal.membership internal.wire",
-        "node, api internal.platform internal.client",
-        "internal.statemachine, api codec config spi node internal.platform internal.eventloop internal.wire"
-                + " internal.client",
-        "internal.snapshot, api codec config spi core metrics internal.platform internal.eventloop internal.wire"
-                + " internal.peer internal.statemachine",
-        "internal.repair, api codec config spi core node internal.membership internal.wire internal.peer",
-        "internal.request, api codec config spi core metrics node internal.platform internal.eventloop"
-                + " internal.membership internal.wire internal.peer internal.client internal.statemachine"
-                + " internal.security",
-        "internal.feed, api codec config spi core internal.platform internal.eventloop internal.membership"
-                + " internal.wire internal.peer internal.client internal.statemachine internal.request",
-        "internal.divergence, api codec config spi core metrics node internal.platform internal.eventloop"
-                + " internal.membership internal.wire internal.peer internal.statemachine internal.request",
-        "internal.runtime, api codec config spi core metrics node internal",
-        "internal.host, api codec config spi core metrics node internal"
-    })
+    @CsvSource(textBlock = ALLOWED_IMPORTS)
     void importsRunOneWay(String name, String allowed) {
         String[] packages =
                 ("io.balsa." + name + ".. " + packages(allowed)).trim().split(" ");

@@ -1,6 +1,5 @@
 package io.balsa.internal.runtime;
 
-import io.balsa.api.MemberStatus;
 import io.balsa.api.NodeStatus;
 import io.balsa.api.Reason;
 import io.balsa.codec.EntryType;
@@ -53,7 +52,6 @@ import io.balsa.spi.Arrivals;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
 import io.balsa.spi.Transport;
-import java.util.List;
 import java.util.function.IntPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -150,8 +148,7 @@ public final class NodeLoop implements Loop, JournalEvents {
                 context, service, pending, answers, queries, cluster, probes, admission.versions(), stages);
         forwards = new Forwards(context, pendingCalls, sender, session, proposals, pending);
         intake = new CallIntake(pendingCalls, sender, queries);
-        var divergence = new DivergenceMonitor(context, machine, journal, setup.listener(), admission.versions());
-        applier = new Applier(context, journal, machine, pending, answers, divergence, setup.restored());
+        applier = newApplier(setup, machine);
         messages = new SessionMessages(context, service, session, applier::appliedIndex);
         snapshots = setup.newSnapshots(context, applier, names);
         router = connect(events, new StatusAnswers(this, context, events.refusals(), setup.snapshots()));
@@ -168,6 +165,11 @@ public final class NodeLoop implements Loop, JournalEvents {
     private GuardedStateMachine newMachine(LoopSetup setup) {
         return new GuardedStateMachine(
                 service, limits.maxResultLength(), counters, pendingCalls.interrupts(), setup.pool());
+    }
+
+    private Applier newApplier(LoopSetup setup, GuardedStateMachine machine) {
+        var divergence = new DivergenceMonitor(context, machine, journal, setup.listener(), admission.versions());
+        return new Applier(context, journal, machine, pending, answers, divergence, setup.restored());
     }
 
     private PendingCalls newPendingCalls(Clocks sources, BufferPool pool) {
@@ -426,36 +428,7 @@ public final class NodeLoop implements Loop, JournalEvents {
 
     /** The status between two turns. Loop thread. */
     public NodeStatus status() {
-        return new NodeStatus(
-                raft.envelope().nodeId(),
-                raft.role(),
-                raft.term(),
-                raft.votedFor(),
-                raft.leaderId(),
-                raft.firstIndex(),
-                raft.lastIndex(),
-                raft.durableIndex(),
-                raft.commitIndex(),
-                applier.appliedIndex(),
-                journal.durability(),
-                raft.membership(),
-                raft.peers(),
-                members(),
-                transport.security(),
-                divergence().status());
-    }
-
-    private List<MemberStatus> members() {
-        int self = raft.envelope().nodeId();
-        return raft.membership().all().stream()
-                .map(member -> member.id() == self
-                        ? new MemberStatus(self, true, 0, raft.knownCommitIndex() - applier.appliedIndex())
-                        : failureDetector.status(
-                                member.id(),
-                                raft.lagOf(member.id()),
-                                raft.members().replication().roundTripNs(member.id())))
-                .map(member -> member.withDiskFull(raft.diskSpace().isFull(member.nodeId())))
-                .toList();
+        return NodeStatuses.of(context, journal, applier, failureDetector);
     }
 
     /** Whether no call, request or leadership transfer is in flight. */
