@@ -37,6 +37,11 @@ class Notes extends TypedStateMachine<Notes.Edit, String, Notes.Reply, Notes.Sta
     }
 
     @Override
+    protected boolean freesSpace(Edit edit) {
+        return edit instanceof Clear;
+    }
+
+    @Override
     protected Reply apply(Edit edit, Command entry) {
         switch (edit) {
             case Add(String text) -> {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.balsa.api.Command;
+import io.balsa.api.Reason;
 import io.balsa.api.StateSnapshot;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Operation;
@@ -104,6 +105,18 @@ class TypedStateMachineTest {
         assertThat(early.result()).isEqualTo(unknown);
         assertThatIllegalArgumentException().isThrownBy(await(early)::result).withMessageContaining("not a valid Edit");
         submit(new AllowClear());
+        assertThat(submit(new Clear()).result()).isEqualTo(new Texts(List.of()));
+    }
+
+    @Test
+    void aClusterWithFullDisksAcceptsOnlyCommandsThatFreeSpace() {
+        submit(new AllowClear());
+        simulation.nodes().forEach(node -> node.storage().runOutOfSpace(1 << 20));
+        simulation.advance(Duration.ofSeconds(1));
+        TypedOutcome<Reply> refused = new TypedOutcome.NotAppended<>(Reason.DISK_FULL);
+
+        assertThat(submit(new Add("x"))).isEqualTo(refused);
+        assertThat(await(client.propose("{\"Later\":{}}".getBytes(UTF_8)))).isEqualTo(refused);
         assertThat(submit(new Clear()).result()).isEqualTo(new Texts(List.of()));
     }
 
