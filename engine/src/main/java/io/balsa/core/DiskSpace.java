@@ -2,6 +2,7 @@ package io.balsa.core;
 
 import io.balsa.api.RoleName;
 import io.balsa.spi.EntryFrame;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,24 @@ public final class DiskSpace {
     /** Leader: whether the reserves can hold an entry with a payload of that length. */
     public boolean fits(int payloadLength) {
         return roles.leader.space().fits(EntryFrame.frameLength(payloadLength));
+    }
+
+    /** Whether this node leads, and the reserves cannot hold even a short entry. */
+    public boolean isUsedUp() {
+        return isLeader() && roles.leader.space().isUsedUp();
+    }
+
+    /** Leader: a request that keeps a session alive was refused while {@link #isUsedUp}. If that lasts, appending resumes in a new term. */
+    public void onKeepAliveRefused() {
+        roles.leader.space().onKeepAliveRefused();
+    }
+
+    /**
+     * Appends an entry that moves or deletes a cursor, after {@link Raft#append} found no room for it. Such entries release the log, so a
+     * few may use the share of the reserves that is closed to commands. Returns as {@link Raft#append} does.
+     */
+    public long appendCursorChange(boolean isDeletion, DirectBuffer payload, int offset, int length) {
+        return isLeader() ? roles.leader.appendCursorChange(isDeletion, payload, offset, length) : Raft.NOT_LEADER;
     }
 
     /**

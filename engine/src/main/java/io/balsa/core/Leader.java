@@ -102,9 +102,20 @@ final class Leader extends Role {
 
     /** Appends what a caller waits for. Returns its index, or {@link Raft#BUSY}. */
     long append(EntryType type, DirectBuffer payload, int offset, int length) {
-        if (!space.fits(EntryFrame.frameLength(length))) {
+        return space.fits(EntryFrame.frameLength(length)) ? appendUnlessBusy(type, payload, offset, length) : Raft.BUSY;
+    }
+
+    /** As {@link DiskSpace#appendCursorChange}. */
+    long appendCursorChange(boolean isDeletion, DirectBuffer payload, int offset, int length) {
+        if (!space.takeForCursor(isDeletion, EntryFrame.frameLength(length))) {
             return Raft.BUSY;
         }
+        // The time stands still, or sessions would expire whose keep-alives are being refused.
+        state.log.origin(0, 0, state.log.clusterTimeMs());
+        return appendUnlessBusy(EntryType.CURSOR, payload, offset, length);
+    }
+
+    private long appendUnlessBusy(EntryType type, DirectBuffer payload, int offset, int length) {
         RaftLog log = state.log;
         long commit = state.commitIndex();
         long waiting = log.bytesAfter(commit) + EntryFrame.frameLength(length);
@@ -122,9 +133,20 @@ final class Leader extends Role {
         }
         transfer.onTick();
         space.onTick(transfer);
+        if (space.isNewTermDue() && !transfer.isUnderWay()) {
+            return beginNewTerm();
+        }
         giveWayToFasterDisks();
         boolean lostQuorum = hasLostQuorum(nowNs);
         return lostQuorum || isJournalStalled(nowNs) ? roles.follower.stepDown(0) : this;
+    }
+
+    /** Rule 47: it hands over to itself. That takes one round of votes, and its lease ends before any is asked for. */
+    private Role beginNewTerm() {
+        Follower follower = roles.follower.stepDown(0);
+        boolean maySucceed =
+                state.mayCampaign() && !state.isFenced && state.quorum().isVoter(state.nodeId);
+        return maySucceed ? roles.candidate.succeed(state.nodeId) : follower;
     }
 
     /** Once for each write that takes too long: commands wait meanwhile, and must not wait again and again. */

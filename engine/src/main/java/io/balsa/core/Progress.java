@@ -29,7 +29,7 @@ final class Progress {
     /** As {@link Journal#spareBytes}, by its last reply in this leadership. */
     long spareBytes = Journal.UNLIMITED;
 
-    /** Whether it gets no entries, because its disk is full and a majority has room (Rule 46). */
+    /** Whether it gets no entries, because its disk is full and a majority has room (Rule 46), or its reserve cannot hold them. */
     boolean isPaused;
 
     /** In this leadership. */

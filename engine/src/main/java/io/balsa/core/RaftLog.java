@@ -40,6 +40,9 @@ final class RaftLog {
     /** The highest that this log ever held; see {@link TimeStamps}. */
     private long timeStamp;
 
+    /** Of the next entry. It counts only once that is appended, so that a refused entry does not move the time. */
+    private long originStamp;
+
     private long writtenPosition;
     private long durablePosition;
     /** The position after the last {@link #beginAfter}. */
@@ -146,8 +149,8 @@ final class RaftLog {
 
     /** What the next entries appended here say of their origin. Time never falls along the log. */
     void origin(long session, long sequence, long nowMs) {
-        timeStamp = TimeStamps.advance(timeStamp, nowMs);
-        writer.origin(session, sequence, timeStamp);
+        originStamp = TimeStamps.advance(timeStamp, nowMs);
+        writer.origin(session, sequence, originStamp);
     }
 
     /** After {@link #origin}: who sent the next entries. */
@@ -197,6 +200,7 @@ final class RaftLog {
         writer.begin(target, at, type, index, term, length);
         target.putBytes(at + EntryFrame.HEADER_LENGTH, payload, offset, length);
         writer.finish(target, at, frameLength);
+        timeStamp = Math.max(timeStamp, originStamp);
         terms.append(index, term);
         return index;
     }

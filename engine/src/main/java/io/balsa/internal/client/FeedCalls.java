@@ -155,6 +155,8 @@ public final class FeedCalls {
                 new Refusal(failure(request) + "that needs a certificate with the role operate", false, false);
             case BUSY, NO_LEADER, NOT_LEADER, DEADLINE, SUPERSEDED, LEADER_LOST ->
                 new Refusal(failure(request) + "no leader has confirmed it (" + reason + "); try again", true, false);
+            case DISK_FULL ->
+                new Refusal(failure(request) + "the cluster's disks are full; free space, and try again", true, false);
             default -> new Refusal(failure(request) + reason, false, false);
         };
     }

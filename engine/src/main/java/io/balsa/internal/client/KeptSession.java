@@ -57,6 +57,9 @@ final class KeptSession implements OutcomeHandler {
 
     void poll(long turnNs, int version) {
         nowNs = turnNs;
+        if (version == 0) {
+            forgetFullDisk();
+        }
         if (asked != null || refusal == Reason.FENCED || version == 0 || (pauseNs > 0 && nowNs - askedAtNs < pauseNs)) {
             return;
         }
@@ -97,6 +100,7 @@ final class KeptSession implements OutcomeHandler {
         SessionCalls.Name resumed = wanted.resumed();
         asked = null;
         pauseNs = 0;
+        forgetFullDisk();
         if (change == SessionChange.KEEP_ALIVE) {
             onKeepAlive(reply.holder());
         } else if (change == SessionChange.BEGIN) {
@@ -135,7 +139,8 @@ final class KeptSession implements OutcomeHandler {
     @Override
     public void onNotAppended(long correlationId, Reason reason) {
         boolean isFinal = reason == Reason.FAILED || OwnSession.isDenial(reason);
-        if (OwnSession.isDenial(reason)) {
+        forgetFullDisk();
+        if (OwnSession.isDenial(reason) || (reason == Reason.DISK_FULL && !session.isOpen())) {
             refusal = reason;
         } else if (reason == Reason.FAILED) {
             warn();
@@ -148,6 +153,13 @@ final class KeptSession implements OutcomeHandler {
     @Override
     public void onUnknown(long correlationId, Reason reason) {
         onNotAppended(correlationId, reason);
+    }
+
+    /** That refusal holds only until the next answer, or until the leader is lost. */
+    private void forgetFullDisk() {
+        if (refusal == Reason.DISK_FULL) {
+            refusal = null;
+        }
     }
 
     /** A logger may wait for a disk, and the loop must not. */

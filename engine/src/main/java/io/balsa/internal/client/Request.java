@@ -270,7 +270,8 @@ public final class Request implements CommandClaim.Owner {
         return isInDoubt || (sentIn != NOT_SENT && !isRead());
     }
 
-    boolean isRead() {
+    /** Whether it is a query, with or without a freshness. */
+    public boolean isRead() {
         return kind == CallForms.QUERY || kind == CallForms.READ;
     }
 

@@ -28,8 +28,9 @@ final class CursorRequests {
         this.answers = answers;
     }
 
-    /** @return true if the payload is to be appended; else the request has been answered */
-    boolean admit(Requester from, DirectBuffer payload, int offset, int length) {
+    /** @return the change, if the payload is to be appended; null if the request has been answered */
+    @Nullable
+    CursorChange admit(Requester from, DirectBuffer payload, int offset, int length) {
         CursorRequest request = CursorRequest.decode(payload, offset, length);
         Cursors cursors = service.feed().cursors();
         if (!context.isLeader()) {
@@ -45,11 +46,11 @@ final class CursorRequests {
             Verdict verdict = verdictWithoutEntry(request, cursors);
             if (verdict == null) {
                 context.raft().members().requireVersion(FeedFetch.KNOWN_FROM);
-                return true;
+                return request.change();
             }
             answer(from, verdict, new byte[Long.BYTES]);
         }
-        return false;
+        return null;
     }
 
     private boolean hasAppliedEarlierTerms() {

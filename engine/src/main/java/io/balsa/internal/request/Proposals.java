@@ -2,10 +2,12 @@ package io.balsa.internal.request;
 
 import io.balsa.api.Identity;
 import io.balsa.api.Reason;
+import io.balsa.codec.CursorChange;
 import io.balsa.codec.EntryType;
 import io.balsa.codec.RequestKind;
 import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.RequestsDecoder.RequestDecoder;
+import io.balsa.codec.SessionChange;
 import io.balsa.core.Raft;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.Request;
@@ -139,11 +141,11 @@ public final class Proposals implements Sender.LocalLeader {
         } else if (isNew(request, seen)) {
             switch (kind) {
                 case CLUSTER -> {
-                    if (!changeCursor(payload, offset, length)) {
+                    if (!changeCursor(SpaceGate.reasonFor(version), payload, offset, length)) {
                         cluster.takeRemote(from, request.session(), payload, offset, length);
                     }
                 }
-                case SESSION -> changeSession(payload, offset, length);
+                case SESSION -> changeSession(SpaceGate.reasonFor(version), payload, offset, length);
                 default -> submitRemote(kind, sessionOf(request), request.sequence(), payload, offset, length);
             }
         }
@@ -201,18 +203,24 @@ public final class Proposals implements Sender.LocalLeader {
     public boolean take(Request request, long session, long sequence) {
         from.local(request.token());
         if (request.kind() == CallForms.CLUSTER) {
-            if (!changeCursor(request.buffer(), request.offset(), request.length())) {
+            if (!changeCursor(Reason.DISK_FULL, request.buffer(), request.offset(), request.length())) {
                 cluster.take(from, request.buffer(), request.offset(), request.length());
             }
             return true;
         }
         if (request.kind() == CallForms.SESSION || request.kind() == CallForms.LOOKUP) {
-            changeSession(request.buffer(), request.offset(), request.length());
+            changeSession(Reason.DISK_FULL, request.buffer(), request.offset(), request.length());
             return true;
         }
-        if (request.kind() == CallForms.QUERY) {
+        if (request.isRead()) {
             // It was to be forwarded, and this node has become the leader since.
-            return queries.add(from, request.deadlineNs(), 0, request.buffer(), request.offset(), request.length());
+            return queries.add(
+                    from,
+                    request.deadlineNs(),
+                    request.leastIndex(),
+                    request.buffer(),
+                    request.offset(),
+                    request.length());
         }
         if (space.refuses(request.count() > 1, request.buffer(), request.offset(), request.length())) {
             answers.notAppended(from, Reason.DISK_FULL);
@@ -258,7 +266,11 @@ public final class Proposals implements Sender.LocalLeader {
         }
         raft.origin(session, sequence, context.clock().nowMs());
         raft.caller((int) callerId);
-        long index = raft.append(type, payload, offset, length);
+        return awaitOutcome(raft.append(type, payload, offset, length));
+    }
+
+    /** Notes who waits for the entry at that index, unless it is a refusal. */
+    private long awaitOutcome(long index) {
         if (index > 0) {
             while (pending.lastIndex() >= index) {
                 // An entry of an earlier leadership of this node stood there. It was truncated here, but may live
@@ -279,32 +291,63 @@ public final class Proposals implements Sender.LocalLeader {
         }
     }
 
-    /** @return false if the request is about something else */
-    private boolean changeCursor(DirectBuffer payload, int offset, int length) {
-        boolean isCursor = CursorRequest.isOne(payload, offset, length);
-        if (isCursor && cursors.admit(from, payload, offset, length)) {
-            long index = append(EntryType.CURSOR, 0, 0, payload, offset, length);
-            if (index < 0) {
-                answers.notAppended(from, index == Raft.BUSY ? Reason.BUSY : Reason.NOT_LEADER);
-            }
+    /**
+     * @param diskFull the refusal for a lack of space that the sender knows
+     * @return false if the request is about something else
+     */
+    private boolean changeCursor(Reason diskFull, DirectBuffer payload, int offset, int length) {
+        if (!CursorRequest.isOne(payload, offset, length)) {
+            return false;
         }
-        return isCursor;
+        CursorChange change = cursors.admit(from, payload, offset, length);
+        if (change == null) {
+            return true;
+        }
+        long index = append(EntryType.CURSOR, 0, 0, payload, offset, length);
+        if (isOutOfSpace(index) && change != CursorChange.OPEN) {
+            index = awaitOutcome(
+                    raft.diskSpace().appendCursorChange(change == CursorChange.DELETE, payload, offset, length));
+        }
+        if (index < 0) {
+            answers.notAppended(from, refusalOf(index, diskFull));
+        }
+        return true;
     }
 
-    private void changeSession(DirectBuffer payload, int offset, int length) {
+    /** @param diskFull the refusal for a lack of space that the sender knows */
+    private void changeSession(Reason diskFull, DirectBuffer payload, int offset, int length) {
         Reason refusal = context.isLeader() ? sessions.prepare(payload, offset, length) : Reason.NOT_LEADER;
-        if (refusal == null && sessions.opens() && space.isExhausted(sessions.entryLength())) {
-            // The commands that wait for the session leave without one, and each gets its own refusal.
-            refusal = Reason.FAILED;
-        }
         if (refusal != null) {
             answers.notAppended(from, refusal);
             return;
         }
         long index = append(EntryType.SESSION, 0, 0, sessions.entry(), 0, sessions.entryLength());
-        if (index < 0) {
-            answers.notAppended(from, index == Raft.BUSY ? Reason.BUSY : Reason.NOT_LEADER);
+        if (index > 0) {
+            return;
         }
+        SessionChange change = sessions.requested();
+        if (isOutOfSpace(index) && (change == SessionChange.KEEP_ALIVE || change == SessionChange.RESUME)) {
+            raft.diskSpace().onKeepAliveRefused();
+        }
+        Reason withoutSpace = switch (change) {
+            // The commands that wait for the session leave without one, and each gets its own refusal.
+            case OPEN -> Reason.FAILED;
+            case BEGIN, RESUME, KEEP_ALIVE -> diskFull;
+            default -> Reason.BUSY;
+        };
+        answers.notAppended(from, refusalOf(index, withoutSpace));
+    }
+
+    private boolean isOutOfSpace(long index) {
+        return index == Raft.BUSY && raft.diskSpace().isUsedUp();
+    }
+
+    /** A full leader in a cluster that has room is only busy, because it hands over. */
+    private Reason refusalOf(long index, Reason withoutSpace) {
+        if (index != Raft.BUSY) {
+            return Reason.NOT_LEADER;
+        }
+        return isOutOfSpace(index) && raft.diskSpace().isReadOnly() ? withoutSpace : Reason.BUSY;
     }
 
     /** Between turns: gives up memory that is not in use. */

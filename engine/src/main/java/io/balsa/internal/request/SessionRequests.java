@@ -33,7 +33,7 @@ final class SessionRequests {
     private final Service service;
     private final MemberVersions versions;
     private int entryLength;
-    private boolean opens;
+    private SessionChange requested = SessionChange.NULL_VAL;
 
     /** In which a member was missed that may know no sessions. */
     private long missedTerm;
@@ -56,9 +56,9 @@ final class SessionRequests {
         return entryLength;
     }
 
-    /** Whether the entry that {@link #prepare} made opens a session. */
-    boolean opens() {
-        return opens;
+    /** What the request asked for that {@link #prepare} accepted. The entry may say {@code BEGIN} for {@code OPEN}. */
+    SessionChange requested() {
+        return requested;
     }
 
     /** @return why the request is refused; null when its entry is ready */
@@ -84,6 +84,7 @@ final class SessionRequests {
         SessionChange change = hasEvents ? withEvents(request.change()) : request.change();
         Reason refusal = refusal(change, request);
         if (refusal == null) {
+            requested = request.change();
             encode(change, hasEvents);
         }
         return refusal;
@@ -118,7 +119,7 @@ final class SessionRequests {
     private void encode(SessionChange change, boolean hasEvents) {
         long timeoutMs = service.sessionTimeoutMs();
         new SessionEntryEncoder().wrap(entry, 0).timeoutMs(timeoutMs).change(change);
-        opens = change == SessionChange.OPEN || change == SessionChange.BEGIN;
+
         entryLength = hasEvents ? WITH_TERMS : TERMS_AT;
         if (!hasEvents) {
             return;

@@ -39,11 +39,6 @@ final class SpaceGate {
         return version < KNOWN_FROM ? Reason.BUSY : Reason.DISK_FULL;
     }
 
-    /** Whether even the reserves have no room for a payload of that length. */
-    boolean isExhausted(int length) {
-        return space.isReadOnly() && !space.fits(length);
-    }
-
     /** Whether a command, or a valid batch as a whole, is refused. */
     boolean refuses(boolean isBatch, DirectBuffer payload, int offset, int length) {
         if (!space.isReadOnly()) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Each release is refused with a reason that it knows. */
 class ReadOnlyClusterTest {
     @ParameterizedTest
-    @CsvSource({"7, BUSY", "8, DISK_FULL"})
+    @CsvSource({"8, BUSY", "9, DISK_FULL"})
     void aForwardedCommandIsRefusedDefinitely(int version, Reason reason) {
         TurnedCluster cluster = new TurnedCluster(3);
         List<TurnedCluster.Node> all = List.copyOf(cluster.nodes.values());
