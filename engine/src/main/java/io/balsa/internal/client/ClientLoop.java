@@ -116,6 +116,9 @@ public final class ClientLoop implements Loop {
         if (!own.isClosing()) {
             messages.follow(own.id(), own.heardBefore());
         }
+        if (followerReads != null && connection.takeFollowerRefusal()) {
+            followerReads.onRefused(nowNs);
+        }
         connection.needsLeader(followerReads == null || followerReads.needsLeader(nowNs));
         work += connection.drive(nowNs);
         own.poll(nowNs, connection.version());

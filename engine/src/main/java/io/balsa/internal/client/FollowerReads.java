@@ -2,15 +2,21 @@ package io.balsa.internal.client;
 
 import java.util.concurrent.TimeUnit;
 
-/** Decides whether a client that reads from followers needs the leader: while it has other calls than reads, and a moment longer. Loop thread. */
+/**
+ * Decides whether a client that reads from followers needs the leader: while it has other calls than reads and a moment longer,
+ * and after a follower refused a read. Loop thread.
+ */
 final class FollowerReads {
     /** A new link takes many round trips, so a client that writes now and then stays with the leader. */
     private static final long LINGER_NS = TimeUnit.SECONDS.toNanos(1);
 
+    /** After a follower refused a read. Its disk is full or it is fenced, which lasts, and each try delays the reads of that moment. */
+    private static final long AVOID_NS = TimeUnit.SECONDS.toNanos(5);
+
     private final PendingCalls calls;
     private final OwnSession session;
     private boolean needsLeader;
-    private long neededAtNs;
+    private long neededUntilNs;
 
     FollowerReads(PendingCalls calls, OwnSession session) {
         this.calls = calls;
@@ -19,16 +25,27 @@ final class FollowerReads {
 
     /** A call was taken that only the leader serves. */
     void onLeaderCall(long nowNs) {
+        needLeaderUntil(nowNs + LINGER_NS);
+    }
+
+    /** A follower refused a read that the leader can answer. */
+    void onRefused(long nowNs) {
+        needLeaderUntil(nowNs + AVOID_NS);
+    }
+
+    private void needLeaderUntil(long untilNs) {
+        if (!needsLeader || untilNs - neededUntilNs > 0) {
+            neededUntilNs = untilNs;
+        }
         needsLeader = true;
-        neededAtNs = nowNs;
     }
 
     boolean needsLeader(long nowNs) {
         if (session.isKeptAlive() || session.hasWork() || session.isCloseDue()) {
             onLeaderCall(nowNs);
-        } else if (needsLeader && nowNs - neededAtNs >= LINGER_NS) {
+        } else if (needsLeader && nowNs - neededUntilNs >= 0) {
             needsLeader = hasLeaderCall();
-            neededAtNs = nowNs;
+            neededUntilNs = nowNs + LINGER_NS;
         }
         return needsLeader;
     }

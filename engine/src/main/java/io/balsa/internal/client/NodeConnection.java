@@ -72,6 +72,7 @@ final class NodeConnection implements Sender.Listener {
     private @Nullable String home;
 
     private boolean isOfOtherHistory;
+    private boolean wasRefusedByFollower;
 
     NodeConnection(
             ClientTransport transport,
@@ -129,6 +130,13 @@ final class NodeConnection implements Sender.Listener {
     /** Before {@link #drive}. */
     void needsLeader(boolean isNeeded) {
         needsLeader = isNeeded;
+    }
+
+    /** Whether a follower that the client stayed with has refused a read since the last call. */
+    boolean takeFollowerRefusal() {
+        boolean wasRefused = wasRefusedByFollower;
+        wasRefusedByFollower = false;
+        return wasRefused;
     }
 
     /** Whether the client is with a follower that serves all its calls. */
@@ -256,6 +264,7 @@ final class NodeConnection implements Sender.Listener {
     /** Nothing more is sent until the node told who leads now; one that will close soon is left. */
     @Override
     public void onRefused(Reason reason) {
+        wasRefusedByFollower |= reason == Reason.NOT_LEADER && staysWithFollower();
         if (reason == Reason.CLOSED) {
             isLeaving = true;
         } else if (!isUnsure) {

@@ -117,7 +117,7 @@ public final class Sender {
         }
     }
 
-    /** The leader answers a query that the node was to answer itself. */
+    /** The leader answers a read that the node was to answer itself, linearizably. */
     public void forward(Request query) {
         sendAgain(query);
     }

@@ -51,7 +51,7 @@ public final class CallIntake {
     }
 
     private void onRequest(Request request) {
-        if (request.kind() != CallForms.QUERY && request.kind() != CallForms.READ) {
+        if (!request.isRead()) {
             sender.add(request);
             return;
         }
@@ -75,11 +75,9 @@ public final class CallIntake {
 
     private void forward(long token) {
         Request read = calls.find(token);
-        if (read != null && read.kind() == CallForms.QUERY) {
+        if (read != null) {
             queries.onForwarded();
             sender.forward(read);
-        } else if (read != null) {
-            calls.notAppended(read, Reason.DISK_FULL);
         }
     }
 
