@@ -301,7 +301,8 @@ public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
      *
      * @return the last index that it reflects: at least that of every entry this node had applied before the call. Fails with the cause if
      *     the snapshot cannot be written, with an {@link UnsupportedOperationException} if the state machine or the journal has no
-     *     snapshots, with an {@link IllegalStateException} if the node stops, and with a {@link java.util.concurrent.TimeoutException}
+     *     snapshots, with an {@link IllegalStateException} if the node stops, is fenced or has lost its state, and with a
+     *     {@link java.util.concurrent.TimeoutException}
      */
     public CompletableFuture<Long> takeSnapshot(Duration timeout) {
         return threads.takeSnapshot(timeout.toNanos());

@@ -10,13 +10,27 @@ final class DivergenceLog {
 
     private DivergenceLog() {}
 
-    /** A logger may wait for a disk, and the loop must not. */
     static void log(Envelope self, Divergence divergence) {
-        String group = self.groupId() == 0 ? "" : "group " + self.groupId() + " on ";
-        String message = group + "node " + self.nodeId() + " of " + self.clusterName() + " " + text(divergence);
         boolean isWrong =
                 divergence.state() == Divergence.State.FENCED || divergence.state() == Divergence.State.DISPUTED;
-        Thread.startVirtualThread(() -> LOG.log(isWrong ? Level.ERROR : Level.INFO, message));
+        log(self, isWrong ? Level.ERROR : Level.INFO, text(divergence));
+    }
+
+    static void logWithheld(Envelope self, int member) {
+        log(
+                self,
+                Level.ERROR,
+                "gives no snapshot to node " + member
+                        + ", which has lost its state, while it differs from another member: the copy would decide the"
+                        + " dispute by chance. Find out which state is wrong, stop that node, delete its snapshots and"
+                        + " start it again: see docs/divergence.md");
+    }
+
+    /** A logger may wait for a disk, and the loop must not. */
+    private static void log(Envelope self, Level level, String text) {
+        String group = self.groupId() == 0 ? "" : "group " + self.groupId() + " on ";
+        String message = group + "node " + self.nodeId() + " of " + self.clusterName() + " " + text;
+        Thread.startVirtualThread(() -> LOG.log(level, message));
     }
 
     private static String text(Divergence divergence) {

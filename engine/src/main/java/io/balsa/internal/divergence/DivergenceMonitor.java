@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * disagrees, so no report has to be stored. Loop thread.
  */
 public final class DivergenceMonitor {
+    /** Name of the journal's note that keeps a node fenced across restarts. */
+    public static final String NOTE = "diverged";
+
     private static final long NS_PER_MS = 1_000_000;
     /** An interval also ends at each multiple of so many indexes. */
     private static final long MAX_INTERVAL_INDEXES = 1 << 20;
@@ -77,6 +80,7 @@ public final class DivergenceMonitor {
     private boolean hasNews;
     private boolean isAsleep;
     private boolean awaitsVotes;
+    private boolean hasLoggedWithholding;
     private long appliedAtNs;
     private long sentAtNs;
     private long lookedAtNs;
@@ -106,9 +110,18 @@ public final class DivergenceMonitor {
         snapshots = given;
     }
 
+    /** Whether the content of the {@link #NOTE} says that the node is fenced. */
+    public static boolean isFenceNote(byte[] note) {
+        return Fence.parseNote(note, 0) != null;
+    }
+
     /** Switches the checks on, unless their interval is 0. Before the first entry is applied, and off the loop: it reads a note. */
     public void start(DivergenceConfig config) {
         if (config.checkIntervalNs() == 0) {
+            Fence lifted = new Fence(journal, 0);
+            if (lifted.readNote(appliedIndex) != null) {
+                lifted.clearNote();
+            }
             return;
         }
         machine.keepDigest(config.comparesResults());
@@ -280,6 +293,7 @@ public final class DivergenceMonitor {
         Dissent dissent = votes.undecided();
         boolean isDisputed = dissent != null && hasPassed(DISPUTE_INTERVALS * on.intervalNs, dissent.seenAtNs());
         awaitsVotes = dissent != null && !isDisputed;
+        hasLoggedWithholding &= dissent != null;
         if (dissent != null && isDisputed && state != State.DISPUTED) {
             range = rangeOf(dissent);
             report(State.DISPUTED);
@@ -314,6 +328,22 @@ public final class DivergenceMonitor {
         }
     }
 
+    /** Any frame of a member. After a restart it may send no reports, because its checks are off or it has no state. */
+    public void onHeard(int member, long incarnation) {
+        if (votes.hasRestarted(member, incarnation)) {
+            onSender(member, incarnation, 0);
+        }
+    }
+
+    private Peer onSender(int member, long incarnation, long divergedAt) {
+        boolean wasFenced = votes.isFenced(member);
+        Peer peer = votes.onReport(member, incarnation, divergedAt);
+        if (wasFenced != votes.isFenced(member)) {
+            context.raft().members().onFenced(isFenced);
+        }
+        return peer;
+    }
+
     /** A whole {@code CheckReport} of a member. */
     public void onReport(ReceivedFrame received, DirectBuffer frame) {
         Parts on = parts;
@@ -322,17 +352,13 @@ public final class DivergenceMonitor {
         }
         report.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
         int member = received.sender();
-        boolean wasFenced = votes.isFenced(member);
-        Peer peer = votes.onReport(member, received.senderIncarnation(), report.divergedAt());
-        if (wasFenced != votes.isFenced(member)) {
-            context.raft().members().onFenced(isFenced);
-        }
+        Peer peer = onSender(member, received.senderIncarnation(), report.divergedAt());
         if (report.codeVersion() != on.reports.codeVersion || service.isFenced()) {
             return;
         }
         if (report.divergedAt() == 0) {
             compareAll(on, peer, frame);
-        } else if (report.wantedIndex() > 0 && snapshots != null && context.isLeader() && votes.undecided() == null) {
+        } else if (report.wantedIndex() > 0 && snapshots != null && context.isLeader() && !isUndecided()) {
             snapshots.offerRepair(member, report.wantedIndex());
         }
     }
@@ -444,6 +470,21 @@ public final class DivergenceMonitor {
         Divergence divergence = status();
         DivergenceLog.log(context.raft().envelope(), divergence);
         listener.onDivergence(divergence);
+    }
+
+    /** Whether this replica differs from another, and no majority has sided with it. */
+    public boolean isUndecided() {
+        return votes.undecided() != null;
+    }
+
+    /** Whether a member that has lost its state must not get this one: the two could then outvote a replica that is right. */
+    public boolean withholdsStateFrom(int member) {
+        boolean isUndecided = isUndecided();
+        if (isUndecided && state == State.DISPUTED && !hasLoggedWithholding) {
+            hasLoggedWithholding = true;
+            DivergenceLog.logWithheld(context.raft().envelope(), member);
+        }
+        return isUndecided;
     }
 
     /** Whether a snapshot may be fetched now. Not before the evidence is kept, and not while earlier snapshots are set aside. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * fenced across restarts until they are out of use.
  */
 final class Fence {
-    private static final String NOTE = "diverged";
+    private static final String NOTE = DivergenceMonitor.NOTE;
     private static final String FROM = "from-index";
     private static final String TO = "to-index";
     private static final int MAX_DOUBLINGS = 6;
@@ -59,7 +59,11 @@ final class Fence {
     Range readNote(long appliedIndex) {
         byte[] note = journal.note(NOTE);
         keepsNotes = note != null;
-        if (note == null || note.length == 0) {
+        return note == null ? null : parseNote(note, appliedIndex);
+    }
+
+    static @Nullable Range parseNote(byte[] note, long appliedIndex) {
+        if (note.length == 0) {
             return null;
         }
         try {

@@ -65,6 +65,12 @@ final class Votes {
         return peer;
     }
 
+    /** Whether a member has restarted since its last report. */
+    boolean hasRestarted(int member, long incarnation) {
+        Peer peer = find(member);
+        return peer != null && peer.incarnation != incarnation;
+    }
+
     boolean isFenced(int member) {
         Peer peer = find(member);
         return peer != null && peer.divergedAt != 0;

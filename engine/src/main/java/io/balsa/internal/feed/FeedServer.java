@@ -61,6 +61,8 @@ final class FeedServer {
 
         long heardNs;
         int sent;
+        /** Whether it is relayed because this node does not advance, and not because the commands are gone here. */
+        boolean isAhead;
 
         @Nullable
         Relay relay;
@@ -132,7 +134,7 @@ final class FeedServer {
             if (reader.state == State.RELAYING
                     && reader.relay != null
                     && reader.relay.onPart(received.sender(), receivedPart, reader.fetch)) {
-                answer(reader, FeedStatus.COMMANDS);
+                answer(reader, reader.fetch.status);
             }
         }
     }
@@ -187,6 +189,7 @@ final class FeedServer {
     private void begin(Reader reader) {
         reader.state = State.WAITING;
         reader.requests++;
+        reader.isAhead = false;
         reader.heardNs = context.clock().nowNs();
     }
 
@@ -220,6 +223,14 @@ final class FeedServer {
     /** @return whether it got on */
     private boolean serve(Reader reader) {
         State before = reader.state;
+        if (feed.service.isFenced()) {
+            // Rule 49: its snapshots may hold its wrong state.
+            endTransfer(reader);
+        }
+        if (reader.state == State.RELAYING && reader.isAhead && !isOutOfReach(reader.fetch)) {
+            reader.fetch.clear();
+            begin(reader);
+        }
         if (reader.state == State.WAITING && reader.fetch.wantedSnapshot == FeedFetch.COMMANDS) {
             endTransfer(reader);
             serveCommands(reader, reader.fetch);
@@ -227,7 +238,7 @@ final class FeedServer {
             serveSnapshot(reader, reader.fetch);
         }
         if (reader.state == State.RELAYING && reader.relay != null && !reader.relay.poll(reader.fetch)) {
-            answerGap(reader, reader.relay.firstIndex());
+            onRelayFailed(reader, reader.relay);
         }
         boolean hasSent = reader.state == State.SENDING && send(reader);
         return hasSent || reader.state != before;
@@ -241,6 +252,8 @@ final class FeedServer {
             if (raft.leaderId() != 0 && raft.termAt(raft.commitIndex()) == raft.term()) {
                 fetch.next = raft.knownCommitIndex() + 1;
                 answer(reader, FeedStatus.COMMANDS);
+            } else {
+                awaitCommands(reader);
             }
         } else if (fetch.from < firstIndex()) {
             askOthers(reader);
@@ -248,7 +261,44 @@ final class FeedServer {
             readCommands(reader, fetch);
         } else if (reader.kind == Requester.MEMBER) {
             answer(reader, FeedStatus.BEHIND);
+        } else {
+            awaitCommands(reader);
         }
+    }
+
+    private void awaitCommands(Reader reader) {
+        if (reader.kind != Requester.MEMBER && isOutOfReach(reader.fetch)) {
+            askOthers(reader);
+            reader.isAhead = true;
+        }
+    }
+
+    /** Whether this node has not applied what is asked for, and will not before a repair. */
+    private boolean isOutOfReach(FeedFetch fetch) {
+        boolean isStalled = feed.service.isFenced()
+                || feed.service.isDiscarded()
+                || (raft.diskSpace().isFull() && !context.isLeader());
+        return isStalled && (fetch.from == CommandFeed.END || fetch.from > appliedIndex);
+    }
+
+    private void onRelayFailed(Reader reader, Relay relay) {
+        FeedFetch fetch = reader.fetch;
+        if (fetch.wantedSnapshot != FeedFetch.COMMANDS) {
+            fetch.clear();
+            answer(reader, FeedStatus.NO_SNAPSHOT);
+        } else if (!reader.isAhead) {
+            answerGap(reader, Math.min(firstIndex(), relay.firstIndex()));
+        } else if (relay.isGapCertain() && !isHeldForCursor(fetch.from)) {
+            answerGap(reader, relay.firstIndex());
+        } else {
+            // Usually the commands do not exist yet.
+            relay.keepAsking();
+        }
+    }
+
+    /** Then this node may be able to serve that index after its repair. */
+    private boolean isHeldForCursor(long index) {
+        return feed.service.feed().cursors() != null && index <= raft.lastIndex();
     }
 
     /** The lowest index that this node can serve. */
@@ -305,7 +355,7 @@ final class FeedServer {
 
     private void askOthers(Reader reader) {
         if (reader.kind == Requester.MEMBER) {
-            answerGap(reader, Long.MAX_VALUE);
+            answerGap(reader, firstIndex());
             return;
         }
         reader.relay = reader.relay == null ? feed.newRelay() : reader.relay;
@@ -313,11 +363,11 @@ final class FeedServer {
         reader.state = State.RELAYING;
     }
 
-    private void answerGap(Reader reader, long othersFirstIndex) {
+    private void answerGap(Reader reader, long readableFrom) {
         FeedFetch fetch = reader.fetch;
         fetch.clear();
-        fetch.next = Math.max(fetch.from + 1, Math.min(firstIndex(), othersFirstIndex));
-        fetch.snapshotIndex = feed.snapshots == null ? 0 : feed.snapshots.newestIndex();
+        fetch.next = Math.max(fetch.from + 1, readableFrom);
+        fetch.snapshotIndex = feed.snapshots == null || feed.service.isFenced() ? 0 : feed.snapshots.newestIndex();
         answer(reader, FeedStatus.GAP);
     }
 
@@ -326,16 +376,27 @@ final class FeedServer {
         if (reader.transfer != null && !FeedSnapshots.isWanted(reader.transfer.head, fetch)) {
             endTransfer(reader);
         }
-        if (reader.transfer == null && snapshots != null) {
+        boolean isFenced = feed.service.isFenced();
+        if (reader.transfer == null && snapshots != null && !isFenced) {
             reader.transfer = snapshots.begin(fetch);
         }
-        if (snapshots == null || reader.transfer == null || fetch.from < 0) {
+        // A transfer from another member goes on after the repair.
+        boolean mayBeElsewhere = isFenced || (reader.relay != null && fetch.from > 0);
+        if (reader.transfer == null && mayBeElsewhere && reader.kind != Requester.MEMBER && fetch.from >= 0) {
+            askOthers(reader);
+        } else if (snapshots == null || reader.transfer == null || fetch.from < 0) {
             answer(reader, FeedStatus.NO_SNAPSHOT);
         } else if (!reader.transfer.isReading()) {
             long requests = reader.requests;
             reader.state = State.READING;
             snapshots.read(reader.transfer, fetch.from, result -> {
-                if (reader.state == State.READING && reader.requests == requests) {
+                if (reader.state != State.READING || reader.requests != requests) {
+                    return;
+                }
+                if (reader.transfer == null || feed.service.isFenced()) {
+                    // The node was fenced during the read.
+                    reader.state = State.WAITING;
+                } else {
                     result.accept(fetch);
                     answer(reader, fetch.status);
                 }

@@ -5,21 +5,24 @@ import io.balsa.internal.client.FeedFetch;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 
 /** Streams the state in a snapshot to feed readers, a part for each request. Files are read in the background. Loop thread. */
 public final class FeedSnapshots {
-    private static final System.Logger LOG = System.getLogger(FeedSnapshots.class.getName());
+
     private static final int PART_BYTES = 256 * 1024;
 
     private final SnapshotStore store;
     private final BackgroundTasks tasks;
+    private final BiConsumer<SnapshotHead, IOException> onFailure;
     private final List<Transfer> transfers = new ArrayList<>(0);
 
     /** One snapshot on its way to one reader. */
@@ -42,7 +45,9 @@ public final class FeedSnapshots {
         }
     }
 
-    public FeedSnapshots(SnapshotStore store, BackgroundTasks tasks) {
+    /** @param onFailure called in the background with a snapshot that could not be read */
+    public FeedSnapshots(SnapshotStore store, BackgroundTasks tasks, BiConsumer<SnapshotHead, IOException> onFailure) {
+        this.onFailure = onFailure;
         this.store = store;
         this.tasks = tasks;
     }
@@ -115,17 +120,25 @@ public final class FeedSnapshots {
                 closeFile(transfer);
                 state = store.read(transfer.head);
                 transfer.state = state;
-                state.skipNBytes(offset);
+                skip(transfer, state, offset);
             }
             transfer.part = state.readNBytes(PART_BYTES);
             transfer.partOffset = offset;
             return transfer.part;
         } catch (IOException failure) {
             closeFile(transfer);
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "the snapshot at index " + transfer.head.index() + " cannot be sent to a feed reader: " + failure);
+            onFailure.accept(transfer.head, failure);
             throw failure;
+        }
+    }
+
+    /** An offset beyond the state is the reader's mistake, and says nothing about the file. */
+    private static void skip(Transfer transfer, InputStream state, long offset) throws IOException {
+        try {
+            state.skipNBytes(offset);
+        } catch (EOFException beyond) {
+            closeFile(transfer);
+            throw new IllegalArgumentException("the state is shorter than " + offset + " bytes", beyond);
         }
     }
 

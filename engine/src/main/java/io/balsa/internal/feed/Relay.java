@@ -14,8 +14,9 @@ import java.util.ArrayDeque;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Fetches a page that this node no longer has from the other members, one after the other. A member that caught up from a snapshot never had
- * the log that a cursor holds, and members purge at different times, so one member's gap need not be the cluster's. Loop thread.
+ * Fetches a page that this node cannot serve from the other members, one after the other. A member that caught up from a snapshot never had
+ * the log that a cursor holds, and members purge at different times, so one member's gap need not be the cluster's. A fenced node also
+ * fetches the parts of a snapshot in this way. Loop thread.
  */
 final class Relay {
     /** Election timeouts for which a member that does not answer is asked again, before the reader is told of a gap. */
@@ -94,6 +95,17 @@ final class Relay {
         return true;
     }
 
+    /** After {@link #poll} has given up: another round follows after the usual pause. */
+    void keepAsking() {
+        beganNs = context.clock().nowNs();
+        isAnySilent = true;
+    }
+
+    /** After {@link #poll} has given up: whether all members have answered, and the commands are gone. */
+    boolean isGapCertain() {
+        return !isAnySilent && firstIndex != Long.MAX_VALUE;
+    }
+
     private void ask(int member, FeedFetch fetch) {
         Link link = context.links().to(member);
         link.envelope(frame, FeedRequestEncoder.TEMPLATE_ID, FeedRequestEncoder.BLOCK_LENGTH);
@@ -108,7 +120,7 @@ final class Relay {
         }
     }
 
-    /** @return whether the fetch has its commands now */
+    /** @return whether the fetch has its page now */
     boolean onPart(int member, FeedPageDecoder part, FeedFetch fetch) {
         if (part.reader() != id || member != asked || !fetch.readPart(part)) {
             return false;
@@ -118,7 +130,7 @@ final class Relay {
             return false;
         }
         asked = 0;
-        if (fetch.status == FeedStatus.COMMANDS) {
+        if (fetch.status == FeedStatus.COMMANDS || fetch.status == FeedStatus.SNAPSHOT) {
             preferred = member;
             return true;
         }

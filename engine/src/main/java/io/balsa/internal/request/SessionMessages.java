@@ -47,6 +47,9 @@ public final class SessionMessages implements Outbox {
 
     @Override
     public void send(SessionMessage message) {
+        if (service.isFenced()) {
+            return;
+        }
         ownMessages.onMessage(message);
         for (MessageBatch batch = bySession.get(message.session()); batch != null; batch = batch.other) {
             catchUp(batch);
@@ -58,6 +61,9 @@ public final class SessionMessages implements Outbox {
 
     @Override
     public void keep(long session, SessionMessage message) {
+        if (service.isFenced()) {
+            return;
+        }
         history = history == null ? new MessageHistory(service.messageQueueBytes()) : history;
         history.add(session, message);
     }
@@ -135,7 +141,7 @@ public final class SessionMessages implements Outbox {
     /** What the client does not know, and this node does. One that has not applied the beginning of a session knows nothing of it. */
     private void compare(MessageBatch batch) {
         Principal client = principalOf(batch);
-        if (client != null && !context.authorizer().mayHaveSession(client)) {
+        if (service.isFenced() || (client != null && !context.authorizer().mayHaveSession(client))) {
             return;
         }
         catchUp(batch);
@@ -160,7 +166,11 @@ public final class SessionMessages implements Outbox {
 
     /** Sends what this turn brought. */
     public void flush() {
-        if (haveSessionsChanged) {
+        if (service.isFenced()) {
+            // Its messages and their numbers may be wrong. Clients learn what they missed after the repair.
+            history = null;
+            haveSessionsChanged = true;
+        } else if (haveSessionsChanged) {
             haveSessionsChanged = false;
             byLink.values().forEach(this::compare);
             compareOwn();
@@ -203,7 +213,7 @@ public final class SessionMessages implements Outbox {
     public void followSession() {
         long before = ownMessages.session();
         ownMessages.follow(own.id());
-        if (history != null && ownMessages.session() != before && own.isOpen()) {
+        if (history != null && ownMessages.session() != before && own.isOpen() && !service.isFenced()) {
             // What was sent when the session opened, before this process knew its id.
             history.replay(own.id(), own.id(), ownMessages::onMessage);
             compareOwn();

@@ -119,6 +119,7 @@ final class FrameRouter implements TransportHandler {
         int template = admitPeer(frame, offset, length);
         if (template >= 0) {
             longFrames.onWhole(received, frame, length);
+            divergence.onHeard(received.sender(), received.senderIncarnation());
         }
         switch (template) {
             case -1 -> {}

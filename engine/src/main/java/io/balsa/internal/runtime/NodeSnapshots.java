@@ -91,7 +91,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
                 (member, isPending) -> context.raft().onSnapshotRead(member, isPending));
         offers = new SnapshotOffers(store, tasks, context.links(), source, usable, heartbeatNs, setup.config());
         cursors = new CursorRetention(context.raft(), service, setup.config());
-        readers = new FeedSnapshots(store, tasks);
+        readers = new FeedSnapshots(store, tasks, usable::onFailure);
         fetch = new SnapshotFetch(
                 store,
                 service,
@@ -146,7 +146,12 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
 
     @Override
     public void setAsideBefore(SnapshotHead installed, Runnable then) {
-        DivergedSnapshots.setAside(store, installed, tasks, then);
+        DivergedSnapshots.setAside(store, installed, tasks, () -> {
+            if (usable.newest() == null) {
+                taker.want();
+            }
+            then.run();
+        });
     }
 
     void releaseBuffers() {
@@ -176,9 +181,10 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
         if (cursors.needsSnapshot(newestIndex())) {
             taker.want();
         }
-        offers.keepLogFrom(cursors.neededFrom());
+        // A member that catches up from the log can decide a dispute. One that copies this state only repeats it.
+        offers.keepLogFrom(applier.divergence.isUndecided() ? 0 : cursors.neededFrom());
 
-        requests.begin(taker, applier.appliedIndex());
+        beginRequests();
         if (context.raft().isTermDurable()) {
             // A snapshot may be durable before the log that it reflects, but never before the term of its last entry
             // (Rule 1).
@@ -199,6 +205,17 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
         context.counters().set(Counter.SNAPSHOT_FAILURES, taker.failedCount());
         purge();
         return work;
+    }
+
+    private void beginRequests() {
+        if (lost != null) {
+            requests.refuse(
+                    "the node has lost its state; take the snapshot on another member, or once it has recovered");
+        } else if (service.isFenced()) {
+            requests.refuse("the node has diverged; take the snapshot on another member, or after its repair");
+        } else {
+            requests.begin(taker, applier.appliedIndex());
+        }
     }
 
     /** Not for the groups of a host: thousands of small snapshots would need more room than they free. */
@@ -292,7 +309,10 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
             raft.learnCommitted(committed);
         }
         // The snapshots of a fenced node may hold its wrong state.
-        if (!raft.isTermDurable() || service.isFenced() || offers.offerFrom(raft, member, wanted.leastIndex())) {
+        if (!raft.isTermDurable()
+                || service.isFenced()
+                || applier.divergence.withholdsStateFrom(member)
+                || offers.offerFrom(raft, member, wanted.leastIndex())) {
             return;
         }
         long nowNs = context.clock().nowNs();

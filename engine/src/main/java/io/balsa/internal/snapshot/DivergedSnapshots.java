@@ -4,7 +4,6 @@ import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
-import java.util.List;
 
 /** After a repair, the snapshots that a node took of its diverged state must not stand in for the one that replaced it. */
 public final class DivergedSnapshots {
@@ -21,13 +20,10 @@ public final class DivergedSnapshots {
     }
 
     private static SnapshotHead setAside(SnapshotStore store, SnapshotHead installed) throws IOException {
-        List<SnapshotHead> kept = store.list();
-        // If the new one was lost meanwhile, the node cannot start without the others until it has taken its next.
-        if (kept.stream().anyMatch(installed::isSame)) {
-            for (SnapshotHead head : kept) {
-                if (!head.isSame(installed) && head.index() <= installed.index()) {
-                    store.keepAsEvidence(head);
-                }
+        // Also if the new one was lost meanwhile: a node without a snapshot fetches one, but would trust a wrong one.
+        for (SnapshotHead head : store.list()) {
+            if (!head.isSame(installed) && head.index() <= installed.index()) {
+                store.keepAsEvidence(head);
             }
         }
         return installed;

@@ -64,7 +64,7 @@ public final class SnapshotOffers {
         this.minSparedBytes = Math.max(1, config.minLogBytes() / SHORTER_BY);
     }
 
-    /** A cursor holds the log from this index on, so a member that can catch up from the log must not skip it. */
+    /** A member that can catch up from the log must not skip it from this index on, because a cursor holds it, for instance. */
     public void keepLogFrom(long index) {
         keptFrom = index;
     }

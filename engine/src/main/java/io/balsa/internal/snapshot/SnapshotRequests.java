@@ -40,6 +40,14 @@ public final class SnapshotRequests {
         }
     }
 
+    /** In place of {@link #begin}: fails the new requests. */
+    public void refuse(String reason) {
+        if (!waiting.isEmpty()) {
+            waiting.removeIf(request ->
+                    request.index == UNSEEN && request.done.completeExceptionally(new IllegalStateException(reason)));
+        }
+    }
+
     /** Once a turn, after the taker's own poll. */
     public void complete(SnapshotTaker taker) {
         if (!waiting.isEmpty()) {

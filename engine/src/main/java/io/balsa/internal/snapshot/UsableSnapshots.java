@@ -137,8 +137,7 @@ public final class UsableSnapshots {
     }
 
     /** The newest snapshot that is not known to be unreadable; null for none. */
-    @Nullable
-    SnapshotHead newest() {
+    public @Nullable SnapshotHead newest() {
         List<SnapshotHead> kept = store.list();
         for (int i = 0; i < kept.size(); i++) {
             if (!isAmong(unreadable, kept.get(i))) {
@@ -180,7 +179,7 @@ public final class UsableSnapshots {
     }
 
     /** Reading a snapshot failed, perhaps on several threads at once. A thread that may wait. */
-    synchronized void onFailure(SnapshotHead head, IOException failure) {
+    public synchronized void onFailure(SnapshotHead head, IOException failure) {
         if (!isAmong(store.list(), head)) {
             // Newer ones have replaced it, or its loss was reported before.
             return;

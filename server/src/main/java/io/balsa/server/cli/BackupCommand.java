@@ -1,5 +1,6 @@
 package io.balsa.server.cli;
 
+import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.journal.JournalDump;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.snapshot.BackupFile;
@@ -52,7 +53,7 @@ final class BackupCommand implements Callable<Integer> {
                 new HostBackups(spec.commandLine().getOut(), err).backUp(directory, file);
                 return ExitCode.OK;
             }
-            SnapshotHead head = BackupFile.copyNewest(directory, file, skipped::add);
+            SnapshotHead head = copyUnlessFenced(skipped);
             if (!skipped.isEmpty()) {
                 skipped.forEach(reason -> err.println("balsa: warning: " + reason));
                 err.println("balsa: warning: the backup is of another snapshot than the newest; for the present state,"
@@ -68,5 +69,24 @@ final class BackupCommand implements Callable<Integer> {
             skipped.add(FileErrors.describe(e));
             throw new UserError(String.join("\n", skipped), e);
         }
+    }
+
+    /** The node may be fenced during the copy. It writes its note before the snapshot of its wrong state. */
+    private SnapshotHead copyUnlessFenced(List<String> skipped) throws IOException {
+        if (!isFenced()) {
+            SnapshotHead head = BackupFile.copyNewest(directory, file, skipped::add);
+            if (!isFenced()) {
+                return head;
+            }
+            Files.delete(file);
+        }
+        throw new UserError(
+                "the node of " + directory + " has diverged from the other members, so its snapshots may hold a"
+                        + " wrong state; back up another member, or wait until this one is repaired");
+    }
+
+    private boolean isFenced() throws IOException {
+        Path note = directory.resolve(DivergenceMonitor.NOTE);
+        return Files.exists(note) && DivergenceMonitor.isFenceNote(Files.readAllBytes(note));
     }
 }

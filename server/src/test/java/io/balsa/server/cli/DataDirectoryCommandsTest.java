@@ -3,6 +3,7 @@ package io.balsa.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.internal.membership.Notes;
 import io.balsa.journal.snapshot.SnapshotFiles;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
@@ -12,6 +13,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,6 +84,19 @@ class DataDirectoryCommandsTest {
         assertThat(result.code()).isNotZero();
         assertThat(result.err()).contains(newest + " is damaged", older + " is damaged", "no intact snapshot");
         assertThat(backup).doesNotExist();
+    }
+
+    @Test
+    void aBackupOfAFencedNodeIsRefusedUntilItsRepair() throws IOException {
+        Files.write(source.resolve("diverged"), Notes.write(Map.of("from-index", "5", "to-index", "9")));
+
+        Result result = run("backup", source, backup);
+
+        assertThat(result.code()).isNotZero();
+        assertThat(result.err()).contains("has diverged", "back up another member");
+        assertThat(backup).doesNotExist();
+        Files.write(source.resolve("diverged"), Notes.write(Map.of()));
+        assertThat(run("backup", source, backup).code()).isZero();
     }
 
     @Test
