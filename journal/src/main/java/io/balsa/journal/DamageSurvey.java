@@ -1,9 +1,7 @@
 package io.balsa.journal;
 
-import io.balsa.codec.EntriesRecordDecoder;
 import io.balsa.codec.RecordType;
 import io.balsa.journal.errors.FileErrors;
-import io.balsa.spi.EntryFrame;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.JournalRepair.TermStart;
 import io.balsa.spi.LogEnd;
@@ -26,7 +24,7 @@ final class DamageSurvey implements SegmentScan.Visitor {
     private final IdentityNote identity;
     private final RepairNote earlier;
     private final Salvage salvage = new Salvage();
-    private final EntryFrame entry = new EntryFrame();
+    private final RecordEntries entries = new RecordEntries();
     /** The state at each place where the stream may end. */
     private final List<State> breaks = new ArrayList<>();
 
@@ -38,6 +36,9 @@ final class DamageSurvey implements SegmentScan.Visitor {
     private long highestPosition;
     private long durable;
     private long incarnation;
+    /** The last that completed an open of these segments. */
+    private long lastIncarnation;
+
     private boolean hasStart;
     private boolean isPageCache;
     private boolean isRefused;
@@ -93,21 +94,44 @@ final class DamageSurvey implements SegmentScan.Visitor {
     /** Null if the promises cannot be established, so that the node must not start. */
     @Nullable
     Result run() {
-        VoteCopy copy = scan(store.segments());
+        VoteCopy copy = scan(store.segments(), null);
         if (copy != null && copy.incarnation() < Math.max(incarnation, identity.incarnation())) {
             copy = null;
         }
-        State last = breaks.stream()
-                .filter(one -> one.mayBeLast() && one.position() >= durable)
-                .findFirst()
-                .orElse(state.afterGap());
+        State last = lastState();
         boolean isSafe = copy == null ? last.isVoteKnown() && !isPageCache : copy.isComplete(store.bootId());
         return isSafe && !isRefused && identity.incarnation() > 0 ? result(last, copy) : null;
     }
 
-    /** Only collects the intact entries of the damaged log, for a repair that an earlier start began. */
+    /** At the end of the stream. If that is lost, after a gap that follows the last intact record. */
+    private State lastState() {
+        return breaks.stream()
+                .filter(one -> one.mayBeLast() && one.position() >= durable)
+                .findFirst()
+                .orElse(state.afterGap());
+    }
+
+    /**
+     * Collects the intact entries of the damaged log, for a repair that an earlier start began. A file may have been put back since then. The
+     * floor falls to the end that the first survey would have found with that file.
+     *
+     * @return the note with that floor
+     */
+    RepairNote resume() {
+        RepairNote.Extent extent = earlier.extent();
+        scan(earlier.oldSegments(store), extent);
+        LogEnd floor = earlier.floor();
+        State last = lastState();
+        LogEnd end = last.end();
+        if (extent == null || floor == null || end == null || end.term() == TermStart.UNKNOWN || isRefused) {
+            return earlier;
+        }
+        // A misdirected write may have put a record of the new log there.
+        boolean isOfOldLog = last.position() < extent.position() + POSITION_STRIDE;
+        return isOfOldLog && end.compareTo(floor) < 0 ? new RepairNote(earlier.firstSegment(), end, extent) : earlier;
+    }
+
     Salvage salvage() {
-        scan(earlier.oldSegments(store));
         return salvage;
     }
 
@@ -116,15 +140,20 @@ final class DamageSurvey implements SegmentScan.Visitor {
                 copy != null && (copy.term() > last.term() || copy.term() == last.term() && copy.votedFor() != 0);
         long term = copy != null && isCopyLater ? copy.term() : last.term();
         int votedFor = copy != null && isCopyLater ? copy.votedFor() : last.votedFor();
-        LogEnd end = copy != null && copy.closedAt() != null ? copy.closedAt() : last.end();
+        LogEnd closedAt = copy == null ? null : copy.closedAt();
+        LogEnd end = closedAt == null ? last.end() : closedAt;
         // A log has no entry of a later term than its node, and none at all in term 0.
         LogEnd floor = term == 0 ? LogEnd.EMPTY : end == null ? new LogEnd(term, LogEnd.UNKNOWN) : end;
         floor = floor.term() == TermStart.UNKNOWN ? new LogEnd(term, floor.index()) : floor;
         floor = earlier.floor() == null ? floor : floor.max(earlier.floor());
         long firstSegment = Math.max(segment, earlier.firstSegment()) + SEGMENT_STRIDE;
         long places = gaps.stream().filter(gap -> gap < last.position()).count() + (last.mayBeLast() ? 0 : 1);
+        // A floor that these segments alone have not decided must stay, whatever they show later.
+        RepairNote.Extent extent = closedAt == null && earlier.floor() == null
+                ? new RepairNote.Extent(Math.max(durable, last.position()), lastIncarnation)
+                : null;
         return new Result(
-                new RepairNote(firstSegment, floor),
+                new RepairNote(firstSegment, floor, extent),
                 term,
                 votedFor,
                 Math.max(highestPosition, durable) + POSITION_STRIDE,
@@ -134,11 +163,13 @@ final class DamageSurvey implements SegmentScan.Visitor {
                 (int) Math.max(1, places));
     }
 
-    private @Nullable VoteCopy scan(List<Long> segments) {
+    /** @param extent replaces the mark and the incarnation, once those describe the new log */
+    private @Nullable VoteCopy scan(List<Long> segments, RepairNote.@Nullable Extent extent) {
         try {
             VoteCopy copy = VoteCopy.parse(store.voteCopy());
             salt = copy == null ? findSalt(segments) : copy.salt();
-            durable = store.mark();
+            durable = extent == null ? store.mark() : extent.position();
+            lastIncarnation = extent == null ? identity.incarnation() : extent.incarnation();
             for (long one : segments) {
                 scan(one);
             }
@@ -203,25 +234,12 @@ final class DamageSurvey implements SegmentScan.Visitor {
 
     private void apply(RecordView record) {
         long position = record.endPosition();
-        state = switch (record.type()) {
-            case ENTRIES -> state.at(position, endOf(record));
-            case TRUNCATE -> {
-                long fromIndex = record.truncate().fromIndex();
-                emptiedAt = fromIndex == 1 ? record.offset() : emptiedAt;
-                yield state.at(position, new LogEnd(record.truncate().termBefore(), fromIndex - 1));
-            }
-            case VOTE -> new State(position, record.vote().term(), record.vote().votedFor(), true, state.end(), false);
-            default -> state.at(position, state.end());
-        };
-    }
-
-    private LogEnd endOf(RecordView record) {
-        int end = record.bodyOffset() + record.bodyLength();
-        int at = record.bodyOffset() + EntriesRecordDecoder.BLOCK_LENGTH;
-        while (at < end) {
-            at += entry.wrap(record.buffer(), at).frameLength();
+        if (record.type() == RecordType.TRUNCATE && record.truncate().fromIndex() == 1) {
+            emptiedAt = record.offset();
         }
-        return new LogEnd(entry.term(), entry.lastIndex());
+        state = record.type() == RecordType.VOTE
+                ? new State(position, record.vote().term(), record.vote().votedFor(), true, state.end(), false)
+                : state.at(position, entries.endAfter(record, state.end()));
     }
 
     private void onStart(RecordView record) {
@@ -263,7 +281,7 @@ final class DamageSurvey implements SegmentScan.Visitor {
         if (offset == 0) {
             return;
         }
-        boolean isOfLastStart = !hasStart || incarnation >= identity.incarnation();
+        boolean isOfLastStart = !hasStart || incarnation >= lastIncarnation;
         breaks.add(state.asBreak(looksLikeEnd && isOfLastStart));
     }
 

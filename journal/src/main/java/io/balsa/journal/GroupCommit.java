@@ -71,6 +71,7 @@ final class GroupCommit implements JournalThreads.Sync, RecordStore.Listener {
     public void begin() {
         // In this order: a segment that rolls between the two reads is forced as the current one.
         target = requested;
+        votes.beginSync();
         current = segment;
     }
 
@@ -82,8 +83,9 @@ final class GroupCommit implements JournalThreads.Sync, RecordStore.Listener {
                 store.force(before);
             }
             store.force(current);
-            votes.write();
+            // The mark first: it shares a file with the copy, whose sync then covers it too.
             store.mark(target);
+            votes.write();
             durable = target;
             times.accept(System.nanoTime() - beganNs);
         } catch (IOException | RuntimeException | Error cause) {

@@ -49,11 +49,19 @@ record Opening(
             survey.note().save(store);
             recovery = new Recovery(store, identity.identity(), survey.note(), config.indexEntries(), snapshots);
             recovery.restart(survey);
+            warnOfImpossibleTerm(store, recovery);
             return new Opening(recovery, survey.note(), survey.salvage(), survey.places(), Refusal.causeOf(damage));
         }
-        return note.floor() != null && isRepaired
-                ? new Opening(recovery, note, new DamageSurvey(store, identity, note).salvage(), 1, null)
-                : new Opening(recovery, note, new Salvage(), 0, null);
+        warnOfImpossibleTerm(store, recovery);
+        if (note.floor() == null || !isRepaired) {
+            return new Opening(recovery, note, new Salvage(), 0, null);
+        }
+        DamageSurvey survey = new DamageSurvey(store, identity, note);
+        RepairNote resumed = survey.resume();
+        if (!resumed.equals(note)) {
+            resumed.save(store);
+        }
+        return new Opening(recovery, resumed, survey.salvage(), 1, null);
     }
 
     private static Recovery recover(
@@ -68,7 +76,7 @@ record Opening(
         throw Refusal.because("the journal is not the same each time that it is read; check the disk under it");
     }
 
-    void warnOfImpossibleTerm(RecordStore store) {
+    private static void warnOfImpossibleTerm(RecordStore store, Recovery recovery) {
         String warning = recovery.state().impossibleTermWarning();
         if (warning != null) {
             LOG.log(

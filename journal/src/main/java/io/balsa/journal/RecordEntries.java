@@ -47,6 +47,26 @@ final class RecordEntries {
         }
     }
 
+    /** Where the log ends after an intact record. Returns {@code before} for a record that does not change or state that. */
+    @Nullable
+    LogEnd endAfter(RecordView record, @Nullable LogEnd before) {
+        return switch (record.type()) {
+            case ENTRIES -> lastEntryOf(record);
+            case TRUNCATE ->
+                new LogEnd(record.truncate().termBefore(), record.truncate().fromIndex() - 1);
+            case SEGMENT -> SegmentStart.logEnd(record);
+            default -> before;
+        };
+    }
+
+    private LogEnd lastEntryOf(RecordView record) {
+        int end = record.bodyOffset() + record.bodyLength();
+        for (int at = record.start() + FIRST_ENTRY; at < end; ) {
+            at += entry.wrap(record.buffer(), at).frameLength();
+        }
+        return new LogEnd(entry.term(), entry.lastIndex());
+    }
+
     /**
      * Follows the lengths from the start of a damaged record. It never searches, because commands may contain bytes that look like entries.
      *

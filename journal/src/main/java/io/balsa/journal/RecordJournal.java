@@ -4,7 +4,6 @@ import io.balsa.codec.EntriesRecordEncoder;
 import io.balsa.codec.PurgeRecordEncoder;
 import io.balsa.codec.RecordType;
 import io.balsa.codec.TruncateRecordEncoder;
-import io.balsa.codec.VoteRecordEncoder;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
@@ -57,7 +56,6 @@ public final class RecordJournal implements Journal {
     private final EntryFrame frame = new EntryFrame();
     private final EntriesRecordEncoder entriesRecord = new EntriesRecordEncoder();
     private final TruncateRecordEncoder truncateRecord = new TruncateRecordEncoder();
-    private final VoteRecordEncoder voteRecord = new VoteRecordEncoder();
     private final PurgeRecordEncoder purgeRecord = new PurgeRecordEncoder();
     private final long incarnation;
     private final int maxFramesLength;
@@ -117,30 +115,31 @@ public final class RecordJournal implements Journal {
         Recovery recovery = opening.recovery();
         openSnapshots(snapshots);
         this.state = recovery.state();
-        opening.warnOfImpossibleTerm(store);
         this.index = recovery.index();
         this.incarnation = Math.max(note.incarnation(), recovery.incarnation()) + 1;
         this.segment = recovery.lastSegment();
         this.nextSegment = recovery.nextSegment();
-        // An open that was cut short may have used up lower numbers.
-        this.lowestSegment = segment == 0 ? nextSegment : recovery.lowestSegment();
+        this.lowestSegment = recovery.lowestSegment();
         this.scrubber = new Scrubber(store, this.snapshots, this::onScrubbed);
         scrubber.onRecovered(recovery.parts(), lowestSegment);
         this.salt = recovery.salt().isNone() ? Salt.from(store.newSalt()) : recovery.salt();
         this.writer = new RecordWriter(
                 store, salt, recovery.position(), segment == 0 ? RecordWriter.seedOf(identity) : recovery.chain());
         this.votes = new VoteCopies(store, pageCache);
-        startIncarnation(isRepaired);
+        startIncarnation(recovery, isRepaired);
         this.recovered = opening.recovered(incarnation, writer.position());
         this.commit = new GroupCommit(store, writer.position(), votes);
-        store.listen(commit);
-        commit.segmentBegins(segment);
-
         this.repairs = new Repairs(store, threads, opening, new Patches());
         this.reads = new ColdReads(store, threads, repairs);
         this.purge = new Purge(store, threads, commit::segmentEnds);
         this.notes = new KeptNotes(store, threads, commit::fail);
-        this.reported = writer.position();
+        start();
+    }
+
+    private void start() {
+        store.listen(commit);
+        commit.segmentBegins(segment);
+        reported = writer.position();
         scrubber.onDurable(reported);
         threads.start(commit);
     }
@@ -164,9 +163,12 @@ public final class RecordJournal implements Journal {
         return config.maxRecordLength() - ENTRIES_OVERHEAD;
     }
 
-    private void startIncarnation(boolean copiesVotes) {
+    private void startIncarnation(Recovery recovery, boolean copiesVotes) {
         try {
             beginSegment(segment, writer.position());
+            if (recovery.isVoteFromCopy()) {
+                writer.vote(state.term(), state.votedFor(), recovery.position());
+            }
             store.force(segment);
             if (copiesVotes) {
                 votes.start(incarnation, salt, state);
@@ -305,11 +307,10 @@ public final class RecordJournal implements Journal {
         }
         try {
             makeRoom(Long.BYTES * 2);
-            int body = writer.begin(VoteRecordEncoder.BLOCK_LENGTH);
-            voteRecord.wrap(writer.buffer(), body).term(term).votedFor(votedFor);
+            writer.vote(term, votedFor, durable());
             state.vote(term, votedFor);
             votes.onVote(state);
-            return seal(RecordType.VOTE);
+            return markWritten();
         } catch (RuntimeException | InternalError cause) {
             throw failed(cause);
         }
@@ -536,12 +537,13 @@ public final class RecordJournal implements Journal {
 
     private final class Patches implements Repairs.Writer {
         @Override
-        public void leave(long damaged) {
-            if (damaged == segment) {
+        public boolean leave(long damaged) {
+            if (damaged == segment && store.canBegin()) {
                 rolledFrom = writer.position() == rolledTo ? rolledFrom : writer.position();
                 roll();
                 rolledTo = writer.position();
             }
+            return damaged != segment;
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.balsa.journal;
 
 import io.balsa.codec.RecordHeaderEncoder;
 import io.balsa.codec.RecordType;
+import io.balsa.codec.VoteRecordEncoder;
 import io.balsa.spi.NodeIdentity;
 import org.agrona.MutableDirectBuffer;
 
@@ -10,6 +11,7 @@ final class RecordWriter {
     private static final long MAX_STORED_TERM = (1L << 48) - 1;
 
     private final RecordHeaderEncoder header = new RecordHeaderEncoder();
+    private final VoteRecordEncoder voteRecord = new VoteRecordEncoder();
     private final RecordChecksum checksum = new RecordChecksum();
     private final RecordStore store;
     private final Salt salt;
@@ -102,6 +104,13 @@ final class RecordWriter {
         store.commit(claimedLength);
         position += claimedLength;
         return position;
+    }
+
+    /** Writes a whole VOTE record. */
+    void vote(long term, int votedFor, long durable) {
+        int body = begin(VoteRecordEncoder.BLOCK_LENGTH);
+        voteRecord.wrap(buffer(), body).term(term).votedFor(votedFor);
+        seal(RecordType.VOTE, durable);
     }
 
     long position() {

@@ -29,6 +29,7 @@ final class Recovery implements StreamWalk.Visitor {
     private long requiredSegment;
 
     private long firstSegment = 1;
+    private boolean isVoteFromCopy;
 
     Recovery(RecordStore store, NodeIdentity identity, int indexEntries) {
         this(store, identity, RepairNote.NONE, indexEntries, () -> 0);
@@ -66,11 +67,26 @@ final class Recovery implements StreamWalk.Visitor {
             if (walk.salt().isNone() && walk.incarnation() < lastIncarnation) {
                 throw damage(0);
             }
+            adoptVoteCopy();
         } catch (IOException | InternalError failure) {
             throw new JournalException(
                     "the journal could not be read (" + FileErrors.describe(failure) + "); check the disk under it",
                     failure);
         }
+    }
+
+    /** Damage to the last VOTE record can look like a torn tail. The salt shows that the copy belongs to these segments. */
+    private void adoptVoteCopy() throws IOException {
+        VoteCopy copy = VoteCopy.parse(store.voteCopy());
+        if (copy != null && intact > 0 && copy.salt().equals(walk.salt()) && copy.isLaterThan(state)) {
+            state.vote(copy.term(), copy.votedFor());
+            isVoteFromCopy = true;
+        }
+    }
+
+    /** Whether the segments lack the vote of {@link #state}, so that it must be written again. */
+    boolean isVoteFromCopy() {
+        return isVoteFromCopy;
     }
 
     @Override
@@ -134,12 +150,13 @@ final class Recovery implements StreamWalk.Visitor {
         if (livedBefore && segments.isEmpty()) {
             throw Refusal.damaged("the journal has lost all its segments");
         }
-        if (intact > 0 && segments.getFirst() > requiredSegment && !isPurgeThatWasLost()) {
-            throw Refusal.damaged("the journal has lost every segment before " + store.nameOf(segments.getFirst()));
-        }
         long durable = durableEvidence();
         if (durable > walk.position() || livedBefore && intact == 0 || !endMayBeTorn()) {
             throw damage(durable);
+        }
+        // Only now: damage may hide the record of a purge.
+        if (intact > 0 && segments.getFirst() > requiredSegment && !isPurgeThatWasLost()) {
+            throw Refusal.damaged("the journal has lost every segment before " + store.nameOf(segments.getFirst()));
         }
     }
 
@@ -298,9 +315,9 @@ final class Recovery implements StreamWalk.Visitor {
         return walk.lastSegment();
     }
 
-    /** Lowest segment that must be there. */
+    /** Lowest segment that must be there. Without one it is the next: an open that was cut short may have used up lower numbers. */
     long lowestSegment() {
-        return intact == 0 ? requiredSegment : Math.max(requiredSegment, segments.getFirst());
+        return intact == 0 ? nextSegment() : Math.max(requiredSegment, segments.getFirst());
     }
 
     /** A number that no segment has, nor had. */

@@ -13,10 +13,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param firstSegment where the new log starts; lower segments are only a source of intact entries
  * @param floor        where the damaged log ended; null once the new log has reached that
+ * @param extent       null if the old segments cannot lower the floor
  */
-record RepairNote(long firstSegment, @Nullable LogEnd floor) {
+record RepairNote(
+        long firstSegment, @Nullable LogEnd floor, @Nullable Extent extent) {
     static final String NAME = "repair";
-    static final RepairNote NONE = new RepairNote(0, null);
+    static final RepairNote NONE = new RepairNote(0, null, null);
+
+    /** The position and the incarnation that the damaged log is known to have reached. Segments that end before these lack its end. */
+    record Extent(long position, long incarnation) {}
 
     static RepairNote load(RecordStore store) {
         byte[] bytes;
@@ -38,12 +43,18 @@ record RepairNote(long firstSegment, @Nullable LogEnd floor) {
                 .filter(line -> !line.startsWith(IdentityNote.CHECKSUM))
                 .mapToLong(line -> Long.parseLong(IdentityNote.value(line)))
                 .toArray();
-        return new RepairNote(values[0], values.length == 1 ? null : new LogEnd(values[1], values[2]));
+        return new RepairNote(
+                values[0],
+                values.length < 3 ? null : new LogEnd(values[1], values[2]),
+                values.length < 5 ? null : new Extent(values[3], values[4]));
     }
 
     byte[] bytes() {
         String body = "first-segment=" + firstSegment + "\n"
-                + (floor == null ? "" : "floor-term=" + floor.term() + "\nfloor-index=" + floor.index() + "\n");
+                + (floor == null ? "" : "floor-term=" + floor.term() + "\nfloor-index=" + floor.index() + "\n")
+                + (extent == null
+                        ? ""
+                        : "old-position=" + extent.position() + "\nold-incarnation=" + extent.incarnation() + "\n");
         return (body + IdentityNote.checksumOf(body) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 

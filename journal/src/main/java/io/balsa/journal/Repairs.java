@@ -2,6 +2,7 @@ package io.balsa.journal;
 
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.spi.CarrierSafeLogger;
+import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.JournalRepair;
@@ -47,6 +48,9 @@ final class Repairs implements JournalRepair {
     private final Map<Long, Long> damaged = new TreeMap<>();
 
     private final Set<Long> scanning = new TreeSet<>();
+    /** Scans that wait until there is room for the next segment. */
+    private final Map<Long, Runnable> postponed = new TreeMap<>();
+
     private final List<Read> waiting = new ArrayList<>();
     private final Queue<Consumer<JournalEvents>> answers = new ConcurrentLinkedQueue<>();
     private volatile Runnable listener = () -> {};
@@ -56,6 +60,10 @@ final class Repairs implements JournalRepair {
     private @Nullable LogEnd floor;
     private long floorReachedAt = NEVER;
     private boolean hasOldSegments;
+    /** Old segments below this one were given up to make room. */
+    private long lowestOldSegment;
+    /** The first index of the log when that was last decided. */
+    private long releasedBefore = 1;
     /** Whether holes and waiting reads must be looked at again. */
     private boolean isChanged;
     /** Whether the counts have changed since the engine last asked. */
@@ -66,8 +74,8 @@ final class Repairs implements JournalRepair {
 
     /** The writes that a repair needs. */
     interface Writer {
-        /** Starts the next segment if that one is being written, so that patches land elsewhere. */
-        void leave(long segment);
+        /** Starts the next segment if that one is being written, so that patches land elsewhere. False if there is no room for it yet. */
+        boolean leave(long segment);
 
         /** Appends a PATCH record, and returns where its entries lie. */
         Salvage.Piece patch(DirectBuffer frames, int offset, int length, Range range);
@@ -80,8 +88,11 @@ final class Repairs implements JournalRepair {
         SegmentBytes read(long segment) throws IOException;
     }
 
-    /** A call of {@link io.balsa.spi.Journal#read}, cut at the end of the term in which it starts. */
+    /** A call of {@link Journal#read}, cut at the end of the term in which it starts. */
     private record Read(long token, Range range, int maxBytes) {}
+
+    /** Takes the outcome of work on a segment, on the loop. A missing or unreadable file gives {@code ifLost}. */
+    private record Result<T>(T ifLost, Consumer<T> onDone, Consumer<IOException> onNotOpened) {}
 
     Repairs(RecordStore store, JournalThreads threads, Opening opening, Writer writer) {
         this.store = store;
@@ -164,6 +175,9 @@ final class Repairs implements JournalRepair {
             result.run();
             count++;
         }
+        if (!postponed.isEmpty()) {
+            List.copyOf(postponed.values()).forEach(Runnable::run);
+        }
         if (isChanged
                 || !waiting.isEmpty()
                         && !waiting.stream()
@@ -197,24 +211,39 @@ final class Repairs implements JournalRepair {
         if (target == null) {
             if (notes.isDone()) {
                 hasOldSegments = false;
-                salvage.removeSegments(segment -> segment < note.firstSegment());
-                threads.execute(this::deleteOldSegments);
+                deleteOldSegments(note.firstSegment());
             }
             return;
+        }
+        if (state.firstIndex() > releasedBefore && store.spareBytes() != Journal.UNLIMITED) {
+            // Only on a full disk: other members may still have a use for entries that this node's snapshot covers.
+            releasedBefore = state.firstIndex();
+            deleteOldSegments(Math.min(note.firstSegment(), salvage.lowestSegmentFor(releasedBefore)));
         }
         if (floorReachedAt == NEVER && target.isReachedBy(state.lastTerm(), state.lastIndex())) {
             floorReachedAt = writer.position();
         }
         if (durable >= floorReachedAt) {
             floor = null;
-            notes.keep(RepairNote.NAME, new RepairNote(note.firstSegment(), null).bytes());
+            notes.keep(RepairNote.NAME, new RepairNote(note.firstSegment(), null, null).bytes());
         }
     }
 
-    private void deleteOldSegments() {
+    private void deleteOldSegments(long below) {
+        if (below > lowestOldSegment) {
+            lowestOldSegment = below;
+            salvage.removeSegments(segment -> segment < below);
+            threads.execute(() -> delete(below));
+        }
+    }
+
+    /** Lowest first and one task at a time, so that a crash leaves no gap. Not on the loop. */
+    private synchronized void delete(long below) {
         try {
-            for (long segment : note.oldSegments(store)) {
-                store.delete(segment);
+            for (long segment : store.segments()) {
+                if (segment < below) {
+                    store.delete(segment);
+                }
             }
         } catch (IOException | RuntimeException failure) {
             LOG.log(
@@ -226,17 +255,34 @@ final class Repairs implements JournalRepair {
     /** False for a segment that is purged, or about to be deleted. */
     private boolean isKept(long segment) {
         return segment < note.firstSegment()
-                ? hasOldSegments
+                ? hasOldSegments && segment >= lowestOldSegment
                 : Arrays.stream(index.segments()).anyMatch(held -> held == segment);
     }
 
     private void scan(long segment, String what, Source source) {
-        if (!isKept(segment) || !scanning.add(segment)) {
+        if (!isKept(segment) || scanning.contains(segment)) {
+            isChanged |= postponed.remove(segment) != null;
             return;
         }
-        writer.leave(segment);
+        if (!writer.leave(segment)) {
+            if (postponed.putIfAbsent(segment, () -> scan(segment, what, source)) == null) {
+                LOG.log(Level.ERROR, "{0}. The repair starts when there is room for another segment", what);
+            }
+            return;
+        }
+        postponed.remove(segment);
+        scanning.add(segment);
         SegmentScan scan = new SegmentScan(segment, saltOf(segment), 0, new SegmentScan.Visitor() {});
-        run(source, segment, scan::run, List.<Salvage.Piece>of(), pieces -> onScanned(segment, what, pieces));
+        Result<List<Salvage.Piece>> result = new Result<>(
+                List.of(), pieces -> onScanned(segment, what, pieces), cause -> onNotScanned(segment, what, cause));
+        run(source, segment, scan::run, result);
+    }
+
+    /** Too many open files, for instance. The next scrub or read that meets the damage reports it again. */
+    private void onNotScanned(long segment, String what, IOException cause) {
+        scanning.remove(segment);
+        isChanged = true;
+        LOG.log(Level.WARNING, "{0}. The repair is tried again later: {1}", what, FileErrors.describe(cause));
     }
 
     private Salt saltOf(long segment) {
@@ -262,22 +308,25 @@ final class Repairs implements JournalRepair {
         }
     }
 
-    /** Reads a segment elsewhere. A missing or unreadable file gives {@code ifLost}; any other failure stops the journal. */
-    private <T> void run(Source source, long segment, Function<SegmentBytes, T> work, T ifLost, Consumer<T> onDone) {
+    /** Reads a segment elsewhere. */
+    private <T> void run(Source source, long segment, Function<SegmentBytes, T> work, Result<T> result) {
         threads.execute(() -> {
             try (SegmentBytes bytes = source.read(segment)) {
-                T result = work.apply(bytes);
-                results.add(() -> onDone.accept(result));
+                T value = work.apply(bytes);
+                results.add(() -> result.onDone().accept(value));
             } catch (NoSuchFileException | DamageException lost) {
-                results.add(() -> onDone.accept(ifLost));
-            } catch (IOException | RuntimeException | Error cause) {
-                results.add(() -> {
-                    throw new JournalException(
-                            store.nameOf(segment) + " could not be read: " + FileErrors.describe(cause), cause);
-                });
+                results.add(() -> result.onDone().accept(result.ifLost()));
+            } catch (IOException cause) {
+                results.add(() -> result.onNotOpened().accept(cause));
+            } catch (RuntimeException | Error cause) {
+                results.add(() -> stop(segment, cause));
             }
             listener.run();
         });
+    }
+
+    private void stop(long segment, Throwable cause) {
+        throw new JournalException(store.nameOf(segment) + " could not be read: " + FileErrors.describe(cause), cause);
     }
 
     private boolean isInLog(Range range) {
@@ -323,7 +372,7 @@ final class Repairs implements JournalRepair {
             answers.add(events -> events.onRead(read.token(), first, first - 1, NOTHING, 0, 0));
             return true;
         }
-        if (!has(first, term)) {
+        if (postponed.containsKey(index.segmentOf(index.find(first))) || !has(first, term)) {
             return false;
         }
         read(read.range(), read.maxBytes(), frames -> onRead(read, frames));
@@ -368,13 +417,19 @@ final class Repairs implements JournalRepair {
             listener.run();
             return;
         }
-        run(store::read, piece.segment(), new PieceRead(piece, wanted, maxBytes)::run, NOTHING, frames -> {
+        Consumer<DirectBuffer> onDone = frames -> {
             if (frames.capacity() == 0) {
                 isChanged = true;
                 scan(piece.segment(), store.nameOf(piece.segment()) + " has lost entry " + wanted.first(), store::read);
             }
             onRead.accept(frames);
-        });
+        };
+        PieceRead read = new PieceRead(piece, wanted, maxBytes);
+        run(
+                store::read,
+                piece.segment(),
+                read::run,
+                new Result<>(NOTHING, onDone, cause -> stop(piece.segment(), cause)));
     }
 
     @Override

@@ -41,6 +41,23 @@ final class Salvage {
         terms.values().removeIf(NavigableSet::isEmpty);
     }
 
+    /** The segments below the result hold no intact entry from that index on. One that yielded nothing counts only if a later one does. */
+    long lowestSegmentFor(long index) {
+        List<Piece> pieces =
+                terms.values().stream().flatMap(NavigableSet::stream).toList();
+        long needed = pieces.stream()
+                .filter(piece -> piece.last() >= index)
+                .mapToLong(Piece::segment)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        return pieces.stream()
+                        .mapToLong(Piece::segment)
+                        .filter(segment -> segment < needed)
+                        .max()
+                        .orElse(-1)
+                + 1;
+    }
+
     /** A piece that holds that entry, or null. */
     @Nullable
     Piece find(long index, long term) {

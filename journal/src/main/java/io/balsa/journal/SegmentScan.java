@@ -4,6 +4,7 @@ import io.balsa.codec.RecordHeaderDecoder;
 import io.balsa.codec.RecordType;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.JournalRepair.TermStart;
+import io.balsa.spi.LogEnd;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,13 @@ final class SegmentScan {
     private long leastPosition;
 
     private long position = -1;
+    /** Checksum of the last intact record. */
+    private int chain;
+    /** Where the log ends at {@link #position}; null if that is not known. */
+    private @Nullable LogEnd logEnd;
+    /** The same before the record that is being read; null unless that is known to start at {@link #position}. */
+    private @Nullable LogEnd link;
+
     private int offset;
     /** Offset from which all records up to {@link #offset} are intact. A piece spans no damage. */
     private int intactFrom;
@@ -101,6 +109,8 @@ final class SegmentScan {
             }
             visitor.onOutline(outline);
             position += outline.length();
+            logEnd = outline.end();
+            chain = 0;
             from = offset + outline.length();
         }
     }
@@ -121,9 +131,12 @@ final class SegmentScan {
 
     private int accept() {
         offset = record.offset();
+        link = record.position() == position ? logEnd : null;
         position = record.endPosition();
+        chain = record.checksum();
         visitor.onRecord(record);
         entries.ofIntact(record, this::add);
+        logEnd = record.isKnownFormat() ? entries.endAfter(record, link) : null;
         return record.end();
     }
 
@@ -137,16 +150,27 @@ final class SegmentScan {
         RecordHeaderDecoder header = new RecordHeaderDecoder()
                 .wrap(bytes.buffer(), at, RecordView.HEADER_LENGTH, RecordHeaderDecoder.SCHEMA_VERSION);
         boolean isRecord = header.position() == position || !salt.isNone() && header.magic() == salt.magic();
+        link = header.position() == position || chain != 0 && header.previous() == chain ? logEnd : null;
         return isRecord ? entries.ofDamaged(bytes, offset, this::add) : null;
     }
 
-    private void add(EntryFrame entry, long termBefore) {
+    /** Records of earlier releases store no term before their first entry, and that of a damaged record cannot be trusted. */
+    private long termBefore(EntryFrame entry, long stored) {
+        LogEnd before = link;
+        if (stored != TermStart.UNKNOWN || before == null) {
+            return stored;
+        }
+        return before.term() > 0 && before.index() + 1 == entry.index() ? before.term() : TermStart.UNKNOWN;
+    }
+
+    private void add(EntryFrame entry, long stored) {
         Salvage.Piece last = pieces.isEmpty() ? null : pieces.getLast();
         boolean isNear = last != null
                 && (last.offset() == offset || last.offset() >= intactFrom && offset - last.offset() < PIECE_BYTES);
         if (last != null && isNear && last.term() == entry.term() && last.last() + 1 == entry.index()) {
             pieces.set(pieces.size() - 1, last.upTo(entry.lastIndex()));
         } else {
+            long termBefore = termBefore(entry, stored);
             long before = entry.index() == 1 ? 0 : termBefore == entry.term() ? TermStart.UNKNOWN : termBefore;
             pieces.add(
                     new Salvage.Piece(segment, salt, offset, entry.index(), entry.lastIndex(), entry.term(), before));

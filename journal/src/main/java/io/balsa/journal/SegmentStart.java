@@ -4,6 +4,7 @@ import io.balsa.codec.BooleanType;
 import io.balsa.codec.RecordType;
 import io.balsa.codec.SegmentRecordDecoder;
 import io.balsa.codec.SegmentRecordEncoder;
+import io.balsa.spi.LogEnd;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Recovered;
 import java.util.ArrayList;
@@ -72,6 +73,12 @@ record SegmentStart(long segment, long previousSegment, long lowestSegment, long
     /** Index after the last before the segment. */
     static long nextIndex(RecordView record) {
         return decode(record).nextIndex();
+    }
+
+    /** The last entry before the segment. */
+    static LogEnd logEnd(RecordView record) {
+        SegmentRecordDecoder decoder = decode(record);
+        return new LogEnd(decoder.lastTerm(), decoder.nextIndex() - 1);
     }
 
     /** Sets the state to what the record says. */

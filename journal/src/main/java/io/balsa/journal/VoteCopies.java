@@ -13,6 +13,9 @@ final class VoteCopies {
     /** Null in a journal that keeps no copy. */
     private volatile @Nullable VoteCopy latest;
 
+    /** What the present sync covers. */
+    private @Nullable VoteCopy covered;
+
     private @Nullable VoteCopy written;
 
     VoteCopies(RecordStore store, boolean pageCache) {
@@ -24,7 +27,7 @@ final class VoteCopies {
     void start(long incarnation, Salt salt, LogState state) throws IOException {
         long boot = pageCache ? store.bootId() : VoteCopy.SYNCED;
         latest = new VoteCopy(incarnation, state.term(), state.votedFor(), boot, salt, null);
-        write();
+        write(latest, !pageCache);
     }
 
     /** A vote was written to the stream. Loop thread, before it asks for the sync. */
@@ -40,19 +43,23 @@ final class VoteCopies {
 
     private void writeOnLoop() {
         try {
-            write(false);
+            write(latest, false);
         } catch (IOException cause) {
             throw new JournalException("the journal could not copy its vote: " + FileErrors.describe(cause), cause);
         }
     }
 
-    /** With fsync, the thread that syncs calls this before it reports a position. */
-    void write() throws IOException {
-        write(!pageCache);
+    /** A sync begins. A vote that is written later waits for the next one, so the copy is never ahead of the synced segments. */
+    void beginSync() {
+        covered = latest;
     }
 
-    private void write(boolean force) throws IOException {
-        VoteCopy copy = latest;
+    /** With fsync, the thread that syncs calls this before it reports a position. */
+    void write() throws IOException {
+        write(covered, !pageCache);
+    }
+
+    private void write(@Nullable VoteCopy copy, boolean force) throws IOException {
         if (copy != null && !copy.equals(written)) {
             store.voteCopy(copy.bytes(), force);
             written = copy;

@@ -1,13 +1,14 @@
 package io.balsa.journal;
 
 import io.balsa.spi.LogEnd;
+import io.balsa.spi.Plausible;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The second copy of term and vote, kept outside the segments. It is read only when the segments are damaged.
+ * The second copy of term and vote, kept outside the segments.
  *
  * @param incarnation that wrote it; a copy from before the last start is stale, because earlier releases and offline tools keep none
  * @param boot        {@link RecordStore#bootId} with durability page-cache; {@link #SYNCED} with fsync
@@ -60,6 +61,17 @@ record VoteCopy(
 
     VoteCopy with(LogState state, @Nullable LogEnd end) {
         return new VoteCopy(incarnation, state.term(), state.votedFor(), boot, salt, end);
+    }
+
+    /**
+     * Whether this holds a promise that the replayed log lacks. Its age does not matter: neither an earlier release nor an offline command
+     * lowers the term, and a vote that they stored in the same term stands. A term that replay would forget is no promise.
+     */
+    boolean isLaterThan(LogState state) {
+        if (votedFor == 0) {
+            return term > state.term() && Plausible.isTerm(term, state.term());
+        }
+        return term > state.term() || term == state.term() && state.votedFor() == 0;
     }
 
     /** False if the page cache may have been lost, and with it later votes and acknowledged entries. */

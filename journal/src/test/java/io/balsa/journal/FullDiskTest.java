@@ -3,6 +3,7 @@ package io.balsa.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.journal.chronicle.ChronicleRecordStore;
 import io.balsa.spi.EntryBatch;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalException;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,6 +95,28 @@ class FullDiskTest {
                 EntryBatch.from(++last).commands(1, "x".repeat(20_000)).appendTo(journal);
             }
             Awaitility.await().until(() -> disk.toFile().getUsableSpace() > 200_000);
+        }
+    }
+
+    @Test
+    void theReserveMakesRoomForAMissingMarkAndForNotes() throws IOException {
+        tiny.assumeMounted();
+        JournalConfig config = Directories.config(disk.resolve("data"));
+        try (Journal _ = ChronicleJournal.open(Directories.IDENTITY, config)) {
+            Awaitility.await()
+                    .until(() -> config.directory().resolve("reserve").toFile().length() >= 256 * 1024);
+        }
+        Files.delete(config.directory().resolve("mark"));
+
+        try (ChronicleRecordStore store = ChronicleRecordStore.open(config)) {
+            fill(disk.resolve("before-mark"));
+            store.mark(7);
+            assertThat(store.mark()).isEqualTo(7);
+            for (String name : List.of(RepairNote.NAME, "diverged")) {
+                fill(disk.resolve("before-" + name));
+                store.note(name, new byte[] {1});
+                assertThat(store.note(name)).containsExactly(1);
+            }
         }
     }
 

@@ -46,6 +46,13 @@ final class ManualThreads implements JournalThreads {
         }
     }
 
+    /** Runs one step, during which the loop does something else. */
+    void syncAround(Runnable meanwhile) {
+        sync.begin();
+        meanwhile.run();
+        sync.complete();
+    }
+
     @Override
     public boolean stop(long timeoutNs) {
         syncIfAsked();

@@ -1,5 +1,6 @@
 package io.balsa.journal;
 
+import io.balsa.spi.Journal;
 import io.balsa.spi.JournalException;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -43,6 +45,10 @@ final class MemoryStore implements RecordStore {
     private boolean syncsFail;
     private boolean deletionsFail;
     private boolean notesFail;
+    private boolean isShort;
+    private boolean directReadsFail;
+    private byte[] voteCopy = new byte[0];
+    private byte[] durableVoteCopy = voteCopy;
 
     MemoryStore(int segmentSize) {
         this.segmentSize = segmentSize;
@@ -118,6 +124,7 @@ final class MemoryStore implements RecordStore {
         copy.marks.clear();
         copy.marks.addAll(marks);
         copy.notes.putAll(notes);
+        copy.voteCopy = voteCopy;
         return copy;
     }
 
@@ -142,6 +149,8 @@ final class MemoryStore implements RecordStore {
         MemoryStore copy = new MemoryStore(segmentSize);
         copy.notes.putAll(durableNotes);
         copy.durableNotes.putAll(durableNotes);
+        copy.voteCopy = durableVoteCopy;
+        copy.durableVoteCopy = durableVoteCopy;
         return copy;
     }
 
@@ -175,9 +184,24 @@ final class MemoryStore implements RecordStore {
         full = isFull;
     }
 
+    /** From now on the disk counts as full: the present segment can be written, but no other begun. */
+    void isShort(boolean value) {
+        isShort = value;
+    }
+
+    /** Copies a segment of another store into this one. */
+    void putBack(long segment, MemoryStore from) {
+        put(segment, from.content(segment));
+    }
+
     /** Each sync fails from now on, or none. */
     void syncsFail(boolean fail) {
         syncsFail = fail;
+    }
+
+    /** No segment can be opened for direct reading from now on, or each. */
+    void directReadsFail(boolean fail) {
+        directReadsFail = fail;
     }
 
     /** Each deletion fails from now on and leaves the segment where it is, or none. */
@@ -237,14 +261,35 @@ final class MemoryStore implements RecordStore {
     }
 
     @Override
+    public SegmentBytes readDirect(long segment, IntConsumer pace) throws IOException {
+        if (directReadsFail) {
+            throw new IOException("Too many open files");
+        }
+        return read(segment);
+    }
+
+    @Override
     public SegmentBytes read(long segment) {
         Segment found = segments.get(segment);
         return new Bytes(found.content, found.before);
     }
 
     @Override
+    public long spareBytes() {
+        return isShort ? 0 : Journal.UNLIMITED;
+    }
+
+    @Override
+    public boolean canBegin() {
+        return !isShort;
+    }
+
+    @Override
     public void begin(long segment) {
         requireRoom();
+        if (isShort) {
+            throw new JournalException("no room for a segment (injected)");
+        }
         Segment begun =
                 deleted.isEmpty() ? new Segment(segmentSize) : deleted.remove().reused();
         segments.put(segment, begun);
@@ -342,6 +387,17 @@ final class MemoryStore implements RecordStore {
     @Override
     public void mark(long position) {
         marks.add(position);
+    }
+
+    @Override
+    public byte[] voteCopy() {
+        return voteCopy;
+    }
+
+    @Override
+    public void voteCopy(byte[] content, boolean force) {
+        voteCopy = content;
+        durableVoteCopy = force ? content : durableVoteCopy;
     }
 
     @Override

@@ -1,12 +1,18 @@
 package io.balsa.journal;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.codec.EntryType;
 import io.balsa.spi.EntryBatch;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
+import io.balsa.spi.JournalRepair;
+import io.balsa.spi.JournalRepair.Range;
+import io.balsa.spi.JournalRepair.TermStart;
+import io.balsa.spi.LogEnd;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Recovered;
 import java.io.IOException;
@@ -80,6 +86,28 @@ class ReleasedJournalTest {
         }
         assertThat(recovered.firstIndex()).isBetween(2L, 500L);
         assertThat(log.commands).containsExactlyElementsOf(expected);
+    }
+
+    /** Those releases did not store the term before an ENTRIES record, without which a rebuild cannot pass from one term to the next. */
+    @Test
+    void theTermsOfADamagedLogAreLinked() throws IOException {
+        NodeIdentity identity = new NodeIdentity("released", 0, 2);
+        JournalConfig config = Directories.config(directory.resolve("every-record"));
+        ChronicleJournal.open(identity, config, true).close();
+        for (Path file : Directories.cycles(config.directory())) {
+            Files.writeString(file, Files.readString(file, ISO_8859_1).replace("940@3 b", "940@3 c"), ISO_8859_1);
+        }
+
+        assertThatThrownBy(() -> ChronicleJournal.open(identity, config)).hasMessageContaining("no intact record");
+        try (RecordJournal journal = ChronicleJournal.open(identity, config, true)) {
+            JournalRepair repair = journal.repair();
+            assertThat(journal.recovered().floor()).isEqualTo(new LogEnd(7, 1210));
+            assertThat(repair.held(3, 939)).startsWith(new Range(939, 939, 3));
+            assertThat(repair.has(941, 3)).isTrue();
+            assertThat(repair.startOf(3)).isEqualTo(new TermStart(881, 1));
+            assertThat(repair.startOf(4)).isEqualTo(new TermStart(990, 3));
+            assertThat(repair.startOf(7)).isEqualTo(new TermStart(1201, 4));
+        }
     }
 
     /** Of 714a34a6, the last release without salts: a server that led and was killed, with snapshots and a purged beginning. */

@@ -382,7 +382,14 @@ public final class ChronicleRecordStore implements RecordStore {
 
     @Override
     public void mark(long position) throws IOException {
-        mark.write(position);
+        writableMark().write(position);
+    }
+
+    private MarkFile writableMark() throws IOException {
+        if (!mark.isMapped()) {
+            reserve.retrying(mark::mapped);
+        }
+        return mark;
     }
 
     @Override
@@ -392,7 +399,7 @@ public final class ChronicleRecordStore implements RecordStore {
 
     @Override
     public void voteCopy(byte[] content, boolean force) throws IOException {
-        mark.writeVoteCopy(content, force);
+        writableMark().writeVoteCopy(content, force);
     }
 
     @Override

@@ -108,7 +108,12 @@ final class MarkFile implements AutoCloseable {
         }
     }
 
-    private MemorySegment mapped() throws IOException {
+    boolean isMapped() {
+        return words != null;
+    }
+
+    /** Creates the file if it is missing, which needs disk space. May be called again after it failed. */
+    MemorySegment mapped() throws IOException {
         MemorySegment mapped = words;
         if (mapped == null) {
             mapped = map();
@@ -128,9 +133,12 @@ final class MarkFile implements AutoCloseable {
     }
 
     private MemorySegment map() throws IOException {
-        FileChannel opened =
-                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-        channel = opened;
+        FileChannel opened = channel;
+        if (opened == null) {
+            opened = FileChannel.open(
+                    file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+            channel = opened;
+        }
         if (opened.size() < LENGTH) {
             // Really written, so that a store into the mapping never meets a full disk.
             opened.write(ByteBuffer.allocate(LENGTH), 0);

@@ -90,6 +90,11 @@ class JournalRepairTest {
 
     /** Fills several segments of each node. */
     private void writeAndStop(int members) throws IOException {
+        write(members);
+        stopAll();
+    }
+
+    private void write(int members) throws IOException {
         ports = FreePorts.udp(members);
         startAll();
         for (int command = 0; command < COMMANDS; command++) {
@@ -97,7 +102,6 @@ class JournalRepairTest {
             assertThat(nodes.getFirst().submit(bytes, PATIENCE).join()).isInstanceOf(Outcome.Applied.class);
         }
         assertAllServeEveryWrite();
-        stopAll();
     }
 
     private void assertAllServeEveryWrite() {
@@ -174,6 +178,26 @@ class JournalRepairTest {
         stopAll();
         assertThat(verify(1)).contains("INCOMPLETE");
         Files.write(file, intact);
+        startAll();
+        assertAllServeEveryWrite();
+    }
+
+    @Test
+    void theOnlyMemberHealsWhenTheEndThatItLostAfterACrashIsPutBack() throws Exception {
+        write(1);
+        // Only the mark tells a shutdown from a crash.
+        Path mark = data(1).resolve("mark");
+        byte[] whileRunning = Files.readAllBytes(mark);
+        stopAll();
+        Files.write(mark, whileRunning);
+        Path file = segmentWith(1, COMMANDS - 1);
+        Path away = Files.move(file, directory.resolve("away"));
+
+        startAll();
+
+        assertThat(nodes.getFirst().awaitStop()).hasMessageContaining("the end of its log is lost");
+        stopAll();
+        Files.move(away, file);
         startAll();
         assertAllServeEveryWrite();
     }
