@@ -71,6 +71,11 @@ final class Contacts {
         return others;
     }
 
+    /** The newest configuration that this node knows of, in its log or not. */
+    Membership latest() {
+        return told == null ? state.membership() : told.membership();
+    }
+
     /** Another configuration may be in force. */
     void onConfiguration() {
         if (state.configurations.index() != configuredAt) {
@@ -207,7 +212,7 @@ final class Contacts {
         }
     }
 
-    private void onTold(long index, long term, boolean isCommitted, Membership membership) {
+    void onTold(long index, long term, boolean isCommitted, Membership membership) {
         if (isCommitted && membership.find(state.nodeId) == null) {
             checkRemoved(index, term);
         } else if (isCommitted && index > 0 && new Quorum(membership).isVoter(state.nodeId)) {

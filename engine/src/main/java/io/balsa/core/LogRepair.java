@@ -1,6 +1,8 @@
 package io.balsa.core;
 
+import io.balsa.api.Membership;
 import io.balsa.internal.membership.HistoryId;
+import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.JournalRepair;
 import io.balsa.spi.LogEnd;
@@ -70,6 +72,22 @@ public final class LogRepair {
             log.requireBatches();
         }
         return fits && roles.follower.take(entry);
+    }
+
+    /** The members that this node listens to. Its shortened log may not name all of them. */
+    public Membership heard() {
+        return state.contacts.heard();
+    }
+
+    /** The newest configuration that this node knows of, which may be ahead of its log. */
+    public Membership latest() {
+        return state.contacts.latest();
+    }
+
+    /** An intact configuration that cannot be restored yet. This node talks to its members, as if another node had sent it. */
+    public void onLaterConfiguration(EntryFrame entry) {
+        Membership membership = MembershipCodec.decode(entry.buffer(), entry.offset());
+        state.contacts.onTold(entry.index(), entry.term(), false, membership);
     }
 
     /** Stores verified entries that belong in a hole of the running journal. */

@@ -114,6 +114,9 @@ public interface JournalRepair {
     /** Whether a read with that token waits for a hole. */
     boolean isWaiting(long token);
 
+    /** Whether any read waits for a hole. */
+    boolean isAnyWaiting();
+
     /** Stores a copy of verified entries that belong in a hole. Returns the position after the write. */
     long patch(DirectBuffer frames, int offset, int length);
 

@@ -470,6 +470,13 @@ final class Repairs implements JournalRepair {
     }
 
     @Override
+    public boolean isAnyWaiting() {
+        return waiting.stream()
+                .anyMatch(read -> holes.stream()
+                        .anyMatch(hole -> hole.contains(read.range().first())));
+    }
+
+    @Override
     public long patch(DirectBuffer frames, int offset, int length) {
         salvage.add(writer.patch(frames, offset, length, Range.of(frames, offset, length)));
         findHoles();

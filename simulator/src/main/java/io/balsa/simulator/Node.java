@@ -376,6 +376,13 @@ public final class Node {
         return repairer == null ? null : repairer.problem();
     }
 
+    /** @hidden Internal, not part of the API. */
+    public long holesUpTo() {
+        NodeLoop loop = loop();
+        var repairer = loop == null ? null : loop.repairer();
+        return repairer == null ? 0 : repairer.holesUpTo();
+    }
+
     /** Everything at once, as an embedder sees it; null before it ever started. */
     public @Nullable NodeStatus status() {
         Process process = host.process();

@@ -2,10 +2,14 @@ package io.balsa.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.api.ClusterOutcome;
+import io.balsa.api.MembershipChange;
 import io.balsa.codec.RecordHeaderDecoder;
 import io.balsa.codec.RecordType;
+import io.balsa.config.SnapshotConfig;
 import io.balsa.node.Counter;
 import io.balsa.simulator.check.Checkers;
+import io.balsa.simulator.machine.DiskFaults;
 import io.balsa.spi.EntryFrame;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,8 +28,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damage to the journals of three nodes, whose logs have four entries: the configuration, a write, a later leader's no-op, and a write. */
 class RepairTest {
-    private static final List<Logger> LOGGERS =
-            List.of(Logger.getLogger("io.balsa.journal.Repairs"), Logger.getLogger("io.balsa.internal.repair"));
+    private static final List<Logger> LOGGERS = List.of(
+            Logger.getLogger("io.balsa.journal.Repairs"),
+            Logger.getLogger("io.balsa.internal.repair"),
+            Logger.getLogger("io.balsa.snapshot"));
     private static final int ENTRIES = 4;
     private static final int PATTERNS = 1 << 3 * ENTRIES;
     private static final Duration LONG = Duration.ofSeconds(8);
@@ -48,7 +54,19 @@ class RepairTest {
     }
 
     private static Simulation cluster(long seed) {
-        Simulation simulation = new Simulation(seed);
+        return cluster(seed, SimulationOptions.of(3));
+    }
+
+    /** Its nodes take snapshots only on request. */
+    private static Simulation clusterWithSnapshots() {
+        return cluster(
+                1,
+                SimulationOptions.of(3)
+                        .node(NodeOptions.DEFAULT.snapshots(new SnapshotConfig(1 << 20, 100, 0, 1 << 30))));
+    }
+
+    private static Simulation cluster(long seed, SimulationOptions options) {
+        Simulation simulation = new Simulation(seed, options);
         Checkers.all(simulation);
         write(simulation, 1);
         simulation.nodes().forEach(Node::stop);
@@ -275,6 +293,139 @@ class RepairTest {
             simulation.until(
                     "the damaged log is deleted",
                     () -> node.storage().segments().size() == 1);
+        }
+    }
+
+    /** Node 4 joins, all stop, and the first three lose entry 2. */
+    private static Node growAndDamage(Simulation simulation) {
+        Node joiner = simulation.join(4);
+        ClusterCall members = simulation.leader().members(LONG);
+        simulation.until("the members", members::isDone);
+        MembershipChange change = MembershipChange.from(((ClusterOutcome.Done) members.outcome()).index())
+                .put(SimulationOptions.member(4));
+        simulation.until("the change", simulation.leader().changeMembers(change, LONG)::isDone);
+        awaitEqual(simulation, simulation.leader());
+        simulation.nodes().forEach(Node::stop);
+        for (int id = 1; id <= 3; id++) {
+            damage(simulation.node(id), records(simulation.node(id)), 2, false);
+        }
+        return joiner;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMemberThatJoinedAfterTheHoleIsAsked(boolean isDamagedToo) {
+        try (Simulation simulation = cluster(1)) {
+            Node joiner = growAndDamage(simulation);
+            if (isDamagedToo) {
+                damage(joiner, records(joiner), 4, false);
+            }
+            simulation.nodes().forEach(Node::start);
+            assertHeals(simulation);
+        }
+    }
+
+    @Test
+    void entriesAreNotGoneWhileAMemberThatJoinedAfterTheHoleIsDown() {
+        try (Simulation simulation = cluster(1)) {
+            Node joiner = growAndDamage(simulation);
+            simulation.nodes().stream().filter(node -> node != joiner).forEach(Node::start);
+            simulation.until("a report", () -> simulation.node(1).repairProblem() != null);
+            assertThat(simulation.node(1).repairProblem()).contains("start the members [4]");
+            joiner.start();
+            assertHeals(simulation);
+        }
+    }
+
+    /** Deletes the oldest segment of a running node, and lets a scrub find that. */
+    private static void makeHole(Simulation simulation, Node node) {
+        node.storage().deleteSegment(node.storage().segments().getFirst());
+        node.scrub();
+        simulation.until("the damage is found", () -> count(node, Counter.JOURNAL_DAMAGE_FOUND) > 0);
+    }
+
+    @Test
+    void aHoleIsNotPurgedForASnapshotThatCannotBeRead() {
+        try (Simulation simulation = clusterWithSnapshots()) {
+            Node node = simulation.node(1);
+            node.takeSnapshot();
+            simulation.until("a snapshot", () -> !node.snapshots().isEmpty());
+            simulation.node(2).stop();
+            simulation.node(3).stop();
+            node.storage().failOften(DiskFaults.Operation.SNAPSHOT, 1);
+            node.host().snapshots.unreadable(true);
+            simulation.advance(Duration.ofSeconds(61));
+            makeHole(simulation, node);
+            simulation.advance(LONG);
+            assertThat(node.firstIndex()).isEqualTo(1);
+            node.storage().heal();
+            node.host().snapshots.unreadable(false);
+            simulation.until("a purge", Duration.ofSeconds(90), () -> node.firstIndex() > 1);
+        }
+    }
+
+    @Test
+    void aHoleThatBlocksNobodyIsNotPurgedWhileACursorHoldsIt() {
+        try (Simulation simulation = clusterWithSnapshots()) {
+            Node node = simulation.node(1);
+            SimFeed reader = Objects.requireNonNull(SimFeed.open(node, calls -> calls.tail("reader", 1)));
+            int[] delivered = {0};
+            simulation.until(
+                    "the cursor is open",
+                    () -> reader.completeCalls() && reader.poll(command -> delivered[0]++) == 0 && delivered[0] == 2);
+            simulation.node(2).stop();
+            simulation.node(3).stop();
+            makeHole(simulation, node);
+            simulation.advance(LONG);
+            assertThat(node.repairProblem()).contains("start the members [2, 3]");
+            simulation.node(2).start();
+            assertHeals(simulation);
+            assertThat(node.firstIndex()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aPatchThatFindsNoRoomIsReportedAndThenStored() {
+        try (Simulation simulation = new Simulation(1)) {
+            Checkers.all(simulation);
+            Node node = fillLog(simulation);
+            node.storage().runOutOfSpace(0);
+            makeHole(simulation, node);
+            simulation.advance(LONG);
+            assertThat(node.repairProblem()).contains("its disk has no room");
+            assertThat(node.isUp()).isTrue();
+            node.storage().freeSpace();
+            assertHeals(simulation);
+        }
+    }
+
+    /** Writes more than a used-up reserve takes, and returns a follower. */
+    private static Node fillLog(Simulation simulation) {
+        for (int i = 0; i < 60; i++) {
+            write(simulation, 1 + i % 2);
+        }
+        return simulation.node(simulation.leader().id() % 3 + 1);
+    }
+
+    @Test
+    void aLeaderStopsIfOnlyItHadAnUncommittedEntryThatItCannotRead() {
+        try (Simulation simulation = cluster(1)) {
+            Node leader = simulation.leader();
+            List<Node> followers =
+                    simulation.nodes().stream().filter(node -> node != leader).toList();
+            followers.forEach(Node::stop);
+            simulation.client(leader.id()).propose(Registers.write(3, 30));
+            simulation.until("it is stored", () -> leader.durableIndex() > ENTRIES);
+            leader.stop();
+            List<Place> records = records(leader);
+            leader.start();
+            damage(leader, records, ENTRIES + 1, false);
+            followers.getFirst().start();
+            simulation.until("it stops", Duration.ofSeconds(30), () -> !leader.isUp());
+            assertThat(leader.failure()).hasMessageContaining("cannot repair its journal");
+            followers.getLast().start();
+            leader.start();
+            assertHeals(simulation);
         }
     }
 

@@ -1,9 +1,12 @@
 package io.balsa.internal.repair;
 
 import io.balsa.api.Member;
+import io.balsa.api.Membership;
+import io.balsa.api.RoleName;
 import io.balsa.core.LogRepair;
 import io.balsa.core.Raft;
 import io.balsa.internal.repair.RepairMessages.Reply;
+import io.balsa.internal.repair.Shortage.Obstacle;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
@@ -43,12 +46,16 @@ final class Repair {
     private final JournalRepair journal;
     private final RepairMessages messages;
     private final Inventories known;
+    private final ConfigurationSearch search;
     private final Set<Long> askedTerms = new TreeSet<>();
     private final EntryFrame entry = new EntryFrame();
     private final Checksum checksum = new Checksum();
     private @Nullable Fetch fetch;
     private @Nullable Shortage shortage;
     private boolean isDue = true;
+    /** Whether a fetch has failed since the last progress, so that starting another one promises nothing. */
+    private boolean hasFetchFailed;
+
     private long nowNs;
     private long roundAtNs;
     private long progressAtNs;
@@ -65,6 +72,7 @@ final class Repair {
         this.journal = journal;
         this.messages = messages;
         this.known = new Inventories(journal);
+        this.search = new ConfigurationSearch(journal, log, setup.maxBytes(), () -> isDue = true);
         this.nowNs = nowNs;
         roundAtNs = nowNs;
         progressAtNs = nowNs;
@@ -85,10 +93,15 @@ final class Repair {
         if (nowNs - roundAtNs >= setup.config().heartbeatIntervalNs()) {
             startRound();
         }
+        if (!isDue || fetch != null) {
+            return;
+        }
         // What the journal has not taken yet would leave no room for more.
-        if (isDue && fetch == null && (raft.writtenIndex() == raft.lastIndex() || !log.mayRestore())) {
+        if (raft.writtenIndex() == raft.lastIndex() || !log.mayRestore()) {
             isDue = false;
             step();
+        } else if (raft.diskSpace().isFull() && hasPassed(STALLED, progressAtNs)) {
+            report(List.of(), List.of(), Set.of());
         }
     }
 
@@ -110,6 +123,7 @@ final class Repair {
     private void onProgress() {
         progressAtNs = nowNs;
         shortage = null;
+        hasFetchFailed = false;
         isDue = true;
     }
 
@@ -147,7 +161,8 @@ final class Repair {
         Map<Long, Long> questions = firstIndexes(isFetching ? List.of() : plan.runs());
         plan.openTerms().forEach(term -> questions.putIfAbsent(term, 1L));
         ask(questions);
-        if (!isFetching && (isAlone() || hasPassed(STALLED, progressAtNs))) {
+        boolean isStalled = !isFetching && hasPassed(STALLED, progressAtNs) && !search.advance(plan.runs());
+        if (isStalled || !isFetching && isAlone()) {
             Shortage found = report(plan.runs(), plan.unlinked(), questions.keySet());
             if (isAlone()) {
                 throw new JournalException(describe(found));
@@ -157,7 +172,7 @@ final class Repair {
 
     private void fillHoles() {
         List<Range> holes = journal.holes();
-        if (holes.stream().anyMatch(hole -> start(hole, 0, true))) {
+        if (holes.stream().anyMatch(hole -> start(hole, 0, true)) && !hasFetchFailed) {
             return;
         }
         Map<Long, Long> questions = firstIndexes(holes);
@@ -166,24 +181,38 @@ final class Repair {
             return;
         }
         Shortage found = report(holes, List.of(), questions.keySet());
-        if (hasPassed(GIVES_UP, progressAtNs) && journal.isWaiting(setup.applierToken())) {
-            throw new JournalException(
-                    describe(found) + ". The state machine cannot go on; after a restart a leader can send a snapshot");
+        // A restart needs more room than a patch does, so a node that lacks only room keeps waiting.
+        boolean lacksOnlyRoom = found.missing().isEmpty() && raft.diskSpace().isFull();
+        if (hasPassed(GIVES_UP, progressAtNs) && !lacksOnlyRoom && blocksStateMachine(holes)) {
+            throw new JournalException(describe(found)
+                    + ". The state machine cannot go on; after a restart a leader can bring it up to date");
         }
+    }
+
+    /** A leader cannot commit past an entry that it cannot send. */
+    private boolean blocksStateMachine(List<Range> holes) {
+        return journal.isWaiting(setup.applierToken())
+                || raft.role() == RoleName.LEADER && holes.getLast().last() > raft.commitIndex();
     }
 
     /** Returns whether a snapshot has made the holes needless, or is about to. */
     private boolean coverWithSnapshot() {
+        RepairSetup.Compaction compaction = setup.compaction();
         long upTo = journal.damagedUpTo();
-        if (setup.snapshotIndex().getAsLong() >= upTo && raft.commitIndex() >= upTo) {
-            raft.purgeBefore(upTo + 1);
+        // The intact entries before a hole go with it, so a cursor keeps them until the hole blocks a reader or a
+        // follower.
+        if (compaction == null || compaction.heldFrom().getAsLong() <= upTo && !journal.isAnyWaiting()) {
+            return false;
+        }
+        if (compaction.usableIndex().getAsLong() >= upTo && raft.commitIndex() >= upTo) {
+            compaction.purgeBefore().accept(upTo + 1);
             return raft.firstIndex() > upTo;
         }
         if (setup.appliedIndex().getAsLong() < upTo || snapshotWantedFor == upTo) {
             return false;
         }
         snapshotWantedFor = upTo;
-        setup.takeSnapshot().run();
+        compaction.takeSnapshot().run();
         onProgress();
         return true;
     }
@@ -203,22 +232,19 @@ final class Repair {
     private void ask(Map<Long, Long> questions) {
         questions.forEach((term, index) -> {
             if (askedTerms.add(term)) {
-                others().forEach(member -> messages.ask(member, new Range(index, 0, term), 0));
+                others(log.heard()).forEach(member -> messages.ask(member, new Range(index, 0, term), 0));
             }
         });
     }
 
-    private List<Integer> others() {
+    private List<Integer> others(Membership members) {
         int self = raft.envelope().nodeId();
-        return raft.membership().all().stream()
-                .map(Member::id)
-                .filter(id -> id != self)
-                .toList();
+        return members.all().stream().map(Member::id).filter(id -> id != self).toList();
     }
 
     /** A short log may not name the other members yet, but this node has heard of them. */
     private boolean isAlone() {
-        return others().isEmpty() && raft.envelope().lives().isEmpty();
+        return others(log.heard()).isEmpty() && raft.envelope().lives().isEmpty();
     }
 
     /** Returns false if nobody is known to have the first of those entries. */
@@ -263,6 +289,7 @@ final class Repair {
         if (length > 0 && (done.isPatch() ? patch(frames, length) : restore(frames, length, done.termBefore()))) {
             onProgress();
         } else {
+            hasFetchFailed = true;
             isDue = frames.capacity() == 0 && done.member() != 0;
         }
     }
@@ -309,11 +336,11 @@ final class Repair {
                 .filter(range -> terms.contains(range.term()))
                 .forEach(range -> missing.addAll(known.missing(range, snapshotIndex)));
         unlinked.forEach(range -> missing.addAll(known.missing(range, snapshotIndex)));
-        List<Integer> silent = others().stream()
+        // Members that a later configuration has removed are asked, but not waited for.
+        List<Integer> silent = others(log.latest()).stream()
                 .filter(member -> !terms.stream().allMatch(term -> known.hasAnswered(member, term)))
                 .toList();
-        LogEnd floor = log.floor();
-        Shortage found = new Shortage(missing, silent, floor != null && floor.index() == LogEnd.UNKNOWN);
+        Shortage found = new Shortage(missing, silent, obstacle());
         if (!found.equals(shortage)) {
             shortage = found;
             String message = describe(found);
@@ -321,6 +348,17 @@ final class Repair {
             Thread.startVirtualThread(() -> LOG.log(Level.ERROR, message));
         }
         return found;
+    }
+
+    private Obstacle obstacle() {
+        LogEnd floor = log.floor();
+        if (raft.diskSpace().isFull()) {
+            return Obstacle.DISK_FULL;
+        }
+        if (floor == null) {
+            return Obstacle.ONLY_IN_SNAPSHOTS;
+        }
+        return floor.index() == LogEnd.UNKNOWN ? Obstacle.END_LOST : Obstacle.NO_LEADER;
     }
 
     private String describe(Shortage found) {

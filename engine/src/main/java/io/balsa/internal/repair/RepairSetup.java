@@ -6,13 +6,16 @@ import io.balsa.internal.peer.Links;
 import io.balsa.node.LoopCounters;
 import io.balsa.spi.Journal;
 import java.util.function.IntUnaryOperator;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a node that a repair uses.
  *
  * @param versions      the schema version that a member speaks
  * @param snapshotIndex of the newest snapshot; 0 for none
+ * @param compaction    null if the node keeps no snapshots
  * @param applierToken  of the state machine's reads from the journal
  */
 public record RepairSetup(
@@ -24,8 +27,17 @@ public record RepairSetup(
         IntUnaryOperator versions,
         LongSupplier appliedIndex,
         LongSupplier snapshotIndex,
-        Runnable takeSnapshot,
+        @Nullable Compaction compaction,
         long applierToken) {
+    /**
+     * What it takes to replace a hole with a snapshot.
+     *
+     * @param usableIndex of the newest snapshot that can be read; 0 for none
+     * @param heldFrom    the lowest index that a feed cursor holds
+     */
+    public record Compaction(
+            LongSupplier usableIndex, LongSupplier heldFrom, Runnable takeSnapshot, LongConsumer purgeBefore) {}
+
     /** Of entries in one fetch, unless a single one is longer: what one append carries, and one record takes. */
     int maxBytes() {
         return Math.min(config.maxAppendBytes(), journal.maxReadyLength());

@@ -51,6 +51,11 @@ public final class Repairer {
         return shortage == null ? null : shortage.describe();
     }
 
+    /** While a repair is under way, the index up to which a purge removes all holes; otherwise 0. */
+    public long holesUpTo() {
+        return repair == null ? 0 : journal.damagedUpTo();
+    }
+
     /** An admitted {@code RepairRequest} or {@code RepairReply}. */
     public void onMessage(ReceivedFrame received, DirectBuffer frame) {
         // Index and term identify an entry only within one history.

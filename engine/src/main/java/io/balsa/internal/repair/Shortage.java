@@ -11,9 +11,22 @@ import java.util.stream.Collectors;
  *
  * @param missing   entries of which no copy is known, ascending and merged
  * @param silent    members that have not said what they have
- * @param isEndLost whether the node does not know where its log ended
+ * @param obstacle  what keeps the node waiting if no entry is missing
  */
-record Shortage(List<Range> missing, List<Integer> silent, boolean isEndLost) {
+record Shortage(List<Range> missing, List<Integer> silent, Obstacle obstacle) {
+    enum Obstacle {
+        NO_LEADER("it needs a leader to bring it up to date"),
+        END_LOST("the end of its log is lost, so it votes only after a leader has brought it up to date"),
+        DISK_FULL("its disk has no room for the entries; free some space"),
+        ONLY_IN_SNAPSHOTS("the entries are only in snapshots, and it cannot purge them from its log yet");
+
+        private final String text;
+
+        Obstacle(String text) {
+            this.text = text;
+        }
+    }
+
     Shortage {
         missing = merged(missing);
     }
@@ -50,9 +63,6 @@ record Shortage(List<Range> missing, List<Integer> silent, boolean isEndLost) {
         if (!missing.isEmpty()) {
             return "it has found no intact copy of the " + entries + waiting;
         }
-        return (isEndLost
-                        ? "the end of its log is lost, so it votes only after a leader has brought it up to date"
-                        : "it needs a leader to bring it up to date")
-                + waiting;
+        return obstacle.text + waiting;
     }
 }

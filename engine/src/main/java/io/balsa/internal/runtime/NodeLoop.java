@@ -152,7 +152,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         messages = new SessionMessages(context, service, session, applier::appliedIndex);
         snapshots = setup.newSnapshots(context, applier, names);
         router = connect(events, new StatusAnswers(this, context, events.refusals(), setup.snapshots()));
-        router.repairWith(NodeRepair.of(context, journal, admission.versions(), this));
+        router.repairWith(NodeRepair.of(context, journal, admission.versions(), snapshots, this));
         statusBoard = new StatusBoard(this::status, setup.clocks().monotonic());
     }
 

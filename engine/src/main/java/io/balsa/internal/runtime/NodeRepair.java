@@ -13,7 +13,12 @@ final class NodeRepair {
     private NodeRepair() {}
 
     /** Null if the journal cannot be repaired. */
-    static @Nullable Repairer of(LoopContext context, Journal journal, MemberVersions versions, NodeLoop loop) {
+    static @Nullable Repairer of(
+            LoopContext context,
+            Journal journal,
+            MemberVersions versions,
+            @Nullable NodeSnapshots snapshots,
+            NodeLoop loop) {
         JournalRepair port = journal.repair();
         if (port == null) {
             return null;
@@ -27,7 +32,10 @@ final class NodeRepair {
                 member -> versions.of(member, context.raft()),
                 loop::appliedIndex,
                 loop::snapshotIndex,
-                loop::wantSnapshot,
+                snapshots == null
+                        ? null
+                        : new RepairSetup.Compaction(
+                                snapshots::usableIndex, snapshots::heldFrom, snapshots::want, snapshots::purgeBefore),
                 Applier.READ_TOKEN);
         return new Repairer(setup, port);
     }

@@ -170,6 +170,16 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
         return kept.isEmpty() ? 0 : kept.getFirst().index();
     }
 
+    /** The same for the newest one that is not known to be unreadable. */
+    long usableIndex() {
+        return usable.newestIndex();
+    }
+
+    /** The lowest index that a cursor holds; {@link Long#MAX_VALUE} for none. */
+    long heldFrom() {
+        return cursors.neededFrom();
+    }
+
     /** After a turn's commands were applied. @return how much there was to do */
     int poll() {
         long nowNs = context.clock().nowNs();
@@ -254,9 +264,13 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
         // Snapshots that were fetched, and that the state machine does not have yet, may reach further than the log.
         if (neededFrom > purgedBefore && neededFrom <= context.raft().commitIndex() + 1) {
             purgedBefore = neededFrom;
-            context.raft().purgeBefore(neededFrom);
-            cursors.onPurged();
+            purgeBefore(neededFrom);
         }
+    }
+
+    void purgeBefore(long index) {
+        context.raft().purgeBefore(index);
+        cursors.onPurged();
     }
 
     /** What is fetched may end with an entry of this term, and so the term is durable first (Rule 1). */

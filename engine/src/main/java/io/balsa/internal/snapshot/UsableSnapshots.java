@@ -147,6 +147,12 @@ public final class UsableSnapshots {
         return null;
     }
 
+    /** The last index that {@link #newest} reflects; 0 for none. */
+    public long newestIndex() {
+        SnapshotHead newest = newest();
+        return newest == null ? 0 : newest.index();
+    }
+
     /** Whether none of these is known to be unreadable. */
     boolean areReadable(List<SnapshotHead> heads) {
         for (int i = 0; i < heads.size(); i++) {

@@ -45,6 +45,7 @@ public final class SimSnapshots implements SnapshotStore {
     private @Nullable Received received;
     private int stepsLeft = UNLIMITED;
     private boolean hasFailedNames;
+    private boolean isUnreadable;
     private boolean isDamaged;
     private boolean wasHarmed;
     private boolean hasLostAll;
@@ -268,7 +269,15 @@ public final class SimSnapshots implements SnapshotStore {
         throw new IOException("the snapshot at " + head.index() + " is gone");
     }
 
+    /** Whether opening a snapshot fails, although its file is intact. */
+    public void unreadable(boolean isSo) {
+        isUnreadable = isSo;
+    }
+
     private StoredSnapshot opened(SnapshotHead head) throws IOException {
+        if (isUnreadable) {
+            throw new IOException("too many open files");
+        }
         StoredSnapshot stored = find(head);
         if (deleted.contains(stored)) {
             throw new NoSuchFileException(head.index() + ".snapshot");

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rule 43: a feed delivers the commands that the state machines were given, each once and in order, and nothing else. A reader is told of a gap
- * only if no member can serve it, and no node purges what a cursor holds.
+ * only if no member can serve it, and no node purges what a cursor holds, except to remove a hole from its journal.
  */
 final class FeedTruth implements NodeObserver, StepObserver {
     static final String NAME = "FeedTruth";
@@ -157,7 +157,9 @@ final class FeedTruth implements NodeObserver, StepObserver {
         }
         Log log = log(node);
         long firstIndex = node.firstIndex();
-        if (firstIndex > log.firstIndex && firstIndex > cursorAtMost && log.appliedIndex >= cursorKnownAt) {
+        if (firstIndex > Math.max(log.firstIndex, node.holesUpTo() + 1)
+                && firstIndex > cursorAtMost
+                && log.appliedIndex >= cursorKnownAt) {
             require(
                     false,
                     "loses its log: " + node + " purges up to " + firstIndex + ", beyond the cursor " + cursorAtMost);
