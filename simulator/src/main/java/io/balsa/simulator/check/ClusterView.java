@@ -83,9 +83,7 @@ final class ClusterView {
     // What happens.
 
     void started(NodeView node, Recovered recovered) {
-        if (recovered.floor() != null) {
-            node.loseLog();
-        }
+        node.startWith(recovered.floor());
         node.journal().restart(recovered);
         node.restart();
     }

@@ -9,7 +9,7 @@ import io.balsa.spi.Recovered;
 import org.agrona.collections.IntHashSet;
 
 /**
- * 37: no node raises an alarm unless one has diverged, and only that one is fenced. A fenced node begins no entry, passes on no
+ * 39: no node raises an alarm unless one has diverged, and only that one is fenced. A fenced node begins no entry, passes on no
  * snapshot and takes no command, and its fence is lifted only when its state is right.
  */
 final class DivergedFenced extends Checker {

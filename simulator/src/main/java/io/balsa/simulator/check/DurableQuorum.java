@@ -31,8 +31,7 @@ final class DurableQuorum extends Checker {
             int id = voters.get(i).id();
             Terms durable = cluster.node(id).journal().durable().log();
             // A node that lost the entry to damage still votes as if it had it.
-            boolean isStored =
-                    durable.termAt(index) == term || cluster.node(id).lostLog().termAt(index) == term;
+            boolean isStored = durable.termAt(index) == term || cluster.node(id).hasFloorFor(index, term);
             have += isStored && hasToldOf(leader, id, index) ? 1 : 0;
         }
         require(2 * have > voters.size(), leader, "commits %d, which is durable on %d voters only", index, have);

@@ -5,7 +5,7 @@ import io.balsa.simulator.frame.SentFrame;
 import java.util.List;
 import org.agrona.collections.Object2LongHashMap;
 
-/** 12: matchIndex never falls within a leadership unless the peer's journal was damaged, and never exceeds what the peer acknowledged in that term. */
+/** 12: matchIndex falls within a leadership at most once for each damaged start of the peer, and never exceeds what the peer acknowledged in that term. */
 final class MatchTruth extends Checker {
     MatchTruth(ClusterView cluster) {
         super(cluster);
@@ -14,6 +14,9 @@ final class MatchTruth extends Checker {
     private static final int NONE = -1;
     /** What a leader held for acknowledged last, by term, node and its generation. */
     private final Object2LongHashMap<Life> matched = new Object2LongHashMap<>(NONE);
+
+    /** How many damaged starts of a peer preceded the leadership, or have explained a fall in it. */
+    private final Object2LongHashMap<Life> usedStarts = new Object2LongHashMap<>(NONE);
 
     private boolean wasToldSomething;
 
@@ -37,19 +40,21 @@ final class MatchTruth extends Checker {
         }
     }
 
-    private void requireTrue(NodeView leader, int peer, long match) {
+    void requireTrue(NodeView leader, int peer, long match) {
         long term = leader.now().term();
-        long before = matched.put(new Life(peer, leader.generationOf(peer), term), match);
+        Life life = new Life(peer, leader.generationOf(peer), term);
+        long before = matched.put(life, match);
+        int damagedStarts = cluster.has(peer) ? cluster.node(peer).damagedStarts() : 0;
+        if (before == NONE) {
+            usedStarts.put(life, damagedStarts);
+        }
         // One that was given up while it learned the log, and learns it again, begins anew.
         boolean isLearner = leader.membership().learners().stream().anyMatch(learner -> learner.id() == peer);
-        require(
-                match >= before
-                        || match == 0 && isLearner
-                        || cluster.has(peer) && cluster.node(peer).lostLog().last() > 0,
-                leader,
-                "takes %d for acknowledged after %d",
-                match,
-                before);
+        if (match < before && !(match == 0 && isLearner)) {
+            long used = usedStarts.getValue(life);
+            require(used < damagedStarts, leader, "takes %d for acknowledged after %d", match, before);
+            usedStarts.put(life, used + 1);
+        }
         long told = cluster.acknowledgements().of(peer, term);
         require(match <= told, leader, "takes %d for acknowledged, was told %d", match, told);
     }

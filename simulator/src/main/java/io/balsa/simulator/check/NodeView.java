@@ -17,6 +17,8 @@ final class NodeView {
     private final @Nullable Node node;
     private final WrittenLog journal;
     private final Terms lostLog = new Terms();
+    private @Nullable LogEnd floor;
+    private int damagedStarts;
     private Membership membership;
     private Membership membershipBefore;
     private Seen before = Seen.NOTHING;
@@ -131,8 +133,9 @@ final class NodeView {
         return whole;
     }
 
+    /** 0 unless a full disk can explain entries that the journal has not taken. */
     private long lastInMemory() {
-        return node != null && node.isUp() ? node.lastIndex() : 0;
+        return node != null && node.isUp() && node.storage().reserve().wasEverFull() ? node.lastIndex() : 0;
     }
 
     /** The most up-to-date log that it had stored and then lost to damage; empty for none. */
@@ -140,12 +143,28 @@ final class NodeView {
         return lostLog;
     }
 
-    /** It starts from a damaged journal. */
-    void loseLog() {
-        Terms log = journal.durable().log();
-        if (new LogEnd(lostLog.termAt(lostLog.last()), lostLog.last())
-                .isReachedBy(log.termAt(log.last()), log.last())) {
-            lostLog.set(log);
+    /** How often it has started with a floor. */
+    int damagedStarts() {
+        return damagedStarts;
+    }
+
+    /** Whether it lost that entry to damage, and a floor that its durable log has not reached yet still stands in for it. */
+    boolean hasFloorFor(long index, long term) {
+        return floor != null
+                && lostLog.termAt(index) == term
+                && floor.compareTo(new LogEnd(term, index)) >= 0
+                && floor.compareTo(journal.durable().log().end()) > 0;
+    }
+
+    /** It starts with that floor; null for none. */
+    void startWith(@Nullable LogEnd newFloor) {
+        floor = newFloor;
+        if (newFloor != null) {
+            damagedStarts++;
+            Terms log = journal.durable().log();
+            if (log.end().compareTo(lostLog.end()) >= 0) {
+                lostLog.set(log);
+            }
         }
     }
 
@@ -232,15 +251,21 @@ final class NodeView {
 
     /**
      * It took an append in this turn. Only one of a leader whose term is not over, and that fits, verifies anything. After a
-     * truncation in the same turn nobody can tell from its log what fitted before. Nor while entries wait for the journal: then an
-     * append may be taken in part, and a truncation leaves no record.
+     * truncation in the same turn nobody can tell from its log what fitted before. With a full disk an append may be taken in part
+     * and only in memory, where a truncation leaves no record; that takes a later leader's append in the same turn.
      */
     void took(SentFrame append) {
         long last = append.lastEntryIndex();
         Terms log = journal.written().log();
         boolean fits = last <= log.last() && log.termAt(append.prevLogIndex()) == append.prevLogTerm();
-        if (append.term() >= before.term() && (fits || hasTruncated || lastInMemory() > log.last())) {
+        if (append.term() < before.term()) {
+            return;
+        }
+        if (fits || hasTruncated) {
             warranted = Math.max(warranted, Math.min(last, append.leaderCommit()));
+        } else if (lastInMemory() > 0
+                && (termAt(append.prevLogIndex()) == append.prevLogTerm() || append.term() < now.term())) {
+            warranted = Math.max(warranted, Math.min(Math.min(last, lastInMemory()), append.leaderCommit()));
         }
     }
 

@@ -18,9 +18,11 @@ final class RecoveryTruth extends Checker {
 
     @Override
     void onStart(NodeView node, Recovered recovered) {
+        // RepairKeepsPromises checks a start that begins a new log.
         boolean isRebuilt = recovered.floor() != null
+                && recovered.lastIndex() < recovered.firstIndex()
                 && node.node() != null
-                && node.node().storage().isDamaged();
+                && node.node().storage().isJournalDamaged();
         if (!isRebuilt) {
             requireTrue(node, recovered, "");
         }

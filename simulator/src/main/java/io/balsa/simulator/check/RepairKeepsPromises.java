@@ -1,5 +1,7 @@
 package io.balsa.simulator.check;
 
+import io.balsa.node.Counter;
+import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
 import io.balsa.spi.LogEnd;
 import io.balsa.spi.Recovered;
@@ -7,7 +9,7 @@ import org.agrona.collections.Int2ObjectHashMap;
 
 /**
  * 18: a node whose journal was damaged keeps its term and vote, and neither campaigns with nor votes for a log that lacks a committed entry
- * which it had stored (Rule 50).
+ * which it had stored (Rule 50). Its floor covers all that was durable. No node reports damage to a journal that never had any.
  */
 final class RepairKeepsPromises extends Checker {
     /** The end of each node's log when it last asked for votes. */
@@ -30,7 +32,24 @@ final class RepairKeepsPromises extends Checker {
                 || recovered.term() == durable.term()
                         && (durable.vote() == 0 || recovered.votedFor() == durable.vote());
         require(keepsVote, node, "has forgotten its vote for node %d in term %d", durable.vote(), durable.term());
-        requireReached(node, lastCommitted(durable.log()), floor, "has a floor at ");
+        // A node may pass its floor and crash before it has recorded that.
+        Terms log = new Terms();
+        log.set(recovered, cluster.committed());
+        LogEnd end = floor.max(log.end());
+        requireReached(node, node.journal().leastEnd(), end, "has a floor at ");
+        requireReached(node, lastCommitted(durable.log()), end, "has a floor at ");
+        requireReached(node, lastCommitted(node.lostLog()), end, "has a floor at ");
+    }
+
+    @Override
+    void onTurnEnd(NodeView view) {
+        Node node = view.node();
+        if (node != null && !node.storage().isJournalDamaged()) {
+            require(
+                    node.count(Counter.JOURNAL_DAMAGE_FOUND) == 0,
+                    view,
+                    "reports damage to its journal, although there never was any");
+        }
     }
 
     @Override
@@ -60,7 +79,7 @@ final class RepairKeepsPromises extends Checker {
 
     private void requireReached(NodeView node, LogEnd promised, LogEnd end, String what) {
         if (end.compareTo(promised) < 0) {
-            require(false, node, what + end + ", and had stored the committed " + promised);
+            require(false, node, what + end + ", and had stored " + promised);
         }
     }
 }

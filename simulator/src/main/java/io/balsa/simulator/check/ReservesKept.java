@@ -6,7 +6,7 @@ import io.balsa.simulator.machine.SimReserve;
 import io.balsa.spi.EntryFrame;
 import org.agrona.collections.Long2LongHashMap;
 
-/** 38: a leader whose reserve for commands is used up appends none. The rest of the reserve is what keeps elections and reads going. */
+/** 40: a leader whose reserve for commands is used up appends none. The rest of the reserve is what keeps elections and reads going. */
 final class ReservesKept extends Checker {
     private static final int NOT_USED_UP = -1;
 

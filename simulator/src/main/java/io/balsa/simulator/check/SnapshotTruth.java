@@ -1,6 +1,7 @@
 package io.balsa.simulator.check;
 
 import io.balsa.simulator.Node;
+import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import java.util.List;
 import org.agrona.collections.Long2LongHashMap;
@@ -19,6 +20,9 @@ final class SnapshotTruth extends Checker {
 
     /** By node: where its log began anew last. */
     private final Long2LongHashMap beganAfter = new Long2LongHashMap(0);
+
+    /** By node: up to where it has purged its log to remove a hole. */
+    private final Long2LongHashMap holesPurged = new Long2LongHashMap(UNKNOWN);
 
     SnapshotTruth(ClusterView cluster) {
         super(cluster);
@@ -47,10 +51,14 @@ final class SnapshotTruth extends Checker {
             // It has just started. The purge was judged when it happened, and the snapshots that justified it are gone.
             return;
         }
+        if (real != null && purged <= real.holesUpTo()) {
+            holesPurged.put(node.id(), purged);
+        }
+        long oldest = snapshots.isEmpty() ? 0 : snapshots.getLast().index();
+        long newest = snapshots.isEmpty() ? 0 : snapshots.getFirst().index();
         // A repair may give up the older snapshot to get rid of a hole.
-        boolean isRepaired = node.node() != null && node.node().storage().isJournalDamaged();
-        long oldest = snapshots.isEmpty() ? 0 : (isRepaired ? snapshots.getFirst() : snapshots.getLast()).index();
-        long kept = Math.max(oldest, beganAfter.get(node.id()));
+        long forRepair = Math.min(newest, holesPurged.get(node.id()));
+        long kept = Math.max(Math.max(oldest, forRepair), beganAfter.get(node.id()));
         require(purged <= kept, node, "purged its log up to %d, its older snapshot is of %d", purged, kept);
     }
 
@@ -85,6 +93,15 @@ final class SnapshotTruth extends Checker {
         return index == 0
                 ? null
                 : cluster.ledger().find(index, cluster.committed().termAt(index));
+    }
+
+    /** The last turn may have purged a hole. With page-cache, recovery also takes a missing first segment for a purge. */
+    @Override
+    void onStart(NodeView node, Recovered recovered) {
+        Node real = node.node();
+        if (real != null && real.storage().isJournalDamaged()) {
+            holesPurged.put(node.id(), recovered.firstIndex() - 1);
+        }
     }
 
     @Override

@@ -6,7 +6,7 @@ import io.balsa.spi.Recovered;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * 39: a node lacks the state that precedes its log only if its snapshots were lost. Until it has restored a snapshot that reaches its log, it
+ * 41: a node lacks the state that precedes its log only if its snapshots were lost. Until it has restored a snapshot that reaches its log, it
  * applies nothing and does not campaign. No node reports a damaged snapshot on a disk that never had one.
  */
 final class StateRecovery extends Checker {

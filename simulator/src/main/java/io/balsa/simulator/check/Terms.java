@@ -1,5 +1,6 @@
 package io.balsa.simulator.check;
 
+import io.balsa.spi.LogEnd;
 import io.balsa.spi.Recovered;
 import java.util.Arrays;
 
@@ -12,6 +13,10 @@ final class Terms {
 
     long last() {
         return last;
+    }
+
+    LogEnd end() {
+        return new LogEnd(termAt(last), last);
     }
 
     /** 0 outside of the log. */

@@ -1,5 +1,6 @@
 package io.balsa.simulator.check;
 
+import io.balsa.spi.LogEnd;
 import io.balsa.spi.Recovered;
 import java.util.ArrayDeque;
 import java.util.Objects;
@@ -172,6 +173,18 @@ final class WrittenLog {
             fits = reaches && reached.equals(found, last);
         }
         return fits;
+    }
+
+    /** The least up-to-date end that a crash can leave: that of the durable log, unless a truncation is under way. */
+    LogEnd leastEnd() {
+        State reached = new State();
+        reached.set(synced);
+        LogEnd least = reached.log.end();
+        for (Write write : underWay) {
+            write.applyTo(reached);
+            least = reached.log.end().compareTo(least) < 0 ? reached.log.end() : least;
+        }
+        return least;
     }
 
     /** Whether that is all that was written, and something more: a write that failed may still have happened. */

@@ -11,6 +11,7 @@ public final class SimReserve {
     private static final int OWN_ENTRIES_BYTES = 2_048;
 
     private boolean isFull;
+    private boolean wasEverFull;
     private long size;
     private long left;
     private long changes;
@@ -18,6 +19,7 @@ public final class SimReserve {
     /** The disk becomes full, with that many bytes left for commands. */
     public void fill(long bytes) {
         isFull = true;
+        wasEverFull = true;
         size = bytes;
         left = bytes;
         changes++;
@@ -27,6 +29,11 @@ public final class SimReserve {
     public void free() {
         isFull = false;
         changes++;
+    }
+
+    /** Whether the disk is full, or ever was. */
+    public boolean wasEverFull() {
+        return wasEverFull;
     }
 
     /** As {@link Journal#spareBytes}. */

@@ -27,6 +27,8 @@ public enum Demand {
     EVERY_SESSION_ENDS,
     /** After a scrub, every node has only intact snapshots, and one of them reaches its log. */
     INTACT_SNAPSHOTS,
+    /** After a scrub, every running node has repaired the damage to its journal. */
+    REPAIRED_JOURNALS,
     /** Of written plans: {@link DemandAction.ElectWithin}. */
     A_LEADER_ELECTED,
     /** While a minority has full disks, another node leads, and writes and reads through every node succeed. */

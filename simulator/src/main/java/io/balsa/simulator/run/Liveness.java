@@ -62,6 +62,7 @@ final class Liveness {
     private final long electionNs;
     private final long submitNs;
     private final boolean isCancelling;
+    private final boolean hasFeed;
     private final long checkNs;
 
     Liveness(Stage stage, Load load, Judge judge, Parameters parameters) {
@@ -73,6 +74,7 @@ final class Liveness {
         this.electorate = new Electorate(stage);
         this.keys = parameters.get(Parameter.KEYS);
         this.electionNs = parameters.ns(Parameter.ELECTION_MS);
+        this.hasFeed = parameters.get(Parameter.FEED) != 0;
         this.checkNs = parameters.ns(Parameter.CHECK_MS);
         this.submitNs = parameters.ns(Parameter.SUBMIT_MS);
         this.isCancelling = parameters.get(Parameter.CANCEL_PERCENT) > 0;
@@ -111,6 +113,7 @@ final class Liveness {
         recoverLostCalls();
         becomeEqual();
         replaceSnapshots();
+        repairJournals();
         stage.requireAllUp();
         bringBackLost();
     }
@@ -146,6 +149,24 @@ final class Liveness {
             up().forEach(Node::scrub);
             within(REPLACED_WITHIN_NS, Demand.INTACT_SNAPSHOTS, () -> isEverywhere(Liveness::hasIntactSnapshots));
         }
+    }
+
+    /** A cursor may keep a node from purging a hole, so runs with a feed are left out. */
+    private void repairJournals() {
+        List<Node> damaged =
+                up().stream().filter(node -> node.storage().isJournalDamaged()).toList();
+        if (damaged.isEmpty() || hasFeed) {
+            return;
+        }
+        damaged.forEach(Node::scrub);
+        passUntil(simulation.nowNs() + electionNs);
+        within(
+                () -> REPLACED_WITHIN_NS + patienceWithLogsNs(leader()),
+                () -> isEverywhere(Liveness::hasRepairedJournal) ? null : Demand.REPAIRED_JOURNALS);
+    }
+
+    private static boolean hasRepairedJournal(Node node) {
+        return node.count(Counter.JOURNAL_DAMAGE_FOUND) == node.count(Counter.JOURNAL_DAMAGE_REPAIRED);
     }
 
     private static boolean hasIntactSnapshots(Node node) {

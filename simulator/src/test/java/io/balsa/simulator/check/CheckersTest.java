@@ -12,6 +12,7 @@ import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.SimulationOptions;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.LogEnd;
 import io.balsa.spi.Recovered;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -181,6 +182,49 @@ class CheckersTest {
     }
 
     @Test
+    void aFloorMustCoverUncommittedEntriesToo() {
+        RepairKeepsPromises checker = new RepairKeepsPromises(cluster);
+        store(one, 2);
+        assertThatCode(() -> checker.onStart(one, damaged(0, 2))).doesNotThrowAnyException();
+        requireViolation("RepairKeepsPromises", () -> checker.onStart(one, damaged(0, 1)));
+    }
+
+    @Test
+    void aLogMayHavePassedItsFloor() {
+        store(one, 2);
+        turn(one, RoleName.FOLLOWER, 1, 2);
+        assertThatCode(() -> new RepairKeepsPromises(cluster).onStart(one, damaged(2, 1)))
+                .doesNotThrowAnyException();
+    }
+
+    @Test
+    void aMatchFallsOnceForEachDamagedStart() {
+        MatchTruth checker = new MatchTruth(cluster);
+        turn(one, RoleName.LEADER, 1, 0);
+        cluster.acknowledgements().add(two.id(), 1, 2);
+        checker.requireTrue(one, two.id(), 2);
+        cluster.started(two, damaged(0, 2));
+        checker.requireTrue(one, two.id(), 0);
+        checker.requireTrue(one, two.id(), 2);
+        requireViolation("MatchTruth", () -> checker.requireTrue(one, two.id(), 0));
+    }
+
+    @Test
+    void aLostEntryCountsOnlyWhileAFloorCoversIt() {
+        DurableQuorum checker = new DurableQuorum(cluster);
+        cluster.add(3, null, THREE);
+        store(one, 1);
+        store(two, 1);
+        cluster.acknowledgements().add(two.id(), 1, 1);
+        turn(one, RoleName.LEADER, 1, 0);
+        turn(one, RoleName.LEADER, 1, 1);
+        cluster.started(two, damaged(0, 1));
+        assertThatCode(() -> checker.onTurn(one)).doesNotThrowAnyException();
+        cluster.started(two, recovered(0));
+        requireViolation("DurableQuorum", () -> checker.onTurn(one));
+    }
+
+    @Test
     void aHealthyClusterPasses() {
         try (Simulation simulation = new Simulation(1)) {
             Checkers.all(simulation);
@@ -211,6 +255,17 @@ class CheckersTest {
     private static Recovered recovered(long last) {
         List<Recovered.TermRun> runs = last == 0 ? List.of() : List.of(new Recovered.TermRun(1, 1));
         return new Recovered(1, 0, 0, 1, last, 0, 0, runs, List.of());
+    }
+
+    private static Recovered damaged(long last, long floorIndex) {
+        return new Recovered(1, 0, 0, 1, last, 0, 0, recovered(last).runs(), List.of(), new LogEnd(1, floorIndex));
+    }
+
+    private void store(NodeView node, long last) {
+        for (long index = 1; index <= last; index++) {
+            cluster.appended(node, entry(index, 1, "a" + index), 10 * index);
+        }
+        node.journal().reach(10 * last);
     }
 
     private static void requireViolation(String checker, ThrowingCallable call) {
