@@ -8,7 +8,9 @@ import io.balsa.simulator.machine.DiskFaults.Operation;
 import io.balsa.simulator.machine.FailedSync;
 import io.balsa.simulator.machine.PageCache;
 import io.balsa.spi.JournalException;
+import io.balsa.spi.LogEnd;
 import java.time.Duration;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -133,7 +135,7 @@ class StorageTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aDiskThatLostWhatItHadReportedAsSyncedIsFoundOut(boolean byPowerCut) {
-        int refused = 0;
+        int found = 0;
         for (int seed = 1; seed <= 10; seed++) {
             try (Simulation many = new Simulation(seed)) {
                 Node node = many.leader();
@@ -147,15 +149,15 @@ class StorageTest {
                 } else {
                     node.crash();
                 }
-                refused += node.start() ? 0 : 1;
+                found += restartFindsDamage(many, node) ? 1 : 0;
             }
         }
-        assertThat(refused).isEqualTo(byPowerCut ? 10 : 0);
+        assertThat(found).isEqualTo(byPowerCut ? 10 : 0);
     }
 
     @Test
     void aFlippedBitIsNeverServed() {
-        int refused = 0;
+        int found = 0;
         for (int seed = 1; seed <= 30; seed++) {
             try (Simulation many = new Simulation(seed)) {
                 Node node = many.leader();
@@ -163,17 +165,25 @@ class StorageTest {
                 for (int i = 0; i < 20; i++) {
                     many.await(client.propose(Registers.write(1, i)));
                 }
-                long committed = node.commitIndex();
                 node.crash();
                 node.storage().corrupt();
-                boolean isUp = node.start();
-                assertThat(isUp && node.lastIndex() < committed)
-                        .as("seed %d", seed)
-                        .isFalse();
-                refused += isUp ? 0 : 1;
+                found += restartFindsDamage(many, node) ? 1 : 0;
             }
         }
-        assertThat(refused).isGreaterThan(20);
+        assertThat(found).isGreaterThan(20);
+    }
+
+    /** Either way the node must still stand for all that it had committed, and reach the state of the others. */
+    private static boolean restartFindsDamage(Simulation simulation, Node node) {
+        LogEnd committed = new LogEnd(node.termAt(node.commitIndex()), node.commitIndex());
+        assertThat(node.start()).isTrue();
+        LogEnd floor = Objects.requireNonNull(node.raft()).repair().floor();
+        assertThat(floor == null ? new LogEnd(node.lastTerm(), node.lastIndex()) : floor)
+                .isGreaterThanOrEqualTo(committed);
+        Node leader = simulation.leader();
+        simulation.until("it has all again", () -> node.appliedIndex() == leader.lastIndex());
+        assertThat(node.stateHash()).isEqualTo(leader.stateHash());
+        return floor != null;
     }
 
     @Test
@@ -188,8 +198,7 @@ class StorageTest {
         simulation.advance(Duration.ofMillis(10));
         assertThat(node.storage().faultsInjected()).isOne();
         node.crash();
-        boolean isUp = node.start();
-        assertThat(isUp && node.lastIndex() < 50).isFalse();
+        assertThat(restartFindsDamage(simulation, node)).isTrue();
     }
 
     @Test
