@@ -160,6 +160,7 @@ class PageTest {
         awaitText(browser, "#caption-place", "1 of 5");
         awaitText(browser, "#play", "Play");
         browser.click("#caption-next");
+        awaitText(browser, "#caption-place", "2 of 5");
         await("a learner")
                 .atMost(PATIENCE)
                 .until(() -> browser.text(".node:nth-child(4)").contains("learner"));
