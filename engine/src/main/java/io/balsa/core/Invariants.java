@@ -16,10 +16,14 @@ final class Invariants {
     Invariants(RaftState state, Roles roles) {
         this.state = state;
         this.roles = roles;
+        appliedIndex = state.commitIndex();
     }
 
-    /** The state machine reflects the log up to {@code index}. */
+    /** The state machine reflects the log up to {@code index}. One that has lost its state reflects nothing. */
     void onApplied(long index) {
+        if (state.isStateLost) {
+            return;
+        }
         Check.that(index >= appliedIndex, "11: applied never falls in a life", index, appliedIndex);
         Check.that(index <= state.commitIndex(), "11: applied lies within the committed", index, state.commitIndex());
         appliedIndex = index;

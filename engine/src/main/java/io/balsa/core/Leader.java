@@ -131,8 +131,8 @@ final class Leader extends Role {
         if (hasLeftCluster() || givesUpFenced(nowNs)) {
             return roles.follower.stepDown(0);
         }
-        transfer.onTick();
         space.onTick(transfer);
+        transfer.onTick();
         if (space.isNewTermDue() && !transfer.isUnderWay()) {
             return beginNewTerm();
         }

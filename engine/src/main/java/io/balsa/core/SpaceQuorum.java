@@ -13,8 +13,8 @@ final class SpaceQuorum {
     /** A short entry that is written alone takes about twice its length on the disk. */
     private static final int OVERHEAD_FACTOR = 2;
 
-    /** Election timeouts between two attempts to hand over, because commands wait during each. */
-    private static final int HANDOVER_PAUSE_TIMEOUTS = 4;
+    /** Election timeouts from the end of one attempt to hand over to the next, because commands wait during each. */
+    private static final int HANDOVER_PAUSE_TIMEOUTS = 3;
 
     /** The reserves count as used up when a frame of this length does not fit. */
     private static final int SHORT_FRAME_LENGTH = 1024;
@@ -52,15 +52,18 @@ final class SpaceQuorum {
         update();
     }
 
-    /** Once a turn, after the replies were read. */
+    /** Once a turn, after the replies were read and before a transfer can time out. */
     void onTick(Transfer transfer) {
         update();
         if (cursorBytes > 0 && hasRoom(CURSOR_BYTES)) {
             cursorBytes = 0;
         }
+        if (transfer.isUnderWay()) {
+            handOverAtNs = state.nowNs() + HANDOVER_PAUSE_TIMEOUTS * state.config.electionTimeoutNs();
+        }
         if (isAnyFull && !isReadOnly && state.log.isDiskFull() && state.nowNs() - handOverAtNs >= 0) {
-            boolean hasBegun = transfer.begin(Transfer.ANYBODY) == null;
-            handOverAtNs = state.nowNs() + (hasBegun ? HANDOVER_PAUSE_TIMEOUTS * state.config.electionTimeoutNs() : 0);
+            handOverAtNs = state.nowNs();
+            transfer.begin(Transfer.ANYBODY);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.balsa.internal.membership;
 
 import io.balsa.spi.Journal;
+import io.balsa.spi.LogEnd;
 import io.balsa.spi.Recovered;
 import java.util.Map;
 import java.util.TreeMap;
@@ -60,10 +61,13 @@ public final class History {
                 && log.lastIndex() > 0
                 && log.runs().getFirst().term() == firstTerm;
         // A log that is being rebuilt gets its entries back.
-        boolean hadEntries = log.floor() != null && log.floor().index() > 0;
+        long floorIndex = log.floor() == null ? 0 : log.floor().index();
+        boolean hadEntries = floorIndex > 0;
         boolean awaitsFirstEntry = hadEntries && log.lastIndex() == 0 && !hasSnapshot && HistoryId.isNamed(id);
         if (!HistoryId.isCommitted(id) && !hasFirstEntry && !awaitsFirstEntry) {
-            id = log.lastIndex() > 0 || hasSnapshot || hadEntries ? HistoryId.UNNAMED : HistoryId.EMPTY;
+            // A lost end alone shows no entry. Claiming a cluster would keep the other members from ever founding one.
+            boolean isCertain = hadEntries && floorIndex != LogEnd.UNKNOWN;
+            id = log.lastIndex() > 0 || hasSnapshot || isCertain ? HistoryId.UNNAMED : HistoryId.EMPTY;
         }
         if (HistoryId.isNamed(id)) {
             // A write that failed may have left the note in the page cache only.

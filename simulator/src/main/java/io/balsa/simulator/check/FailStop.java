@@ -1,5 +1,6 @@
 package io.balsa.simulator.check;
 
+import io.balsa.api.Freshness;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.frame.SentFrame;
 
@@ -25,10 +26,10 @@ final class FailStop extends Checker {
             NodeView node = cluster.node(operation.nodeId());
             boolean isOwnWord =
                     operation.kind() == Operation.Kind.QUERY || node.now().isLeader();
-            require(
-                    !isOwnWord || !node.hasFailedWrite(),
-                    node,
-                    "tells a client of a command after its disk has failed");
+            // A turn answers stale reads before it writes.
+            boolean hasFailed =
+                    operation.freshness().equals(Freshness.LATEST) ? node.hasFailedWrite() : node.hadFailedWrite();
+            require(!isOwnWord || !hasFailed, node, "tells a client of a command after its disk has failed");
         }
     }
 }

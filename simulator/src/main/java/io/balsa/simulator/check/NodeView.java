@@ -25,6 +25,7 @@ final class NodeView {
     private Seen now = Seen.NOTHING;
     private long appliedByMachine;
     private long failedWrites;
+    private long failedWritesBefore;
     private long failedWritesAtStart;
     private long warranted;
     private boolean hasTruncated;
@@ -210,6 +211,11 @@ final class NodeView {
         return failedWrites > failedWritesAtStart;
     }
 
+    /** Once a step has ended: whether a write or a sync had failed in this life before that step. */
+    boolean hadFailedWrite() {
+        return failedWritesBefore > failedWritesAtStart;
+    }
+
     /** Whether a write or a sync fails in this life even now; so many have failed in all lives. */
     boolean failsBy(long failures) {
         return failures > failedWritesAtStart;
@@ -297,6 +303,7 @@ final class NodeView {
 
     /** A step has ended; so many writes and syncs have failed up to now, in all lives. */
     void stepped(long failures) {
+        failedWritesBefore = failedWrites;
         failedWrites = failures;
     }
 }

@@ -102,6 +102,11 @@ final class SnapshotTruth extends Checker {
         if (real != null && real.storage().isJournalDamaged()) {
             holesPurged.put(node.id(), recovered.firstIndex() - 1);
         }
+        boolean beginsAnew = recovered.lastIndex() > 0 && recovered.lastIndex() < recovered.firstIndex();
+        if (beginsAnew && recovered.floor() == null && !node.journal().mayBecome(recovered)) {
+            // The write that began the log anew took effect although it failed. RecoveryTruth checks that one did fail.
+            beganAfter.put(node.id(), recovered.lastIndex());
+        }
     }
 
     @Override

@@ -7,7 +7,7 @@ import java.util.Set;
 
 /** Damages the journals of a minority again and again, while they run and while they are down, so that they have to repair them. */
 final class JournalTrouble {
-    private static final double SHARE = 0.3;
+    private static final double SHARE = 0.9;
     private static final int MOST_STRIKES = 6;
     /** The fewest nodes of which two are a minority. */
     private static final int NODES_FOR_TWO = 5;
