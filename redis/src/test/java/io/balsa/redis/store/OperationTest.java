@@ -38,9 +38,11 @@ class OperationTest {
             if (!known.contains(code)) {
                 assertThat(Operation.versionOf(code)).as("code %02x", code).isEqualTo(Operation.UNKNOWN_VERSION);
                 assertThat(store.apply(code, "k")).as("code %02x", code).isEqualTo("malformed");
-                assertThat(store.query(code, "k")).as("code %02x", code).isEqualTo("malformed");
+                String answer = code == Users.HASH_QUERY ? "(0)" : "malformed";
+                assertThat(store.query(code, "k")).as("code %02x", code).isEqualTo(answer);
             }
         }
+        assertThat(known).as("the code of a query that never enters the log").doesNotContain(Users.HASH_QUERY);
     }
 
     private static List<Byte> pinnedCodes() throws IOException {
