@@ -11,21 +11,29 @@ import java.util.List;
  */
 final class DivergenceTrouble {
     private static final double CHECKED_SHARE = 0.9;
+    /** Few plans leave all members by themselves, so these lose the actions that do not. */
+    private static final double CLEARED_SHARE = 0.05;
+
+    private static final int CLEARING = 1;
     private static final int[] INTERVALS_MS = {250, 1_000, 1_000, 2_000};
     private static final int MOST_FAULTS = 3;
 
     private DivergenceTrouble() {}
 
-    static Plan draw(Chance chance, Plan plan) {
+    static Plan draw(Chance chance, Plan drawn) {
         if (!chance.happens(CHECKED_SHARE)) {
-            return plan;
+            return drawn;
         }
-        Parameters parameters = plan.parameters();
+        Parameters parameters = drawn.parameters();
         int nodes = parameters.get(Parameter.NODES);
+        boolean canRepair = nodes >= 3 && parameters.get(Parameter.SNAPSHOT_LOG_BYTES) != 0;
+        List<Plan.Timed> harmless = drawn.actions().stream()
+                .filter(timed -> leavesAllMembers(timed.action()))
+                .toList();
+        boolean isCleared = canRepair && chance.branch(CLEARING).happens(CLEARED_SHARE);
+        Plan plan = isCleared ? new Plan(drawn.seed(), parameters, harmless) : drawn;
         List<Plan.Timed> faults = new ArrayList<>();
-        if (nodes >= 3
-                && parameters.get(Parameter.SNAPSHOT_LOG_BYTES) != 0
-                && plan.actions().stream().map(Plan.Timed::action).allMatch(DivergenceTrouble::leavesAllMembers)) {
+        if (canRepair && plan.actions().size() == harmless.size()) {
             int victim = 1 + chance.below(nodes);
             for (int left = 1 + chance.below(MOST_FAULTS); left > 0; left--) {
                 Symptom symptom = chance.below(2) == 0 ? Symptom.RESULTS : Symptom.STATE;
