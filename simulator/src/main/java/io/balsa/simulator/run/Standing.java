@@ -87,7 +87,10 @@ final class Standing {
             simulation.advance(Duration.ofNanos(STANDS_FOR * electionNs));
         }
         load.end();
-        within(commitNs(), Demand.A_MAJORITY_COMMITS, this::isWritten);
+        within(commitNs(), Demand.A_MAJORITY_COMMITS, () -> isWritten() || isOvertaken());
+        if (isOvertaken()) {
+            return;
+        }
         standsSinceNs = simulation.nowNs();
         within(STANDS_WITHIN * electionNs + stallNs(), Demand.A_LEADER_STANDS, this::stands);
         call(Objects.requireNonNull(stage.leading()));
@@ -109,6 +112,12 @@ final class Standing {
             throw majority.unfit();
         }
         return isMajority && electorate.isSettled();
+    }
+
+    /** A request that was still on its way has changed the members since, and what stays wrong leaves no majority of the new ones. */
+    private boolean isOvertaken() {
+        List<Node> present = electorate.members();
+        return !present.equals(voters) && !new WholeMajority(stage, present).exists();
     }
 
     private long commitNs() {
