@@ -107,12 +107,16 @@ final class Leader extends Role {
 
     /** As {@link DiskSpace#appendCursorChange}. */
     long appendCursorChange(boolean isDeletion, DirectBuffer payload, int offset, int length) {
-        if (!space.takeForCursor(isDeletion, EntryFrame.frameLength(length))) {
+        if (!space.fitsCursor(isDeletion, EntryFrame.frameLength(length))) {
             return Raft.BUSY;
         }
         // The time stands still, or sessions would expire whose keep-alives are being refused.
         state.log.origin(0, 0, state.log.clusterTimeMs());
-        return appendUnlessBusy(EntryType.CURSOR, payload, offset, length);
+        long index = appendUnlessBusy(EntryType.CURSOR, payload, offset, length);
+        if (index > 0) {
+            space.onCursorAppended(EntryFrame.frameLength(length));
+        }
+        return index;
     }
 
     private long appendUnlessBusy(EntryType type, DirectBuffer payload, int offset, int length) {

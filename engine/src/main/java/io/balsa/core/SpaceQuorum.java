@@ -128,14 +128,13 @@ final class SpaceQuorum {
         return isTermOver && hasRoom(SHORT_FRAME_LENGTH);
     }
 
-    /** @return whether the closed share still has room for a change of a cursor; if so, that room counts as used */
-    boolean takeForCursor(boolean isDeletion, int frameLength) {
-        long used = cursorBytes + (long) OVERHEAD_FACTOR * frameLength;
-        if (used > (isDeletion ? CURSOR_BYTES : CURSOR_BYTES / 2)) {
-            return false;
-        }
-        cursorBytes = used;
-        return true;
+    /** Whether the closed share still has room for a change of a cursor. */
+    boolean fitsCursor(boolean isDeletion, int frameLength) {
+        return cursorBytes + (long) OVERHEAD_FACTOR * frameLength <= (isDeletion ? CURSOR_BYTES : CURSOR_BYTES / 2);
+    }
+
+    void onCursorAppended(int frameLength) {
+        cursorBytes += (long) OVERHEAD_FACTOR * frameLength;
     }
 
     /** Whether this node and a majority can store a frame of that length, after all that they still have to store. */
