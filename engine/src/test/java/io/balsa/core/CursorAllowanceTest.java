@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** The part of the reserves that changes of cursors may use. */
 class CursorAllowanceTest {
-    private static final int MAX_UNCOMMITTED = 1 << 16;
+    private static final int MAX_UNCOMMITTED = 8_192;
 
     @Test
     void aChangeThatIsRefusedUsesNoneOfIt() {

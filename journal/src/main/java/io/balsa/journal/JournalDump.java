@@ -286,13 +286,17 @@ public final class JournalDump {
         }
     }
 
-    private static void requireSnapshotBefore(long firstIndex, @Nullable SnapshotHead newest) {
-        if (firstIndex - 1 > (newest == null ? 0 : newest.index())) {
-            throw Refusal.because("the log begins at index " + firstIndex + ", and "
-                    + (newest == null
-                            ? "there is no intact snapshot of what came before"
-                            : "the newest intact snapshot reaches only to index " + newest.index()));
+    /** Null if a snapshot reaches the log. */
+    private static @Nullable String describeLostState(long firstIndex, @Nullable SnapshotHead newest) {
+        if (firstIndex - 1 <= (newest == null ? 0 : newest.index())) {
+            return null;
         }
+        return "DAMAGED: the log begins at index " + firstIndex + ", and "
+                + (newest == null
+                        ? "there is no intact snapshot of what came before"
+                        : "the newest intact snapshot reaches only to index " + newest.index())
+                + ". Start the node: it fetches a snapshot from another member. If it is the only member, put the"
+                + " snapshot back or restore a backup";
     }
 
     private void checkGroups(GroupLogs logs) throws IOException {
@@ -339,6 +343,7 @@ public final class JournalDump {
     private boolean printVerdict(IdentityNote note) throws IOException {
         Recovered held;
         SnapshotHead newest;
+        String lostState = null;
         try {
             newest = directory == null ? null : printSnapshots(directory);
             Recovery recovery = recover(store, note, newest);
@@ -346,7 +351,7 @@ public final class JournalDump {
             if (directory != null) {
                 // A host purges its log without a snapshot of its own.
                 if (note.identity().groupId() != ChronicleJournal.HOST_GROUP_ID) {
-                    requireSnapshotBefore(recovery.firstIndexWhenSettled(), newest);
+                    lostState = describeLostState(recovery.firstIndexWhenSettled(), newest);
                 } else if (groupLogs != null) {
                     checkGroups(groupLogs);
                 }
@@ -359,6 +364,15 @@ public final class JournalDump {
             line("REFUSED: " + damage.getMessage());
             return false;
         }
+        if (lostState != null) {
+            line(lostState);
+            return false;
+        }
+        printSound(held, newest);
+        return true;
+    }
+
+    private void printSound(Recovered held, @Nullable SnapshotHead newest) throws IOException {
         line("sound: " + entries(held) + ", term " + held.term() + ", vote " + held.votedFor() + ", position "
                 + held.position());
         if (held.floor() != null) {
@@ -369,7 +383,6 @@ public final class JournalDump {
             line("a snapshot reaches further, up to index " + newest.index() + " of term " + newest.term()
                     + "; the node goes on from there");
         }
-        return true;
     }
 
     private String describeDamage(IdentityNote note, DamageException damage) {

@@ -41,9 +41,11 @@ class VerifyTest {
     }
 
     @Test
-    void aCompactedLogWithoutASnapshotIsRefused() {
+    void aCompactedLogWithoutASnapshotNeedsAnotherMember() {
         assertThat(verify()).isFalse();
-        assertThat(printed).contains("REFUSED: the log begins at index " + firstIndex, "no intact snapshot");
+        assertThat(printed)
+                .contains("DAMAGED: the log begins at index " + firstIndex, "no intact snapshot", "Start the node")
+                .doesNotContain("do not start");
     }
 
     @Test

@@ -204,6 +204,9 @@ final class Diagnosis {
         if (answering >= needed && takingPart < needed) {
             return "there is no leader: " + takingPart + ofAll + " take part, " + needed + " are needed";
         }
+        if (answering >= needed && answersOfVoters().map(StorageReport::of).anyMatch(StorageReport::lacksEntries)) {
+            return "there is no leader: members have damaged journals, and their logs say which entries they lack";
+        }
         return answering < needed
                 ? "there is no leader: " + answering + ofAll + " answer, " + needed + " are needed"
                 : "there is no leader, although " + answering + ofAll

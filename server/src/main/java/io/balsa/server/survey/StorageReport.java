@@ -34,13 +34,17 @@ public record StorageReport(
         return journalDamaged + snapshotsDamaged > 0;
     }
 
+    boolean lacksEntries() {
+        return journalRepaired < journalDamaged;
+    }
+
     /** What is not repaired yet; empty if all is. */
     String note() {
         if (missingStateIndex > 0) {
             return "has lost its state up to index " + missingStateIndex
                     + ", and waits for a snapshot from another member; its log says if none has one";
         }
-        if (journalRepaired < journalDamaged) {
+        if (lacksEntries()) {
             return "repairs its journal from other members; its log says if entries are gone";
         }
         return snapshotsRepaired < snapshotsDamaged ? "replaces a damaged snapshot" : "";

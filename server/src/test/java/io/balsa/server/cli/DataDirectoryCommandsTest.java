@@ -122,7 +122,7 @@ class DataDirectoryCommandsTest {
         Result result = run("journal", "verify", data);
 
         assertThat(result.code()).isEqualTo(1);
-        assertThat(result.out()).contains("REFUSED: the log begins at index").doesNotContain("sound");
+        assertThat(result.out()).contains("DAMAGED: the log begins at index").doesNotContain("sound");
         assertThat(run("recover", "--config", configuration, "--yes").code()).isEqualTo(1);
     }
 

@@ -61,6 +61,15 @@ class DiagnosisTest {
     }
 
     @Test
+    void aDamagedJournalIsNamedAsTheReasonForNoLeader() {
+        NodeInfo damaged =
+                new NodeInfo(Map.of("node_id", "1", "role", "follower", "term", "1", "journal_damaged", "1"));
+        Map<Integer, NodeInfo> answers = Map.of(1, damaged, 2, follower(0));
+
+        assertThat(diagnosis(answers, answers).report().summary()).contains("no leader", "damaged journals");
+    }
+
+    @Test
     void damageIsReportedAndNeedsHelpOnlyUntilItIsRepaired() {
         Map<String, String> fields = new HashMap<>(Map.of("node_id", "2", "role", "follower", "term", "1"));
         fields.putAll(Map.of("applied_index", "0", "snapshots_damaged", "2", "missing_state_index", "40"));
