@@ -65,8 +65,10 @@ class DiagnosisTest {
         NodeInfo damaged =
                 new NodeInfo(Map.of("node_id", "1", "role", "follower", "term", "1", "journal_damaged", "1"));
         Map<Integer, NodeInfo> answers = Map.of(1, damaged, 2, follower(0));
+        List<Place> members = List.of(new Place(1, "a:1", CLIENTS), new Place(2, "b:1", CLIENTS));
 
-        assertThat(diagnosis(answers, answers).report().summary()).contains("no leader", "damaged journals");
+        assertThat(new Diagnosis(members, answers, answers, id -> "").report().summary())
+                .contains("no leader", "damaged journals");
     }
 
     @Test
