@@ -31,9 +31,9 @@ final class DivergenceTrouble {
                 .filter(timed -> leavesAllMembers(timed.action()))
                 .toList();
         boolean isCleared = canRepair && chance.branch(CLEARING).happens(CLEARED_SHARE);
-        Plan plan = isCleared ? new Plan(drawn.seed(), parameters, harmless) : drawn;
+        Plan plan = isCleared ? new Plan(drawn.seed(), parameters, harmless).withNodes(nodes) : drawn;
         List<Plan.Timed> faults = new ArrayList<>();
-        if (canRepair && plan.actions().size() == harmless.size()) {
+        if (isCleared || canRepair && drawn.actions().equals(harmless)) {
             int victim = 1 + chance.below(nodes);
             for (int left = 1 + chance.below(MOST_FAULTS); left > 0; left--) {
                 Symptom symptom = chance.below(2) == 0 ? Symptom.RESULTS : Symptom.STATE;

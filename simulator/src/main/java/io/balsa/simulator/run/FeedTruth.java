@@ -157,7 +157,7 @@ final class FeedTruth implements NodeObserver, StepObserver {
         }
         Log log = log(node);
         long firstIndex = node.firstIndex();
-        // A snapshot from before the cursor does not record what was applied, so the log that precedes it serves no feed.
+        // A snapshot from before the cursor does not record what was applied, so no feed can use the log before it.
         long unservable = log.restoredIndex < cursorKnownAt ? log.restoredIndex : 0;
         if (firstIndex > Math.max(log.firstIndex, Math.max(node.holesUpTo(), unservable) + 1)
                 && firstIndex > cursorAtMost
