@@ -163,6 +163,11 @@ Hears(n, s) == IF s.leader = n THEN {TRUE} ELSE IF s.leader = None THEN {FALSE} 
 \* Candidate.yieldsTo: a matter of time, and of who asks.
 Insists(s) == IF s.role = "prevote" THEN BOOLEAN ELSE {FALSE}
 
+\* Voter.mayVoteOn, and the pledge that a lease rests on: a node may refuse a vote that its term and log would allow.
+\* This and Defers multiply the states, so only BalsaTrace and one model each replace them by Either.
+Withholds == {FALSE}
+Either == BOOLEAN
+
 \* Voter.onPreVote
 HearPreVote(n, s, m) ==
     LET reply(granted) ==
@@ -170,11 +175,13 @@ HearPreVote(n, s, m) ==
             THEN {VoteReply(n, m.from, "prevote", IF granted THEN m.term ELSE s.term, m.campaign, granted)}
             ELSE {}
         granted(hears, insists) == m.term > s.term /\ UpToDate(s, m) /\ ~hears /\ ~insists
-    IN  {[s |-> s, out |-> reply(granted(hears, insists))] : hears \in Hears(n, s), insists \in Insists(s)}
+    IN  {[s |-> s, out |-> reply(granted(hears, insists) /\ ~withholds)] :
+            hears \in Hears(n, s), insists \in Insists(s), withholds \in Withholds}
 
 \* Voter.onVote
-CastVote(n, s, m) ==
-    LET granted == m.term = s.term /\ (s.vote = m.from \/ (s.vote = None /\ (Paced => s.leader = None) /\ UpToDate(s, m)))
+CastVote(n, s, m, withholds) ==
+    LET granted == /\ m.term = s.term /\ ~withholds
+                   /\ s.vote = m.from \/ (s.vote = None /\ (Paced => s.leader = None) /\ UpToDate(s, m))
         voted == [s EXCEPT !.vote = m.from, !.owed = [to |-> m.from, campaign |-> m.campaign]]
     IN  IF granted
         THEN Silent(IF s.vote = None THEN StoreVote(voted) ELSE voted)
@@ -183,11 +190,12 @@ CastVote(n, s, m) ==
 
 \* Role.onVoteRequest. A later term and the vote in it are written together.
 HearVoteRequest(n, s, m) ==
-    LET entered(hears) ==
+    LET entered(hears, withholds) ==
             IF m.term > s.term /\ ~hears
-            THEN EnterTerm(s, m.term, IF UpToDate(s, m) THEN m.from ELSE None, None)
+            THEN EnterTerm(s, m.term, IF UpToDate(s, m) /\ ~withholds THEN m.from ELSE None, None)
             ELSE s
-    IN  {CastVote(n, entered(hears), m) : hears \in Hears(n, s)}
+    IN  {CastVote(n, entered(hears, withholds), m, withholds) : hears \in Hears(n, s), withholds \in Withholds}
+        \cup (IF TRUE \in Withholds THEN {CastVote(n, s, m, TRUE)} ELSE {})
 
 \* Role.onVoteReply, Candidate.onVoteReplyOfTerm
 HearVoteReply(n, s, m) ==
@@ -213,6 +221,9 @@ Taken(s, prev, entries) ==
         THEN {all(TruncateFrom(s, first)), all(TruncateFrom(Persist(s), first))}
         ELSE {IF last > Len(s.log) THEN all(s) ELSE s}
 
+\* RaftState.commitTo: a node commits nothing before the id of its history is stored.
+Defers == {FALSE}
+
 \* Follower.onAppendOfTerm. What was purged was committed, and so agrees.
 HearAppendOfTerm(s, m) ==
     LET f == [s EXCEPT !.leader = m.from]
@@ -220,10 +231,11 @@ HearAppendOfTerm(s, m) ==
         last == m.prevIndex + Len(m.entries)
         verified == Larger(f.verified, Larger(last, f.purged))
         known(t) == IF Mutant = "commit what was not verified" THEN Len(t.log) ELSE last
-        noted(t) == [t EXCEPT !.verified = verified, !.request = Larger(@, m.request),
-                              !.commit = Larger(@, Smaller(m.commit, known(t))),
-                              !.refused = IF verified >= @.index THEN Nothing ELSE @]
-    IN  IF agrees THEN {noted(t) : t \in Taken(f, m.prevIndex, m.entries)}
+        noted(t, defers) ==
+            [t EXCEPT !.verified = verified, !.request = Larger(@, m.request),
+                      !.commit = IF defers /\ @ = 0 THEN 0 ELSE Larger(@, Smaller(m.commit, known(t))),
+                      !.refused = IF verified >= @.index THEN Nothing ELSE @]
+    IN  IF agrees THEN {noted(t, defers) : t \in Taken(f, m.prevIndex, m.entries), defers \in Defers}
         ELSE {IF Paced THEN [f EXCEPT !.refused = [request |-> m.request, index |-> m.prevIndex]] ELSE f}
 
 \* Role.onAppend. A leader never hears an append of its own term: ElectionSafety.

@@ -13,7 +13,8 @@ import tools.jackson.core.JsonGenerator;
 
 /**
  * Writes down what the core of every node does, a line of JSON for each turn in which it did anything, so that it can be
- * held against the specification; {@code docs/spec/traces.md} describes the lines. A wiped disk is beyond the specification.
+ * held against the specification; {@code docs/spec/traces.md} describes the lines. A wiped or damaged disk is beyond the
+ * specification.
  *
  * @hidden Internal, not part of the API.
  */
@@ -71,6 +72,9 @@ public final class ProtocolTrace implements StepObserver, NodeObserver {
             json.writeArrayPropertyStart("log");
             recovered.runs().forEach(run -> writePair(json, run.firstIndex(), run.term()));
             json.writeEndArray().writeNumberProperty("last", recovered.lastIndex());
+            if (recovered.floor() != null) {
+                json.writeBooleanProperty("damaged", true);
+            }
         });
     }
 

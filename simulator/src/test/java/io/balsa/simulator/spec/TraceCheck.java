@@ -55,14 +55,17 @@ class TraceCheck {
         }
     }
 
-    /** Other sizes of clusters, other faults: what {@code balsa simulate} draws. */
+    /** Other sizes of clusters, other faults: what {@code balsa simulate} draws, up to the repair of a journal. */
     @Test
     void whatTheSimulatorDrawsFollowsTheSpecification() throws IOException, InterruptedException {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + DRAWN; seed++) {
             List<String> lines = new ArrayList<>();
             Plan plan = Nemesis.drawWholeLogs(seed);
             Run.told(plan, false, told -> {}, simulation -> ProtocolTrace.begin(simulation, lines::add));
-            List<String> first = lines.subList(0, Math.min(lines.size(), LINES_OF_DRAWN));
+            List<String> first = lines.stream()
+                    .takeWhile(line -> !line.contains("\"damaged\":true"))
+                    .limit(LINES_OF_DRAWN)
+                    .toList();
             assertThat(new Trace(first).check(scratch)).as("seed %d", seed).isEqualTo(EXPLAINED);
         }
     }
