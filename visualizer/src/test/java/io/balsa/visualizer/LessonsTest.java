@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -29,5 +30,13 @@ class LessonsTest {
         } else {
             assertThat(played).isEqualTo(text);
         }
+    }
+
+    /** The joint phase lasts one round trip, so a rewrite after a change of timing can miss it. */
+    @Test
+    void theStepAboutTheJointPhaseEndsInIt() throws IOException {
+        Path file = Path.of("src/main/resources/io/balsa/visualizer/lessons/joint-change.txt");
+        assertThat(Files.readString(file))
+                .containsSubsequence("During this joint phase", "voters 1 2 4, before 1 2 3", "A second change");
     }
 }
