@@ -53,6 +53,8 @@ class Page {
   #fetches = 0;
   #asked = '';
   #isAnswered = true;
+  /** The action in progress, and those that wait for it. */
+  #actions = [];
 
   constructor() {
     const choose = (thing) => this.choose(thing);
@@ -119,19 +121,35 @@ class Page {
     this.#isExtending = false;
   }
 
-  /** Does something now: what came later is another history. */
+  /**
+   * Does something now: what came later is another history. An action extends the run of the one before, so it waits for that film.
+   * `command` is a text, or a function that makes it from the state at that time.
+   */
   async act(command) {
+    if (this.#actions.push(command) > 1) return;
+    try {
+      for (const next of this.#actions) {
+        if (!(await this.#perform(typeof next === 'function' ? next(this.film.stateAt(this.event)) : next))) break;
+      }
+    } finally {
+      this.#actions = [];
+    }
+  }
+
+  /** Resolves to whether the page shows the result. */
+  async #perform(command) {
     const run = this.run.act(this.film, this, command);
     if (!run) {
       this.#complain(`This run cannot be changed by '${command}'. In free play and in lessons it can be done.`);
-      return;
+      return false;
     }
     this.#leaveLesson();
-    if (!(await this.play(run, { time: this.time + MILLISECOND, isPlaying: this.isPlaying }))) return;
+    if (!(await this.play(run, { time: this.time + MILLISECOND, isPlaying: this.isPlaying }))) return false;
     // What was done is seen at once, also while time stands still.
     const goesOn = this.film.lines.at(-1);
     if (goesOn) this.goToEvent(goesOn.event - 1);
     this.#remember();
+    return true;
   }
 
   // Time.
@@ -374,10 +392,7 @@ async function begin() {
   for (const [words, command] of Object.entries(inCluster)) {
     const button = Object.assign(document.createElement('button'), { type: 'button', textContent: words });
     button.dataset.command = command(1, 9);
-    button.addEventListener('click', () => {
-      const state = page.film.stateAt(page.event);
-      page.act(command(leaderOf(state)?.id ?? 1, Math.max(...state.nodes.keys()) + 1));
-    });
+    button.addEventListener('click', () => page.act((state) => command(leaderOf(state)?.id ?? 1, Math.max(...state.nodes.keys()) + 1)));
     $('cluster-actions').append(button);
   }
   splitByHand($('ring'), page.ring, (nodes) => page.act(`partition ${nodes}`));

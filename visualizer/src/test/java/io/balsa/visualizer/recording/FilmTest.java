@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A film has what happened, and the engine itself says why. */
@@ -40,6 +41,22 @@ class FilmTest {
         assertThat(longer).contains(last);
         assertThat(Film.of(RUN + "2s\n", events)).doesNotContain(last).hasSizeLessThan(longer.length());
         assertThat(Film.of(RUN + "2s\n", 0)).isEqualTo(longer);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "take-snapshot",
+                "damage-snapshots",
+                "delete-snapshots",
+                "scrub",
+                "run-out-of-space",
+                "free-space",
+                "diverge"
+            })
+    void theStoryTellsWhatWasDoneToADiskOrAState(String command) {
+        String run = "cluster nodes=3 snapshot-bytes=100 snapshot-every=1000 check-ms=2000\nload 50ms\nrun 3s\n";
+        assertThat(Film.of(run + command + " 2\nrun 100ms\n", 0)).contains("--- " + command + " 2", "\"error\":\"\"");
     }
 
     @Test

@@ -100,6 +100,18 @@ class PageTest {
         browser.run(button + ".click()");
     }
 
+    /** All three clicks come before the server has answered the first. */
+    @Test
+    void quickActionsAllHappenInOrder() {
+        browser.goTo(home());
+        awaitText(browser, "#story", "is LEADER in term 1");
+        browser.run("const [, split, add] = document.querySelectorAll('#cluster-actions button');"
+                + " add.click(); add.click(); split.click()");
+        awaitText(browser, "#story", "--- partition 1,2");
+        assertThat(String.valueOf(browser.run("return document.querySelector('#text').value")))
+                .containsSubsequence("join 6", "join 7", "partition 1,2");
+    }
+
     @Test
     @Tag("thorough")
     void aNodeIsSeenToRepairEachFault() {
@@ -114,11 +126,15 @@ class PageTest {
         awaitText(browser, "#facts", "Damage repaired");
         await("the repair").atMost(PATIENCE).until(() -> !browser.text("#facts").contains("bad snapshot"));
 
-        await("damage to a record").atMost(PATIENCE).until(() -> {
-            press("Damage journal");
-            press("Scrub disk");
-            return browser.text("#facts").contains("journal: ");
-        });
+        // A flipped bit can fall between two records, where it does no damage.
+        await("damage to a record")
+                .atMost(PATIENCE)
+                .pollInterval(Duration.ofSeconds(3))
+                .until(() -> {
+                    press("Damage journal");
+                    press("Scrub disk");
+                    return browser.text("#facts").contains("journal: ");
+                });
 
         press("Fill disk");
         awaitText(browser, "#facts", "disk full");
