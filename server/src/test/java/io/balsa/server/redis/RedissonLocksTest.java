@@ -93,9 +93,10 @@ class RedissonLocksTest {
             String name = "node " + node.id() + " thread " + i;
             workers.add(Thread.ofPlatform().start(() -> work(name, client.getFencedLock("lock"))));
         }
+        // The workers run for as long as the test does, and need the client until then.
         for (Thread worker : workers) {
             try {
-                worker.join(PATIENCE);
+                worker.join();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
