@@ -8,10 +8,6 @@ import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.util.zip.CRC32C;
-import java.util.zip.CheckedOutputStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +33,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
 
     private final Protocol<C, Q, R> protocol;
     private final Codec<S> stateCodec;
+    private final StateKeeper<S> keeper;
     private @Nullable Effects effects;
     private boolean hashesState;
 
@@ -49,7 +46,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
         this.protocol = protocol;
         this.stateCodec = protocol.stateCodec(stateType);
         this.state = initialState;
-        stateCodec.encode(initialState); // fails now instead of at the first snapshot
+        this.keeper = new StateKeeper<>(stateCodec, initialState);
     }
 
     /**
@@ -126,16 +123,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     /** 0, unless {@link #withStateHash} was called. Override it with a hash that is cheap to maintain, if you have one. */
     @Override
     public long stateHash() {
-        if (!hashesState) {
-            return 0;
-        }
-        CRC32C checksum = new CRC32C();
-        try {
-            stateCodec.write(state, new CheckedOutputStream(OutputStream.nullOutputStream(), checksum));
-        } catch (IOException e) {
-            throw new UncheckedIOException("the state cannot be encoded", e);
-        }
-        return checksum.getValue() + 1; // 0 means no hash
+        return hashesState ? keeper.checksum(state) : 0;
     }
 
     @Override
@@ -188,19 +176,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
 
     @Override
     public final StateSnapshot snapshot() {
-        S copy = copyForSnapshot();
-        if (copy != null) {
-            return out -> stateCodec.write(copy, out);
-        }
-        // Only the encoding happens on the event loop; another thread waits for the disk.
-        try {
-            byte[] bytes = stateCodec.encode(state);
-            return out -> out.write(bytes);
-        } catch (RuntimeException e) {
-            return _ -> {
-                throw new IOException("the state cannot be encoded: " + e.getMessage(), e);
-            };
-        }
+        return keeper.snapshot(state, copyForSnapshot(), stateCodec);
     }
 
     @Override
