@@ -13,7 +13,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.balsa.codec"
                    id="8112"
-                   version="9"
+                   version="10"
                    semanticVersion="1.0"
                    description="Balsa Raft protocol"
                    byteOrder="littleEndian">
@@ -139,6 +139,7 @@
             <validValue name="OUTGOING_VOTER" description="Voter of the old half of a joint configuration">2</validValue>
             <validValue name="LEARNER">3</validValue>
         </enum>
+        <type name="hashFormat" primitiveType="int64" presence="optional" nullValue="0" description="0 for the result of stateHash()"/>
     </types>
 
     <!-- Between members -->
@@ -378,6 +379,7 @@
         <field name="digestFormat" id="4" type="int32" description="Digests of different formats are not compared"/>
         <field name="isReply" id="5" type="BooleanType" description="It answers a report with a differing check, and is not answered"/>
         <field name="history" id="40" type="int64" offset="32"/>
+        <field name="stateHashFormat" id="20" type="hashFormat" sinceVersion="10" description="State hashes of different formats are not compared"/>
         <data name="checks" id="6" type="varDataEncoding" description="Oldest first, four int64 each: index, index after which the digest begins, digest, state hash or 0"/>
     </sbe:message>
 

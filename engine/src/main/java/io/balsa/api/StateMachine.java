@@ -132,6 +132,15 @@ public interface StateMachine {
     }
 
     /**
+     * Called once, when the node starts.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default @Nullable StateInspector stateInspector() {
+        return null;
+    }
+
+    /**
      * The version of this code. Replicas compare their results, messages, timers and {@link #stateHash} only with those of the same version.
      * Change it whenever a release changes any of these for the same commands; otherwise a rolling upgrade looks like a divergence. Called
      * once, when the node starts.

@@ -1,7 +1,9 @@
 package io.balsa.api;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import org.jspecify.annotations.Nullable;
 
 /** The whole state of a {@link StateMachine} at one moment. Later commands do not change it. */
 @FunctionalInterface
@@ -20,6 +22,25 @@ public interface StateSnapshot extends AutoCloseable {
      */
     default boolean isWrittenByLoop() {
         return false;
+    }
+
+    /**
+     * What checks this snapshot after it is written, and before it replaces an older one or any of the log; null for no check.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default @Nullable Verifier verifier() {
+        return null;
+    }
+
+    /**
+     * Checks a written snapshot, on a thread that may block.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    interface Verifier {
+        /** Throws if these bytes would not restore the state. The snapshot is then discarded. */
+        void verify(InputStream written) throws IOException;
     }
 
     /** Releases the resources of this snapshot. Called once after writing, whether or not that succeeded. */

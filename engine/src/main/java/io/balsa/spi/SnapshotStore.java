@@ -138,6 +138,16 @@ public interface SnapshotStore extends Closeable {
             throw new IOException("this store keeps no timers");
         }
 
+        /**
+         * Reads the state that was written, before {@link #finish}. Nothing more may be written.
+         *
+         * @return null if this store can read only finished snapshots
+         * @hidden Internal, not part of the API.
+         */
+        default @Nullable InputStream readBack() throws IOException {
+            return null;
+        }
+
         /** Makes the snapshot durable and adds it to {@link #list}, unless that has two with a higher index. */
         void finish() throws IOException;
     }

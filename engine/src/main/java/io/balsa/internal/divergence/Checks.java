@@ -85,7 +85,18 @@ final class Checks {
 
     /** Of the newest check. */
     void setStateHash(long hash) {
-        bytes.putLong((count - 1) * LENGTH + STATE_HASH, hash, LITTLE_ENDIAN);
+        setStateHash(count - 1, hash);
+    }
+
+    void setStateHash(int position, long hash) {
+        bytes.putLong(position * LENGTH + STATE_HASH, hash, LITTLE_ENDIAN);
+    }
+
+    /** Removes the state hashes from so many checks that end at that offset. */
+    static void clearStateHashes(UnsafeBuffer checks, int end, int count) {
+        for (int i = 1; i <= count; i++) {
+            checks.putLong(end - i * LENGTH + STATE_HASH, 0);
+        }
     }
 
     void clear() {

@@ -117,6 +117,11 @@ public final class DivergenceMonitor {
 
     /** Switches the checks on, unless their interval is 0. Before the first entry is applied, and off the loop: it reads a note. */
     public void start(DivergenceConfig config) {
+        start(config, null);
+    }
+
+    /** As {@link #start(DivergenceConfig)}, with the budget that the groups of a host share. */
+    public void start(DivergenceConfig config, @Nullable HashBudget budget) {
         if (config.checkIntervalNs() == 0) {
             Fence lifted = new Fence(journal, 0);
             if (lifted.readNote(appliedIndex) != null) {
@@ -125,10 +130,11 @@ public final class DivergenceMonitor {
             return;
         }
         machine.keepDigest(config.comparesResults());
+        StateHasher hasher = new StateHasher(context, machine, config, budget, this::onHashFinished);
         Parts on = new Parts(
                 config.checkIntervalNs(),
-                new StateHasher(context, machine, config),
-                new Reports(context, versions, checks, machine.codeVersion(), config.comparesResults()),
+                hasher,
+                new Reports(context, versions, checks, machine.codeVersion(), config.comparesResults(), hasher.format),
                 new Fence(journal, config.repairBackoffNs()));
         parts = on;
         if (context.pool() == BufferPool.NONE) {
@@ -151,6 +157,7 @@ public final class DivergenceMonitor {
         isRestored = true;
         Parts on = parts;
         if (on != null) {
+            on.hasher.cancel();
             forgetChecks();
             beginInterval(on, appliedIndex, stamp);
             if (service.isFenced()) {
@@ -224,8 +231,16 @@ public final class DivergenceMonitor {
         }
         if (isHashOwed && mayHash && on.hasher.isReady()) {
             isHashOwed = false;
-            checks.setStateHash(on.hasher.hash());
+            checks.setStateHash(on.hasher.hash(index, snapshots == null ? null : snapshots.tasks()));
             unsentChecks = Math.max(unsentChecks, 1);
+        }
+    }
+
+    private void onHashFinished(long index, long hash) {
+        int position = checks.find(index);
+        if (parts != null && position >= 0) {
+            checks.setStateHash(position, hash);
+            parts.reports.sendToAll(checks.count() - position);
         }
     }
 
@@ -383,7 +398,8 @@ public final class DivergenceMonitor {
     private boolean differs(Peer peer, int ownAt, DirectBuffer frame, int theirsAt, boolean hasSameFormat) {
         DirectBuffer own = checks.bytes();
         long index = Checks.index(own, ownAt);
-        long hash = Checks.stateHash(frame, theirsAt);
+        boolean isComparable = parts != null && report.stateHashFormat() == parts.hasher.format;
+        long hash = isComparable ? Checks.stateHash(frame, theirsAt) : 0;
         long digest = Checks.digest(frame, theirsAt);
         boolean haveHashes = hash != 0 && Checks.stateHash(own, ownAt) != 0;
         boolean haveDigests = hasSameFormat && Checks.from(frame, theirsAt) == Checks.from(own, ownAt);

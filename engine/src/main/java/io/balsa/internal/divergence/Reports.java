@@ -38,8 +38,16 @@ final class Reports {
     private final LoopContext context;
     private final MemberVersions versions;
     private final Checks checks;
+    private final long stateHashFormat;
 
-    Reports(LoopContext context, MemberVersions versions, Checks checks, long codeVersion, boolean comparesResults) {
+    Reports(
+            LoopContext context,
+            MemberVersions versions,
+            Checks checks,
+            long codeVersion,
+            boolean comparesResults,
+            long stateHashFormat) {
+        this.stateHashFormat = stateHashFormat;
         this.context = context;
         this.versions = versions;
         this.checks = checks;
@@ -75,8 +83,14 @@ final class Reports {
                 .divergedAt(divergedAt)
                 .wantedIndex(wantedIndex)
                 .digestFormat(digestFormat)
+                .stateHashFormat(stateHashFormat)
                 .isReply(isReply ? BooleanType.TRUE : BooleanType.FALSE)
                 .putChecks(checks.bytes(), (checks.count() - count) * Checks.LENGTH, count * Checks.LENGTH);
+        if (stateHashFormat != 0
+                && versions.of(member, context.raft()) < CheckReportEncoder.stateHashFormatSinceVersion()) {
+            // That release would compare them with its stateHash().
+            Checks.clearStateHashes(frame, report.limit(), count);
+        }
         link.send(frame, 0, report.limit());
     }
 

@@ -1,9 +1,13 @@
 package io.balsa.internal.divergence;
 
+import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.spi.SnapshotHead;
 
 /** What the repair of a diverged replica needs of a node's snapshots. Loop thread. */
 public interface Snapshots {
+    /** Runs work off the loop. */
+    BackgroundTasks tasks();
+
     /** The next turn takes a snapshot. */
     void want();
 

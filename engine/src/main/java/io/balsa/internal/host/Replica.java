@@ -204,7 +204,7 @@ public final class Replica extends RunQueue.Item {
         }
         try {
             loop = newLoop(parts);
-            loop.divergence().start(shard.setup.config().section(DivergenceConfig.class));
+            loop.divergence().start(shard.setup.config().section(DivergenceConfig.class), shard.hashBudget);
         } catch (RuntimeException e) {
             endUnstarted(e);
             return;

@@ -3,8 +3,10 @@ package io.balsa.internal.host;
 import io.balsa.api.Member;
 import io.balsa.api.RemovedException;
 import io.balsa.config.BalsaConfig;
+import io.balsa.config.DivergenceConfig;
 import io.balsa.config.HostConfig;
 import io.balsa.config.RaftConfig;
+import io.balsa.internal.divergence.HashBudget;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.internal.eventloop.Loop;
@@ -54,6 +56,7 @@ public final class Shard implements Loop {
     final RaftConfig groupConfig;
 
     final BufferPool pool;
+    final HashBudget hashBudget;
     final BackgroundTasks tasks;
     final RunQueue<Replica> queue;
     final HostLinks hosts;
@@ -95,6 +98,7 @@ public final class Shard implements Loop {
         hostConfig = setup.config().section(HostConfig.class);
         groupConfig = ofGroups(setup.config().raft());
         pool = new BufferPool(hostConfig.maxIdleBufferBytes());
+        hashBudget = new HashBudget(setup.config().section(DivergenceConfig.class));
         tasks = new BackgroundTasks(setup.background());
         long nowNs = nowNs();
         livelyAtNs = nowNs;

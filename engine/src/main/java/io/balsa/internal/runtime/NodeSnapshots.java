@@ -117,7 +117,8 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
         }
     }
 
-    BackgroundTasks tasks() {
+    @Override
+    public BackgroundTasks tasks() {
         return tasks;
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.internal.snapshot;
 
+import io.balsa.api.StateSnapshot;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.platform.ProcessErrors;
@@ -8,6 +9,7 @@ import io.balsa.metrics.FlightEvents;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.function.Supplier;
@@ -44,6 +46,10 @@ public final class SnapshotTaker {
 
     /** What one snapshot became. */
     private record Written(SnapshotHead head, long bytes) {}
+
+    /** A snapshot that is written, but not yet verified and durable. */
+    private record Draft(
+            Written written, Service.Snapshot state, SnapshotStore.Writing file, FlightEvents.Taking event) {}
 
     public SnapshotTaker(
             SnapshotStore store,
@@ -136,7 +142,7 @@ public final class SnapshotTaker {
         if (state.isWrittenByLoop()) {
             writeHere(head, state, nowNs);
         } else {
-            tasks.submit(() -> write(head, state), this::written, e -> failed(e, nowNs));
+            tasks.submit(() -> finish(write(head, state)), this::written, e -> failed(e, nowNs));
         }
     }
 
@@ -148,24 +154,67 @@ public final class SnapshotTaker {
 
     private void writeHere(SnapshotHead head, Service.Snapshot state, long nowNs) {
         try {
-            written(write(head, state));
+            Draft draft = write(head, state);
+            if (state.verifier() == null) {
+                written(finish(draft));
+            } else {
+                tasks.submit(() -> finish(draft), this::written, e -> failed(e, nowNs));
+            }
         } catch (Throwable e) {
             ProcessErrors.rethrow(e);
             failed(e, nowNs);
         }
     }
 
-    private Written write(SnapshotHead head, Service.Snapshot state) throws IOException {
+    private Draft write(SnapshotHead head, Service.Snapshot state) throws IOException {
         FlightEvents.Taking event = new FlightEvents.Taking(head.index());
-        try (state;
-                SnapshotStore.Writing file = store.write(head)) {
+        SnapshotStore.Writing file = null;
+        try {
+            file = store.write(head);
             CountingStream out = new CountingStream(file.state());
             state.writeTo(out, file);
+            return new Draft(new Written(head, out.count()), state, file, event);
+        } catch (Throwable e) {
+            try (state;
+                    SnapshotStore.Writing _ = file) {
+                throw e;
+            }
+        }
+    }
+
+    private Written finish(Draft draft) throws IOException {
+        try (Service.Snapshot state = draft.state;
+                SnapshotStore.Writing file = draft.file) {
+            StateSnapshot.Verifier verifier = state.verifier();
+            boolean isVerified = verifier != null && verify(verifier, file.readBack());
             // Once this one is listed, the log is purged up to the one before, which must still be there.
             usable.probe();
             file.finish();
-            event.written(out.count());
-            return new Written(head, out.count());
+            if (verifier != null && !isVerified) {
+                verifyFinished(verifier, draft.written.head());
+            }
+            draft.event.written(draft.written.bytes());
+            return draft.written;
+        }
+    }
+
+    private static boolean verify(StateSnapshot.Verifier verifier, @Nullable InputStream written) throws IOException {
+        if (written == null) {
+            return false;
+        }
+        try (written) {
+            verifier.verify(written);
+            return true;
+        }
+    }
+
+    /** For a store that cannot read an unfinished snapshot. The log since the previous snapshot is still there. */
+    private void verifyFinished(StateSnapshot.Verifier verifier, SnapshotHead head) throws IOException {
+        try {
+            verify(verifier, store.read(head));
+        } catch (Throwable e) {
+            store.reject(head);
+            throw e;
         }
     }
 

@@ -3,6 +3,7 @@ package io.balsa.internal.statemachine;
 import io.balsa.api.Command;
 import io.balsa.api.Identity;
 import io.balsa.api.Reason;
+import io.balsa.api.StateInspector;
 import io.balsa.codec.EntryType;
 import io.balsa.internal.eventloop.TimeBudget;
 import io.balsa.internal.platform.BoundedBuffer;
@@ -244,6 +245,10 @@ public final class GuardedStateMachine {
         } finally {
             interrupts.putAside();
         }
+    }
+
+    public @Nullable StateInspector stateInspector() {
+        return service.stateMachine().stateInspector();
     }
 
     public long codeVersion() {

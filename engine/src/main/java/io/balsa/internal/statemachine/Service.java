@@ -557,6 +557,10 @@ public final class Service implements Effects {
             return state.isWrittenByLoop();
         }
 
+        public StateSnapshot.@Nullable Verifier verifier() {
+            return state.verifier();
+        }
+
         /** Writes the state to {@code out}, which leads to that file, and the rest beside it. A thread that may wait. */
         public void writeTo(OutputStream out, SnapshotStore.Writing file) throws IOException {
             state.writeTo(out);

@@ -185,6 +185,10 @@ public final class ReceivedFrame {
         if (templateId == AppendReplyDecoder.TEMPLATE_ID && version < AppendReplyDecoder.diskFullSinceVersion()) {
             return inVersion(version, templateId, AppendReplyDecoder.diskFullEncodingOffset());
         }
+        if (templateId == CheckReportDecoder.TEMPLATE_ID
+                && version < CheckReportDecoder.stateHashFormatSinceVersion()) {
+            return CheckReportDecoder.historyEncodingOffset() + Long.BYTES;
+        }
         return inVersion(version, templateId, ofMember(templateId));
     }
 

@@ -4,6 +4,7 @@ import io.balsa.api.Command;
 import io.balsa.api.Effects;
 import io.balsa.api.Identity;
 import io.balsa.api.ResultWriter;
+import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import java.io.DataInputStream;
@@ -52,6 +53,9 @@ final class Adder implements StateMachine {
     /** Of the last query. */
     @Nullable
     Identity asker;
+
+    @Nullable
+    StateInspector inspector;
 
     long codeVersion;
     /** Runs within every {@link #stateHash}. */
@@ -211,6 +215,11 @@ final class Adder implements StateMachine {
     public long stateHash() {
         hashing.run();
         return sum;
+    }
+
+    @Override
+    public @Nullable StateInspector stateInspector() {
+        return inspector;
     }
 
     @Override

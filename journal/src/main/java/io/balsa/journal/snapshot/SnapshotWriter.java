@@ -3,6 +3,7 @@ package io.balsa.journal.snapshot;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ final class SnapshotWriter implements SnapshotStore.Writing {
     private final AtomicBoolean isEnded = new AtomicBoolean();
     private int previous;
     private long blocks;
+    private boolean hasEnd;
 
     /** @param onWhole called with the file once it is durable */
     SnapshotWriter(Folder folder, SnapshotHead head, BiConsumer<SnapshotHead, Path> onWhole) throws IOException {
@@ -55,6 +57,18 @@ final class SnapshotWriter implements SnapshotStore.Writing {
     @Override
     public void keepTimers(byte[] timers) throws IOException {
         writeSection(SnapshotFormat.TIMERS, timers);
+    }
+
+    @Override
+    public InputStream readBack() throws IOException {
+        writeEnd();
+        SnapshotInUse written = new SnapshotInUse(file.path(), () -> {});
+        try {
+            return new StateStream(written, head);
+        } catch (IOException | RuntimeException failure) {
+            written.close();
+            throw failure;
+        }
     }
 
     @Override
@@ -122,10 +136,14 @@ final class SnapshotWriter implements SnapshotStore.Writing {
 
     /** Writes what is left of the state, and the end; durable on return. */
     private void writeEnd() throws IOException {
+        if (hasEnd) {
+            return;
+        }
         writeState();
         block.putLong(blocks).putLong(file.length() + SnapshotFormat.END_LENGTH).putInt(previous);
         writeBlock(SnapshotFormat.END, SnapshotFormat.END_LENGTH - SnapshotFormat.BLOCK_HEADER);
         file.sync();
+        hasEnd = true;
     }
 
     /** Closing it does nothing, because a state machine may do that before the snapshot is finished. */

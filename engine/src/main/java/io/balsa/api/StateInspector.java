@@ -1,0 +1,30 @@
+package io.balsa.api;
+
+/**
+ * Access to a state whose structure is known, as in the typed layer. Called by the event loop and by the simulator.
+ *
+ * @hidden Internal, not part of the API.
+ */
+public interface StateInspector {
+    /**
+     * Identifies the layout of the state and the hash function. Replicas compare hashes of the same format only.
+     *
+     * @return 0 if replicas are to compare {@link StateMachine#stateHash} instead of {@link #beginHash}
+     */
+    long hashFormat();
+
+    /** Hashes the mutable parts of the state, and may leave large immutable parts for another thread. */
+    PendingHash beginHash();
+
+    /** From now on, mistakes that a node would tolerate or detect later throw an {@link AssertionError}. For the simulator. */
+    void enableTestChecks();
+
+    /** The hash of the state at one moment. Later commands do not change it. */
+    interface PendingHash {
+        /** Whether {@link #finish} has nothing left to compute. */
+        boolean isDone();
+
+        /** Returns the hash, which is never 0. Any thread. */
+        long finish();
+    }
+}
