@@ -105,7 +105,10 @@ public interface JournalRepair {
      */
     void read(Range wanted, int maxBytes, Consumer<DirectBuffer> onRead);
 
-    /** Entries of the log that cannot be read, ascending. Reads of them wait until they are patched, truncated or purged. */
+    /**
+     * Entries of which the log has no intact copy, ascending. Reads of them wait until they are patched, truncated or purged, unless the old
+     * segments of a rebuild still have them.
+     */
     List<Range> holes();
 
     /** Purging the log up to this index removes all holes. */

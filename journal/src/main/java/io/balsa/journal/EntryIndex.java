@@ -178,6 +178,10 @@ final class EntryIndex {
         size -= marks;
     }
 
+    long lowestSegment() {
+        return segments[0];
+    }
+
     long[] segments() {
         return Arrays.copyOf(segments, segmentCount);
     }

@@ -539,7 +539,7 @@ public final class RecordJournal implements Journal {
         @Override
         public boolean leave(long damaged) {
             if (damaged == segment && store.canBegin()) {
-                rolledFrom = writer.position() == rolledTo ? rolledFrom : writer.position();
+                rolledFrom = position();
                 roll();
                 rolledTo = writer.position();
             }
@@ -561,7 +561,7 @@ public final class RecordJournal implements Journal {
 
         @Override
         public long position() {
-            return writer.position();
+            return writer.position() == rolledTo ? rolledFrom : writer.position();
         }
     }
 

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The journal's part of a repair. It scans a segment that turns out to be damaged, serves reads from what is intact in it and from patches,
- * and lists the holes. After damage at the start it keeps the old segments until the new log has reached the floor. Loop thread, except for
- * {@link #report}; scans and reads run elsewhere.
+ * and lists the holes. After damage at the start it keeps the old segments until the new log has reached the floor and needs nothing more
+ * from them. Loop thread, except for {@link #report}; scans and reads run elsewhere.
  */
 final class Repairs implements JournalRepair {
     private static final System.Logger LOG = new CarrierSafeLogger(Repairs.class.getName());
@@ -48,6 +48,8 @@ final class Repairs implements JournalRepair {
     private final Map<Long, Long> damaged = new TreeMap<>();
 
     private final Set<Long> scanning = new TreeSet<>();
+    /** Segments with reported damage whose holes are not known yet: the scan is running, is postponed, or has failed. */
+    private final Set<Long> unscanned = new TreeSet<>();
     /** Scans that wait until there is room for the next segment. */
     private final Map<Long, Runnable> postponed = new TreeMap<>();
 
@@ -57,6 +59,13 @@ final class Repairs implements JournalRepair {
     private volatile boolean isAttached;
     private List<Range> holes = List.of();
     private long damagedUpTo;
+    /** The lowest segment of the log at the last poll. */
+    private long lowestSegment;
+    /** The position after the last patch. */
+    private long patchedUpTo;
+    /** Whether the old segments have an entry that belongs in a hole. */
+    private boolean needsOldSegments;
+
     private @Nullable LogEnd floor;
     private long floorReachedAt = NEVER;
     private boolean hasOldSegments;
@@ -80,6 +89,7 @@ final class Repairs implements JournalRepair {
         /** Appends a PATCH record, and returns where its entries lie. */
         Salvage.Piece patch(DirectBuffer frames, int offset, int length, Range range);
 
+        /** The position after the engine's last write. No sync is requested for a segment that {@link #leave} starts. */
         long position();
     }
 
@@ -178,6 +188,11 @@ final class Repairs implements JournalRepair {
         if (!postponed.isEmpty()) {
             List.copyOf(postponed.values()).forEach(Runnable::run);
         }
+        if (lowestSegment != index.lowestSegment()) {
+            // A purge may have removed the copy from which an entry of a later segment was read.
+            lowestSegment = index.lowestSegment();
+            isChanged |= !damaged.isEmpty() || !unscanned.isEmpty();
+        }
         if (isChanged
                 || !waiting.isEmpty()
                         && !waiting.stream()
@@ -194,7 +209,7 @@ final class Repairs implements JournalRepair {
         if (floor != null || hasOldSegments) {
             endRebuild(durable, notes);
         }
-        if (repaired < found && floor == null && holes.isEmpty() && scanning.isEmpty()) {
+        if (repaired < found && floor == null && holes.isEmpty() && isSettled(durable)) {
             repaired = found;
             isNews = true;
             LOG.log(
@@ -205,20 +220,26 @@ final class Repairs implements JournalRepair {
         return count;
     }
 
+    /** Whether {@link #holes} lists all known damage, and would still do so after a power cut. */
+    private boolean isSettled(long durable) {
+        return unscanned.isEmpty() && durable >= patchedUpTo;
+    }
+
     /** The floor goes only when the log that reaches it is durable, and the old segments only when that is recorded. */
     private void endRebuild(long durable, KeptNotes notes) {
         LogEnd target = floor;
-        if (target == null) {
-            if (notes.isDone()) {
-                hasOldSegments = false;
-                deleteOldSegments(note.firstSegment());
-            }
+        if (target == null && notes.isDone() && !needsOldSegments && isSettled(durable)) {
+            hasOldSegments = false;
+            deleteOldSegments(note.firstSegment());
             return;
         }
         if (state.firstIndex() > releasedBefore && store.spareBytes() != Journal.UNLIMITED) {
             // Only on a full disk: other members may still have a use for entries that this node's snapshot covers.
             releasedBefore = state.firstIndex();
             deleteOldSegments(Math.min(note.firstSegment(), salvage.lowestSegmentFor(releasedBefore)));
+        }
+        if (target == null) {
+            return;
         }
         if (floorReachedAt == NEVER && target.isReachedBy(state.lastTerm(), state.lastIndex())) {
             floorReachedAt = writer.position();
@@ -264,6 +285,9 @@ final class Repairs implements JournalRepair {
             isChanged |= postponed.remove(segment) != null;
             return;
         }
+        if (segment >= note.firstSegment()) {
+            unscanned.add(segment);
+        }
         if (!writer.leave(segment)) {
             if (postponed.putIfAbsent(segment, () -> scan(segment, what, source)) == null) {
                 LOG.log(Level.ERROR, "{0}. The repair starts when there is room for another segment", what);
@@ -291,6 +315,7 @@ final class Repairs implements JournalRepair {
 
     private void onScanned(long segment, String what, List<Salvage.Piece> pieces) {
         scanning.remove(segment);
+        unscanned.remove(segment);
         isChanged = true;
         if (!isKept(segment)) {
             return;
@@ -335,17 +360,28 @@ final class Repairs implements JournalRepair {
                 && state.termAt(range.last()) == range.term();
     }
 
+    /** A copy in the old segments closes no hole, because they are deleted. It is a source for the patch. */
     private void findHoles() {
+        unscanned.removeIf(segment -> !isKept(segment));
         damaged.keySet().removeIf(segment -> !isKept(segment));
         salvage.removeSegments(segment -> !isKept(segment));
         List<Range> missing = new ArrayList<>();
         for (long segment : damaged.keySet()) {
             List<Range> runs = runsIn(segment);
             int before = missing.size();
-            runs.forEach(run -> missing.addAll(run.without(salvage.held(run.term()))));
+            runs.forEach(run -> missing.addAll(run.without(salvage.held(run.term(), note.firstSegment()))));
             damagedUpTo = missing.size() > before ? runs.getLast().last() : damagedUpTo;
         }
         holes = List.copyOf(missing);
+        needsOldSegments = holes.stream()
+                .anyMatch(hole -> !hole.without(salvage.held(hole.term())).equals(List.of(hole)));
+        if (!holes.isEmpty() && repaired == found) {
+            found++;
+            LOG.log(
+                    Level.ERROR,
+                    "the journal has no intact copy of entry {0} any more. It is fetched from other members",
+                    Long.toString(holes.getFirst().first()));
+        }
     }
 
     /** The entries of the log that lie in a segment. */
@@ -481,7 +517,8 @@ final class Repairs implements JournalRepair {
         salvage.add(writer.patch(frames, offset, length, Range.of(frames, offset, length)));
         findHoles();
         isChanged = true;
-        return writer.position();
+        patchedUpTo = writer.position();
+        return patchedUpTo;
     }
 
     @Override

@@ -96,7 +96,13 @@ final class Salvage {
 
     /** Not merged. */
     List<Range> held(long term) {
+        return held(term, 0);
+    }
+
+    /** The same, without the segments below that one. */
+    List<Range> held(long term, long firstSegment) {
         return terms.getOrDefault(term, new TreeSet<>(ORDER)).stream()
+                .filter(piece -> piece.segment() >= firstSegment)
                 .map(piece -> new Range(piece.first(), piece.last(), term))
                 .toList();
     }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,8 +68,9 @@ class RepairsTest {
         return "<entry " + index + ">";
     }
 
+    /** The newest copy. */
     private void damage(int index) {
-        for (long segment : store.segments()) {
+        for (long segment : store.segments().reversed()) {
             int at = new String(store.content(segment), ISO_8859_1).indexOf(name(index));
             if (at >= 0) {
                 store.content(segment)[at] ^= 1;
@@ -282,6 +284,109 @@ class RepairsTest {
         assertThat(oldSegments()).containsExactly(3L, 4L);
         assertThat(restart().floor()).isEqualTo(new LogEnd(1, 11));
         assertThat(journal.repair().held(1, 9)).containsExactly(new Range(9, 9, 1), new Range(11, 11, 1));
+    }
+
+    /** Entry 5 of 5 was damaged, and the new log has the first four. */
+    private JournalRepair rebuildAllButTheLast() {
+        journal.storeVote(1, 1);
+        append(1, 5, 1);
+        damage(5);
+        restart();
+        append(1, 4, 1);
+        return journal.repair();
+    }
+
+    private void scrub() {
+        journal.scrub(length -> {});
+        poll();
+    }
+
+    private void patch(int index) {
+        byte[] frames = EntryBatch.from(index)
+                .commands(1, name(index) + "x".repeat(1000))
+                .bytes();
+        journal.repair().patch(new UnsafeBuffer(frames), 0, frames.length);
+        poll();
+    }
+
+    @Test
+    void theOldSegmentsStayUntilAHoleInTheNewLogIsDurablyPatched() {
+        JournalRepair repair = rebuildAllButTheLast();
+        damage(2);
+        scrub();
+        append(5, 5, 1);
+
+        assertThat(repair.repaired()).isZero();
+        assertThat(repair.holes()).containsExactly(new Range(2, 2, 1));
+        assertThat(repair.has(2, 1)).isTrue();
+
+        patch(2);
+        assertThat(oldSegments()).isNotEmpty();
+        assertThat(repair.repaired()).isZero();
+
+        sync();
+        journal.read(1, 2, 2, 1 << 20);
+        poll();
+        assertThat(oldSegments()).isEmpty();
+        assertThat(repair.repaired()).isEqualTo(2);
+        assertThat(events.last).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRepairDoesNotEndBeforeKnownDamageIsScanned(boolean lacksRoom) {
+        JournalRepair repair = rebuildAllButTheLast();
+        damage(4);
+        journal.scrub(length -> {});
+        store.isShort(lacksRoom);
+        store.directReadsFail(!lacksRoom);
+        poll();
+        append(5, 5, 1);
+
+        assertThat(repair.repaired()).isZero();
+        assertThat(oldSegments()).isNotEmpty();
+
+        store.isShort(false);
+        store.directReadsFail(false);
+        scrub();
+        patch(4);
+        sync();
+        assertThat(repair.repaired()).isEqualTo(repair.found());
+    }
+
+    @Test
+    void aPurgeOfTheOnlyCopyOpensTheHoleAgain() {
+        JournalRepair repair = journal.repair();
+        append(1, 3, 1);
+        journal.truncateFrom(3);
+        append(3, 7, 1);
+        damage(1);
+        damage(3);
+        scrub();
+        patch(1);
+        sync();
+        assertThat(repair.holes()).as("the truncated copy serves").isEmpty();
+
+        journal.purgeBefore(3);
+        sync();
+
+        assertThat(repair.holes()).containsExactly(new Range(3, 3, 1));
+        assertThat(repair.repaired()).isLessThan(repair.found());
+    }
+
+    @Test
+    void aRebuildEndsWithoutAnotherWriteAfterAScanHasStartedASegment() {
+        JournalRepair repair = rebuildAllButTheLast();
+        byte[] content = store.content(store.segments().getLast());
+        byte[] before = content.clone();
+        journal.storeVote(2, 0);
+        sync();
+        content[Arrays.mismatch(before, content) + RecordView.HEADER_LENGTH] ^= 1;
+        journal.scrub(length -> {});
+        EntryBatch.from(5).commands(1, name(5)).appendTo(journal);
+        sync();
+
+        assertThat(repair.repaired()).isEqualTo(2);
     }
 
     private List<Long> oldSegments() {

@@ -429,6 +429,70 @@ class RepairTest {
         }
     }
 
+    /** The node rebuilds its log up to the last entry, for which it needs the others. They are down. */
+    private static List<Place> rebuildAlone(Simulation simulation, Node node) {
+        simulation.nodes().forEach(Node::stop);
+        List<Place> old = records(node);
+        damage(node, old, ENTRIES, false);
+        node.start();
+        simulation.until("it waits for the others", () -> node.repairProblem() != null);
+        // Now the entries are no longer in memory.
+        node.stop();
+        node.start();
+        return records(node).stream().filter(record -> !old.contains(record)).toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void damageToTheNewLogDuringARebuildIsRepairedToo(boolean hasTheOnlyCopy) {
+        try (Simulation simulation = cluster(1)) {
+            Node node = simulation.node(3);
+            damage(node, rebuildAlone(simulation, node), 2, false);
+            node.scrub();
+            simulation.until("the damage is found", () -> count(node, Counter.JOURNAL_DAMAGE_FOUND) == 2);
+            for (Node other : simulation.nodes().subList(0, 2)) {
+                if (hasTheOnlyCopy) {
+                    damage(other, records(other), 2, false);
+                }
+                other.start();
+            }
+            assertHeals(simulation);
+            assertThat(records(node)).anyMatch(record -> record.type() == RecordType.PATCH);
+
+            Node empty = simulation.node(1);
+            simulation.node(2).stop();
+            empty.stop();
+            empty.storage().segments().forEach(empty.storage()::deleteSegment);
+            empty.start();
+            assertHeals(simulation);
+        }
+    }
+
+    @Test
+    void aStalledRebuildWithAHoleNamesAllMissingEntriesAtOnce() {
+        try (Simulation simulation = cluster(1)) {
+            Node node = simulation.node(3);
+            damage(node, rebuildAlone(simulation, node), 2, false);
+            damage(node, records(node), 2, false);
+            node.scrub();
+            simulation.advance(LONG);
+            assertThat(node.repairProblem()).contains("entries 2 to 2, 4 to 4; start the members [1, 2]");
+        }
+    }
+
+    @Test
+    void theEndOfAHoleIsPatchedAlthoughItsStartIsMissing() {
+        try (Simulation simulation = cluster(1)) {
+            Node node = simulation.node(1);
+            Node other = simulation.node(2);
+            simulation.node(3).stop();
+            damage(other, records(other), 1, false);
+            makeHole(simulation, node);
+            simulation.advance(LONG);
+            assertThat(records(node)).anyMatch(record -> record.type() == RecordType.PATCH);
+        }
+    }
+
     @Test
     void powerCutsDuringARepairLoseNothing() {
         try (Simulation simulation = cluster(6)) {

@@ -59,6 +59,13 @@ final class Inventories {
                 .orElse(0);
     }
 
+    /** The parts of a range that some journal is known to have, ascending. */
+    List<Range> available(Range range) {
+        List<Range> held = new ArrayList<>(own.held(range.term(), range.first()));
+        of(range.term()).values().forEach(inventory -> held.addAll(inventory.held()));
+        return range.without(range.without(held));
+    }
+
     /** The parts of a range that no log and no snapshot is known to have. */
     List<Range> missing(Range range, long ownSnapshotIndex) {
         List<Range> held = new ArrayList<>(own.held(range.term(), range.first()));

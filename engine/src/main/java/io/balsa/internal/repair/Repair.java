@@ -25,7 +25,7 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One repair, from the damage to its end. It either rebuilds a log up to its floor, or fills the holes of a running journal. Both ask all
+ * One repair, from the damage to its end. It rebuilds a log up to its floor, and fills the holes of a running journal. Both ask all
  * members what they have, and fetch one run of entries at a time from any that has it.
  */
 final class Repair {
@@ -60,6 +60,7 @@ final class Repair {
     private long roundAtNs;
     private long progressAtNs;
     private long snapshotWantedFor;
+    private long places;
     private int leaderId;
 
     /** A request for entries that is under way. {@code member}: 0 for this node's own journal. */
@@ -88,6 +89,11 @@ final class Repair {
         nowNs = now;
         if (leaderId != raft.leaderId() && log.floor() != null) {
             leaderId = raft.leaderId();
+            onProgress();
+        }
+        if (places != journal.found()) {
+            // The members get the full time to supply a new hole, however long the repair has already taken.
+            places = journal.found();
             onProgress();
         }
         if (nowNs - roundAtNs >= setup.config().heartbeatIntervalNs()) {
@@ -129,13 +135,14 @@ final class Repair {
 
     private void step() {
         LogEnd floor = log.floor();
-        if (floor != null && raft.leaderId() != 0) {
+        boolean isRebuilding = floor != null && raft.leaderId() == 0;
+        // Holes come first: a round asks about each term once, and they have the lowest indexes.
+        if (!journal.holes().isEmpty() && !fillHoles() && !isRebuilding) {
+            reportHoles();
+        }
+        if (floor != null && !isRebuilding) {
             follow(floor);
-        }
-        if (!journal.holes().isEmpty()) {
-            fillHoles();
-        }
-        if (floor != null && raft.leaderId() == 0 && fetch == null) {
+        } else if (floor != null && fetch == null) {
             rebuild(floor);
         }
     }
@@ -163,24 +170,34 @@ final class Repair {
         ask(questions);
         boolean isStalled = !isFetching && hasPassed(STALLED, progressAtNs) && !search.advance(plan.runs());
         if (isStalled || !isFetching && isAlone()) {
-            Shortage found = report(plan.runs(), plan.unlinked(), questions.keySet());
+            List<Range> wanted = new ArrayList<>(journal.holes());
+            questions.putAll(firstIndexes(wanted));
+            wanted.addAll(plan.runs());
+            Shortage found = report(wanted, plan.unlinked(), questions.keySet());
             if (isAlone()) {
                 throw new JournalException(describe(found));
             }
         }
     }
 
-    private void fillHoles() {
+    /** Returns false if the holes are stalled. */
+    private boolean fillHoles() {
         List<Range> holes = journal.holes();
-        if (holes.stream().anyMatch(hole -> start(hole, 0, true)) && !hasFetchFailed) {
-            return;
+        if (holes.stream().anyMatch(this::startPatch) && !hasFetchFailed) {
+            return true;
         }
-        Map<Long, Long> questions = firstIndexes(holes);
-        ask(questions);
-        if (!hasPassed(STALLED, progressAtNs) || coverWithSnapshot()) {
-            return;
-        }
-        Shortage found = report(holes, List.of(), questions.keySet());
+        ask(firstIndexes(holes));
+        return !hasPassed(STALLED, progressAtNs) || coverWithSnapshot();
+    }
+
+    /** The others may have purged the start of a hole, and still have the part that the state machine needs. */
+    private boolean startPatch(Range hole) {
+        return known.available(hole).stream().anyMatch(part -> start(part, 0, true));
+    }
+
+    private void reportHoles() {
+        List<Range> holes = journal.holes();
+        Shortage found = report(holes, List.of(), firstIndexes(holes).keySet());
         // A restart needs more room than a patch does, so a node that lacks only room keeps waiting.
         boolean lacksOnlyRoom = found.missing().isEmpty() && raft.diskSpace().isFull();
         if (hasPassed(GIVES_UP, progressAtNs) && !lacksOnlyRoom && blocksStateMachine(holes)) {
@@ -249,7 +266,7 @@ final class Repair {
 
     /** Returns false if nobody is known to have the first of those entries. */
     private boolean start(Range wanted, long termBefore, boolean isPatch) {
-        boolean isLocal = !isPatch && journal.has(wanted.first(), wanted.term());
+        boolean isLocal = journal.has(wanted.first(), wanted.term());
         int member = isLocal ? 0 : known.holderOf(wanted.first(), wanted.term());
         if (!isLocal && member == 0) {
             return false;
