@@ -25,6 +25,15 @@ public interface SnapshotStore extends Closeable {
         return Long.MAX_VALUE;
     }
 
+    /**
+     * What the disk lacks while the journal reports it as full: {@code space}, {@code inodes} or {@code quota}. Does not block.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default String shortage() {
+        return "space";
+    }
+
     /** Starts writing a snapshot. An earlier unfinished one is discarded. */
     Writing write(SnapshotHead head) throws IOException;
 

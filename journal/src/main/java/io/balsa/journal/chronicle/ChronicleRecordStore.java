@@ -6,6 +6,7 @@ import io.balsa.journal.JournalConfig;
 import io.balsa.journal.RecordStore;
 import io.balsa.journal.SegmentBytes;
 import io.balsa.journal.WriteMode;
+import io.balsa.journal.errors.DiskShortage;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.snapshot.SpareRoom;
 import io.balsa.spi.CarrierSafeLogger;
@@ -239,7 +240,7 @@ public final class ChronicleRecordStore implements RecordStore {
     private static JournalException cannotBegin(Path life, IOException failure) {
         return new JournalException(
                 "the journal cannot begin in " + life + " (" + FileErrors.describe(failure) + "); "
-                        + DiskAdvice.on(failure),
+                        + DiskAdvice.on(failure, life),
                 failure);
     }
 
@@ -353,7 +354,11 @@ public final class ChronicleRecordStore implements RecordStore {
         if (path == null) {
             throw new NoSuchFileException(nameOf(segment));
         }
-        rewritten.write(segment, path, offset, bytes, length);
+        // Overwriting needs space if a copy shares the file's blocks, as after cp on XFS.
+        reserve.retrying(() -> {
+            rewritten.write(segment, path, offset, bytes, length);
+            return path;
+        });
     }
 
     @Override
@@ -369,10 +374,17 @@ public final class ChronicleRecordStore implements RecordStore {
 
     @Override
     public void note(String name, byte[] content) throws IOException {
-        reserve.retrying(() -> {
-            files.note(name, content);
-            return name;
-        });
+        try {
+            reserve.retrying(() -> {
+                files.note(name, content);
+                return name;
+            });
+        } catch (IOException failure) {
+            DiskShortage shortage = DiskShortage.of(failure, config.directory());
+            throw shortage == null
+                    ? failure
+                    : new IOException(failure.getMessage() + "; " + shortage.advice(), failure);
+        }
     }
 
     @Override

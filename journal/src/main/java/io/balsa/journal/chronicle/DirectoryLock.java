@@ -1,5 +1,6 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.journal.errors.DiskShortage;
 import io.balsa.spi.JournalException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -66,8 +67,9 @@ public final class DirectoryLock implements AutoCloseable {
             return lock;
         } catch (IOException failure) {
             throw new JournalException(
-                    "the journal directory " + directory + " cannot be used (" + failure
-                            + "); check balsa.journal.directory and who may write there",
+                    "the journal directory " + directory + " cannot be used (" + failure + "); "
+                            + DiskShortage.adviceOr(
+                                    failure, directory, "check balsa.journal.directory and who may write there"),
                     failure);
         } finally {
             if (key != null) {

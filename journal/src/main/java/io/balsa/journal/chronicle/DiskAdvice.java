@@ -1,8 +1,10 @@
 package io.balsa.journal.chronicle;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.balsa.journal.errors.DiskShortage;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 
 /** What to do about a file that could not be made: the disk is full, or this process has as many files open as it may. */
 final class DiskAdvice {
@@ -11,7 +13,11 @@ final class DiskAdvice {
 
     private DiskAdvice() {}
 
-    static String on(IOException failure) {
+    static String on(IOException failure, Path path) {
+        DiskShortage shortage = DiskShortage.of(failure, path);
+        if (shortage != null) {
+            return shortage.advice() + " and start the node again";
+        }
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                 ? on(failure, system.getOpenFileDescriptorCount(), system.getMaxFileDescriptorCount())
                 : on(failure, 0, Long.MAX_VALUE);

@@ -2,6 +2,7 @@ package io.balsa.journal.chronicle;
 
 import io.balsa.journal.Joining;
 import io.balsa.journal.JournalConfig;
+import io.balsa.journal.errors.DiskShortage;
 import io.balsa.journal.errors.RepeatedWarning;
 import io.balsa.journal.snapshot.SpareRoom;
 import io.balsa.spi.CarrierSafeLogger;
@@ -10,7 +11,9 @@ import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a journal working on a full disk. Two files hold space in advance, one for the log and one for a snapshot. An allocation that fails
@@ -24,14 +27,17 @@ final class DiskReserve {
     private static final System.Logger LOG = new CarrierSafeLogger(DiskReserve.class.getName());
     private static final long FULL_INTERVAL_NS = 100_000_000;
 
-    /** While the disk is not full, but a reserve is incomplete. */
-    private static final long RETRY_INTERVAL_NS = 5_000_000_000L;
+    /** While the disk has room: how soon a reserve that was deleted is made again. */
+    private static final long CHECK_INTERVAL_NS = 1_000_000_000;
 
     private static final long MAX_FLOOR = 4 << 20;
     private static final long MAX_SLACK = 256 << 10;
 
     /** Each attempt of {@link #retrying} frees twice as much as the one before: 2 MiB in all. */
-    private static final int MAX_RETRIES = 5;
+    private static final int USUAL_RETRIES = 5;
+
+    /** While the freed space does not become available: another program takes it, or ext4 refills the blocks that it keeps for root. */
+    private static final int MAX_RETRIES = 16;
 
     private final Path directory;
     private final FilePool pool;
@@ -59,14 +65,17 @@ final class DiskReserve {
     private volatile boolean isShort;
 
     private volatile boolean isFull;
+    private volatile DiskShortage shortage = DiskShortage.SPACE;
     private volatile boolean isSnapshotReserveInUse;
     private volatile long snapshotBytes;
     private volatile long refusedLength;
     private volatile boolean stopping;
 
     // Of the helper.
-    private long snapshotReserveBefore;
-    private boolean isReported;
+    /** The length that the snapshot's reserve has had, and gets back before the log may use that space. */
+    private long snapshotOwed;
+
+    private @Nullable DiskShortage reported;
 
     /** A step that needs disk space, and can be repeated after it failed. */
     interface Allocation<T> {
@@ -86,7 +95,6 @@ final class DiskReserve {
         this.floor = Math.min(size / 8, MAX_FLOOR);
         this.margin = Math.min(Math.max(2 * floor, config.maxRecordLength()), capacity / 16);
         this.slack = Math.min(margin / 4, MAX_SLACK);
-        this.snapshotReserveBefore = snapshot.bytes();
         this.thread = Thread.ofPlatform()
                 .daemon()
                 .name("balsa-journal-reserve-" + directory.getFileName())
@@ -96,6 +104,11 @@ final class DiskReserve {
     /** @param listener runs on the helper when the disk has become full, or has room again */
     void start(Runnable listener) {
         onChange = listener;
+        snapshotOwed = snapshot.bytes();
+        if (snapshotOwed < size / 2) {
+            // It was in use when the last process ended, or never made.
+            snapshotOwed = Math.max(size / 2, snapshotOwed + freeBytes() - (size - log.bytes()) - 2 * margin);
+        }
         if (freeBytes() < margin) {
             becomeShort();
         }
@@ -134,8 +147,7 @@ final class DiskReserve {
         if (failure instanceof ClosedChannelException || syncs.haveFailed()) {
             return false;
         }
-        String message = String.valueOf(failure.getMessage());
-        return message.contains("No space left") || message.contains("uota exceeded") || freeBytes() < slack / 2;
+        return DiskShortage.of(failure, directory) != null || freeBytes() < slack / 2;
     }
 
     /** Notes a failed allocation. @return whether it failed for lack of space */
@@ -167,7 +179,8 @@ final class DiskReserve {
             try {
                 return allocation.run();
             } catch (IOException failure) {
-                if (retries == MAX_RETRIES || !onFailure(failure)) {
+                int limit = DiskShortage.of(failure, directory) == DiskShortage.SPACE ? MAX_RETRIES : USUAL_RETRIES;
+                if (retries >= limit || !onFailure(failure)) {
                     throw failure;
                 }
                 if (!pool.clear() && !release((long) PreparedFile.SLICE << retries)) {
@@ -183,6 +196,11 @@ final class DiskReserve {
             @Override
             public boolean survivesFullDisk() {
                 return log.bytes() > 2 * floor;
+            }
+
+            @Override
+            public @Nullable DiskShortage shortage() {
+                return isFull ? shortage : null;
             }
 
             @Override
@@ -239,15 +257,15 @@ final class DiskReserve {
             boolean isComplete = refill(wasShort);
             if (wasShort) {
                 setFull(!isComplete);
-                report(!isComplete);
+                report(isComplete ? null : shortage);
                 onChange.run();
             }
             if (isShort) {
                 LockSupport.parkNanos(this, wasShort ? FULL_INTERVAL_NS : 0);
             } else if (!isComplete) {
-                LockSupport.parkNanos(this, RETRY_INTERVAL_NS);
+                LockSupport.parkNanos(this, FULL_INTERVAL_NS);
             } else if (!wasShort) {
-                LockSupport.park(this);
+                LockSupport.parkNanos(this, CHECK_INTERVAL_NS);
             }
         }
     }
@@ -255,9 +273,14 @@ final class DiskReserve {
     private boolean refill(boolean wasShort) {
         log.refresh();
         snapshot.refresh();
+        snapshotOwed = Math.min(snapshotOwed, snapshotTarget());
         try {
-            return wasShort ? recover() : complete();
+            // A directory that is gone has no free bytes either, but its disk is not full.
+            boolean isComplete = wasShort ? recover() : !Files.isDirectory(directory) || complete();
+            shortage = DiskShortage.SPACE;
+            return isComplete;
         } catch (IOException failure) {
+            shortage = Objects.requireNonNullElse(DiskShortage.of(failure, directory), DiskShortage.SPACE);
             if (onFailure(failure)) {
                 return false;
             }
@@ -267,7 +290,7 @@ final class DiskReserve {
         }
     }
 
-    /** While the disk has room. @return whether both reserves are as long as they should be */
+    /** While the disk has room. @return whether what was used is restored */
     private boolean complete() throws IOException {
         log.release(log.bytes() - size, size);
         if (!grow(log, size, slack)) {
@@ -279,23 +302,20 @@ final class DiskReserve {
         }
         long target = snapshotTarget();
         snapshot.release(snapshot.bytes() - target, target);
-        // Part of it would not hold a snapshot, and would only take space from the log.
-        boolean isComplete = snapshot.bytes() >= target
-                || (hasFree(target - snapshot.bytes() + margin) && grow(snapshot, target, margin));
-        snapshotReserveBefore = snapshot.bytes();
-        return isComplete;
+        // It grows only to the whole target: a part would not hold a snapshot, and would only take space from the log.
+        grow(snapshot, hasFree(target - snapshot.bytes() + margin) ? target : snapshotOwed, margin);
+        snapshotOwed = Math.max(snapshotOwed, snapshot.bytes());
+        return snapshot.bytes() >= snapshotOwed;
     }
 
     /** While the disk is full. @return whether what was used is restored, and the margin is free */
     private boolean recover() throws IOException {
         pool.clear();
-        long owed = Math.min(snapshotReserveBefore, snapshotTarget());
-        boolean isInUse = isSnapshotReserveInUse;
-        boolean isLogRestored = grow(log, size, isInUse ? owed + slack : slack);
-        if (!isInUse) {
-            grow(snapshot, owed, slack);
-        }
-        long missing = Math.max(0, owed - snapshot.bytes());
+        // A purge needs two snapshots, so their reserve comes before all but what votes and a few commands need.
+        grow(log, 3 * floor, isSnapshotReserveInUse ? snapshotOwed + slack : slack);
+        grow(snapshot, snapshotOwed, slack);
+        long missing = Math.max(0, snapshotOwed - snapshot.bytes());
+        boolean isLogRestored = grow(log, size, missing + slack);
         if (!isLogRestored || freeBytes() - missing < Math.max(margin, refusedLength + slack)) {
             return false;
         }
@@ -319,21 +339,30 @@ final class DiskReserve {
         return file.bytes() >= length;
     }
 
-    private void report(boolean full) {
-        if (full == isReported || stopping) {
+    /** @param lacking null if the disk has room */
+    private void report(@Nullable DiskShortage lacking) {
+        if (lacking == reported || stopping) {
             return;
         }
-        isReported = full;
-        if (full) {
-            long missing = size - log.bytes() + Math.max(0, snapshotReserveBefore - snapshot.bytes()) + margin;
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "the disk of " + directory + " is full. This node keeps running on its reserve, and the cluster"
-                            + " accepts commands while a majority has room. Free at least "
-                            + Math.ceilDiv(missing, 1 << 20) + " MiB there; no restart is needed");
-        } else {
+        reported = lacking;
+        if (lacking == null) {
             LOG.log(System.Logger.Level.INFO, "the disk of " + directory + " has room again");
+            return;
         }
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "the disk of " + directory + " is full: "
+                        + (lacking == DiskShortage.SPACE ? spaceToFree() : lacking.advice())
+                        + ". This node keeps running and needs no restart, and the cluster accepts commands while a"
+                        + " majority has room");
+    }
+
+    private String spaceToFree() {
+        long free = freeBytes();
+        long missing = size - log.bytes() + Math.max(0, snapshotOwed - snapshot.bytes()) + margin - free;
+        boolean hasBlocksForRoot = free == 0 && directory.toFile().getFreeSpace() > 0;
+        return "free at least " + Math.max(1, Math.ceilDiv(missing, 1 << 20)) + " MiB there"
+                + (hasBlocksForRoot ? ", plus what root has used of the file system's reserved blocks" : "");
     }
 
     /** Ends the thread, which may wait for the disk. */

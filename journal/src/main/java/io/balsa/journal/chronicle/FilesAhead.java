@@ -145,7 +145,7 @@ final class FilesAhead {
                         "the journal cannot begin segment " + segment + " in " + life + " ("
                                 + FileErrors.describe(cause)
                                 + "); "
-                                + DiskAdvice.on(cause),
+                                + DiskAdvice.on(cause, life),
                         cause);
             }
             if (deadline - System.nanoTime() < 0) {

@@ -1,5 +1,6 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.journal.errors.DiskShortage;
 import io.balsa.journal.errors.FileErrors;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -28,9 +29,10 @@ final class Failures {
                             + " write there",
                     cause);
         }
+        String advice = isFull(file) ? DiskShortage.SPACE.advice() : "check that disk, and who may write there";
         return new IOException(
                 "the snapshot " + file + " could not be written (" + FileErrors.describe(cause) + "); "
-                        + (isFull(file) ? "make room on that disk" : "check that disk, and who may write there"),
+                        + DiskShortage.adviceOr(cause, file, advice),
                 cause);
     }
 
@@ -50,18 +52,9 @@ final class Failures {
     /** The system's own words are those of its language, so the disk is asked. */
     private static boolean isFull(Path file) {
         try {
-            return Files.getFileStore(existing(file)).getUsableSpace() < LITTLE_ROOM;
+            return Files.getFileStore(DiskShortage.existing(file)).getUsableSpace() < LITTLE_ROOM;
         } catch (IOException | RuntimeException unknown) {
             return false;
         }
-    }
-
-    /** The file, or the nearest folder above that is there. */
-    static Path existing(Path file) {
-        Path path = file.toAbsolutePath();
-        while (!Files.exists(path) && path.getParent() != null) {
-            path = path.getParent();
-        }
-        return path;
     }
 }

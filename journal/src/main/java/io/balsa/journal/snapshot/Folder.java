@@ -1,9 +1,11 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.journal.errors.DiskShortage;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.spi.CarrierSafeLogger;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
@@ -17,10 +19,18 @@ import org.jspecify.annotations.Nullable;
 final class Folder {
     private static final System.Logger LOG = new CarrierSafeLogger(Folder.class.getName());
 
+    /** The journal takes its reserve back when any snapshot ends, which may be between two attempts of another. */
+    private static final int MAX_ATTEMPTS = 8;
+
     private final Path path;
     private final FileOperations disk;
     private final SpareRoom spare;
     private volatile @Nullable IOException failedSync;
+
+    /** An operation that needs disk space, and can be repeated after it failed. */
+    interface Step<T> {
+        T run() throws IOException;
+    }
 
     /** To be read only. */
     Folder(Path path) {
@@ -47,23 +57,50 @@ final class Folder {
 
     /** Room on its disk, with what the log would give back, whether the folder is there or not. */
     long freeBytes() throws IOException {
-        return disk.freeBytes(Failures.existing(path)) + spare.bytes().getAsLong();
+        return disk.freeBytes(DiskShortage.existing(path)) + spare.bytes().getAsLong();
     }
 
-    /** Where less than that is free, has the log give back what it can do without. Returns whether it did. */
-    boolean makeRoom(long wanted) throws IOException {
-        if (spare.bytes().getAsLong() == 0 || disk.freeBytes(path) >= wanted) {
-            return false;
+    /** If less than that is free, has the journal release its spare room. */
+    void makeRoom(long wanted) throws IOException {
+        if (spare.bytes().getAsLong() > 0 && disk.freeBytes(path) < wanted) {
+            spare.release().run();
         }
-        spare.release().run();
-        return true;
+    }
+
+    /**
+     * Runs a step, and repeats it with the journal's spare room if the disk is full. After it succeeds, the room stays released until
+     * {@link SpareRoom.Owner#onWritingEnded}.
+     */
+    <T> T allocate(Step<T> step) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            boolean hadSpare = spare.bytes().getAsLong() > 0;
+            try {
+                return step.run();
+            } catch (IOException failure) {
+                if (attempt == MAX_ATTEMPTS || (!hadSpare && spare.bytes().getAsLong() == 0) || !lacksRoom(failure)) {
+                    journal().onWritingEnded();
+                    throw failure;
+                }
+                spare.release().run();
+            }
+        }
+    }
+
+    /** The system's messages may be in another language, so the disk is asked too. */
+    private boolean lacksRoom(IOException failure) throws IOException {
+        return !(failure instanceof ClosedChannelException)
+                && (DiskShortage.of(failure, path) != null
+                        || disk.freeBytes(DiskShortage.existing(path)) < GrowingFile.LEFT_FREE);
     }
 
     /** Makes the folder when missing. Where no name can become durable, nothing is begun. */
     void create() throws IOException {
         requireNoFailedSync();
         try {
-            disk.createFolder(path);
+            allocate(() -> {
+                disk.createFolder(path);
+                return path;
+            });
         } catch (IOException cause) {
             throw Failures.writing(path, cause);
         }
@@ -97,7 +134,11 @@ final class Folder {
     /** Gives a file another name; durable on return. */
     void rename(Path from, Path to) throws IOException {
         try {
-            disk.rename(from, to);
+            allocate(() -> {
+                disk.rename(from, to);
+                return to;
+            });
+            journal().onWritingEnded();
         } catch (IOException cause) {
             throw Failures.writing(to, cause);
         }

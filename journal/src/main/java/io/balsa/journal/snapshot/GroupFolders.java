@@ -39,7 +39,8 @@ final class GroupFolders {
     /** Loads the groups that have a folder, and returns their ids. */
     int[] open() throws IOException {
         // Creating a group's folder later syncs only this one.
-        disk.createFolder(path);
+        new Folder(path, disk, spare).create();
+        spare.owner().onWritingEnded();
         int[] groupIds = list();
         if (groupIds.length > 0) {
             // The last process may have ended between creating a folder and syncing its name.

@@ -33,7 +33,11 @@ final class GrowingFile implements Closeable {
         this.path = folder.file(name);
         this.length = length;
         this.synced = length;
-        this.channel = openAt(length);
+        try {
+            this.channel = folder.allocate(() -> openAt(length));
+        } catch (IOException cause) {
+            throw Failures.writing(path, cause);
+        }
     }
 
     private FileChannel openAt(long kept) throws IOException {
@@ -49,7 +53,7 @@ final class GrowingFile implements Closeable {
             if (opened != null) {
                 opened.close();
             }
-            throw Failures.writing(path, cause);
+            throw cause;
         }
     }
 
@@ -87,14 +91,10 @@ final class GrowingFile implements Closeable {
 
     private void writeAll(ByteBuffer bytes) throws IOException {
         int from = bytes.position();
-        try {
-            disk.write(channel, bytes, length);
-        } catch (IOException cause) {
-            if (!channel.isOpen() || !folder.makeRoom(LEFT_FREE)) {
-                throw cause;
-            }
+        folder.allocate(() -> {
             disk.write(channel, bytes, length + bytes.position() - from);
-        }
+            return bytes;
+        });
     }
 
     private void requireRoom() throws IOException {

@@ -1,5 +1,6 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.journal.errors.DiskShortage;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.scrub.DirectFile;
 import io.balsa.spi.CarrierSafeLogger;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -153,7 +155,7 @@ public final class SnapshotFiles implements SnapshotStore {
                 noteRejected(SnapshotName.index(file));
             }
         }
-        kept.heads().stream().findFirst().ifPresent(this::deleteOutdated);
+        kept.heads().stream().findFirst().ifPresent(newest -> deleteReceived(newest.index()));
     }
 
     private static SnapshotHead headOf(Path file) throws IOException {
@@ -176,7 +178,20 @@ public final class SnapshotFiles implements SnapshotStore {
     }
 
     @Override
+    public String shortage() {
+        return switch (Objects.requireNonNullElse(folder.journal().shortage(), DiskShortage.SPACE)) {
+            case SPACE -> "space";
+            case INODES -> "inodes";
+            case QUOTA -> "quota";
+        };
+    }
+
+    @Override
     public Writing write(SnapshotHead head) throws IOException {
+        if (folder.journal().shortage() != null) {
+            // A failed transfer may hold the reserve, and without this snapshot no log is purged to let it continue.
+            tryDeleteReceived(Long.MAX_VALUE);
+        }
         writing.lock();
         try {
             requireOpen();
@@ -194,9 +209,13 @@ public final class SnapshotFiles implements SnapshotStore {
     private void addWritten(SnapshotHead head, Path file) {
         kept.add(head, file);
         releaseWriter();
+        tryDeleteReceived(head.index());
+    }
+
+    private void tryDeleteReceived(long upToIndex) {
         if (receiving.tryLock()) {
             try {
-                deleteOutdated(head);
+                deleteReceived(upToIndex);
             } finally {
                 receiving.unlock();
             }
@@ -216,14 +235,14 @@ public final class SnapshotFiles implements SnapshotStore {
         }
     }
 
-    /** What was received of a snapshot that reaches no further than the state here is of no use, unless somebody still receives it. */
-    private void deleteOutdated(SnapshotHead newest) {
+    /** Deletes partly received snapshots up to an index, unless a transfer is in progress. */
+    private void deleteReceived(long upToIndex) {
         if (received != null && received.isOpen()) {
             return;
         }
         try {
             folder.files(SnapshotName.RECEIVED).stream()
-                    .filter(file -> SnapshotName.index(file) <= newest.index())
+                    .filter(file -> SnapshotName.index(file) <= upToIndex)
                     .forEach(folder::delete);
         } catch (IOException unreadable) {
             LOG.log(System.Logger.Level.WARNING, "old files stay: {0}", FileErrors.describe(unreadable));

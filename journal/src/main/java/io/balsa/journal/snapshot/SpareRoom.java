@@ -1,6 +1,8 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.journal.errors.DiskShortage;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Room on the disk that the journal holds, and gives to a snapshot that needs it. Any thread.
@@ -21,6 +23,11 @@ public record SpareRoom(LongSupplier bytes, Runnable release, Owner owner) {
         /** Whether the node keeps running if a snapshot takes all free space. */
         default boolean survivesFullDisk() {
             return false;
+        }
+
+        /** What the disk lacks while the journal counts it as full; null while it has room. */
+        default @Nullable DiskShortage shortage() {
+            return null;
         }
 
         /** A snapshot file has stopped growing, so released room may be taken back. */

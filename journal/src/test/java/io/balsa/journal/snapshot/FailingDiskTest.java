@@ -204,6 +204,26 @@ class FailingDiskTest {
         }
     }
 
+    /** A quota does not show in the free space. */
+    @Test
+    void aRenameTakesThatRoomTooAlsoUnderAQuota() throws IOException {
+        long[] spare = {1};
+        FileOperations quota = new FileOperations() {
+            @Override
+            public void rename(Path from, Path to) throws IOException {
+                if (spare[0] > 0) {
+                    throw new IOException("Disk quota exceeded");
+                }
+                FileOperations.super.rename(from, to);
+            }
+        };
+        SnapshotStore store = SnapshotFiles.open(directory, quota, new SpareRoom(() -> spare[0], () -> spare[0] = 0));
+
+        write(store, 10);
+
+        assertThat(indices(store)).containsExactly(10L);
+    }
+
     /** As when too many files are open for a moment: no sync began, so none failed. */
     @Test
     void aFolderThatCannotBeOpenedCostsOneSnapshot() throws IOException {

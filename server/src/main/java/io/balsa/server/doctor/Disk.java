@@ -3,6 +3,7 @@ package io.balsa.server.doctor;
 import io.balsa.config.BalsaConfig;
 import io.balsa.journal.Durability;
 import io.balsa.journal.JournalConfig;
+import io.balsa.journal.errors.DiskShortage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -101,7 +102,7 @@ final class Disk {
             return Finding.fail(
                     SYNCS,
                     "nothing can be written in " + directory + ": " + e.getMessage(),
-                    "make room there, and let this user write there");
+                    DiskShortage.adviceOr(e, directory, "make room there, and let this user write there"));
         }
     }
 
