@@ -7,7 +7,9 @@ import io.balsa.server.console.StillBusy;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.io.Writer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -15,6 +17,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -37,11 +40,15 @@ public final class Chaos {
         balsa.raft.priority-transfer-delay = 2s
         """;
 
+    /** Added for power cuts: few segment files are created ahead, so that the journal soon writes to reused ones. */
+    public static final String POWER_CUT_SETTINGS = "balsa.journal.prepare-limit = 2MiB\n";
+
     static final Duration PATIENCE = Duration.ofSeconds(180);
     private static final int WORKERS = 12;
     private static final int LONGEST_FAULT_MS = 1500;
     private static final int LONGEST_CALM_MS = 400;
     private static final int AT_THE_DOOR_MS = 50;
+    private static final long SNAPSHOT_WAIT_NS = TimeUnit.SECONDS.toNanos(2);
     private static final int SHOWN_VIOLATIONS = 20;
 
     private final PrintStream out;
@@ -50,25 +57,35 @@ public final class Chaos {
     private final Findings findings;
     private final Target target;
     private final EnumSet<Fault> deposed = EnumSet.noneOf(Fault.class);
+    private final HistoryFile history;
     private final Workload workload;
+    private int powerCuts;
+    private int powerCutsOfAll;
+    private int powerCutsInSnapshots;
 
-    /** @param connector how the workers reach a node; {@link PlainKeyClient#connect} */
-    public Chaos(PrintStream out, LocalCluster cluster, KeyClient.Connector connector, long seed) {
-        this(out, cluster, seed, findings -> new NodeTarget(cluster, connector, findings));
+    /**
+     * @param cluster   gets power cuts too if it {@linkplain LocalCluster#mountDisks has disks}
+     * @param connector how the workers reach a node; {@link PlainKeyClient#connect}
+     * @param history   receives the operations on lists in Jepsen's format; the caller closes it
+     */
+    public Chaos(PrintStream out, LocalCluster cluster, KeyClient.Connector connector, long seed, Writer history) {
+        this(out, cluster, seed, history, findings -> new NodeTarget(cluster, connector, findings));
     }
 
     /** For a cluster {@linkplain LocalCluster#ofHosts of hosts}, in which it creates so many groups. */
-    public static Chaos ofHosts(PrintStream out, LocalCluster cluster, int groups, long seed) {
-        return new Chaos(out, cluster, seed, findings -> new HostTarget(cluster, groups, findings));
+    public static Chaos ofHosts(PrintStream out, LocalCluster cluster, int groups, long seed, Writer history) {
+        return new Chaos(out, cluster, seed, history, findings -> new HostTarget(cluster, groups, findings));
     }
 
-    private Chaos(PrintStream out, LocalCluster cluster, long seed, Function<Findings, Target> targets) {
+    private Chaos(
+            PrintStream out, LocalCluster cluster, long seed, Writer history, Function<Findings, Target> targets) {
         this.out = out;
         this.cluster = cluster;
         this.random = new SplittableRandom(seed);
         this.findings = new Findings();
         this.target = targets.apply(findings);
-        this.workload = new Workload(cluster.nodes(), target, findings);
+        this.history = new HistoryFile(history);
+        this.workload = new Workload(cluster.nodes(), target, findings, this.history);
     }
 
     /**
@@ -88,6 +105,10 @@ public final class Chaos {
             ProgressBar bar = new ProgressBar(out, "chaos", rounds);
             counting.start(target.counters());
             rounds(rounds, bar);
+            if (hasFailed()) {
+                // Replicas that have lost data may never agree, and their clients may never get an answer.
+                return report("stopped at the first violation");
+            }
             try (StillBusy busy = busy("waiting for the outcome of every increment")) {
                 counting.stop();
                 target.stop();
@@ -112,19 +133,17 @@ public final class Chaos {
 
     private void rounds(int rounds, ProgressBar bar) throws IOException, InterruptedException {
         try {
-            for (int round = 0; round < rounds && findings.violations().isEmpty(); round++) {
+            int round = 0;
+            for (; round < rounds && !hasFailed(); round++) {
                 bar.show(round, progress());
                 round(round);
             }
-            bar.show(rounds, progress());
+            bar.show(round, progress());
             bar.end();
-            if (findings.violations().isEmpty()) {
-                // While the load runs: a few rounds may not write enough for a snapshot.
-                cluster.await(
-                        "snapshots of all " + target.kind() + "s",
-                        PATIENCE,
-                        () -> cluster.nodes().stream().allMatch(target::hasSnapshots));
-            }
+            // While the load runs: a few rounds may not write enough for a snapshot.
+            await(
+                    "snapshots of all " + target.kind() + "s",
+                    () -> cluster.nodes().stream().allMatch(target::hasSnapshots));
         } finally {
             workload.stop();
         }
@@ -140,7 +159,7 @@ public final class Chaos {
     }
 
     private void round(int round) throws IOException, InterruptedException {
-        List<Fault> faults = target.faults();
+        List<Fault> faults = faults();
         // Chance may spare the leader, so the first rounds do not leave it to chance.
         if (round >= faults.size() || cluster.nodes().size() <= 2) {
             strike(faults.get(random.nextInt(faults.size())));
@@ -153,11 +172,20 @@ public final class Chaos {
         pause(random.nextInt(LONGEST_CALM_MS));
     }
 
+    /** With disks, about half of them are power cuts. */
+    private List<Fault> faults() {
+        List<Fault> faults = new ArrayList<>(target.faults());
+        while (cluster.hasDisks() && faults.size() < 2 * target.faults().size()) {
+            faults.addAll(0, List.of(Fault.POWER_CUT_ALL, Fault.POWER_CUT));
+        }
+        return faults;
+    }
+
     /** Keeps the leader out until another leads and has acknowledged what the old one cannot know. */
     private void depose(Fault fault) throws IOException, InterruptedException {
         NodeProcess leader = target.awaitLeader();
-        fault.inject(cluster, leader);
-        cluster.await("another leader", PATIENCE, () -> target.isReplaced(leader));
+        inject(fault, leader);
+        await("another leader", () -> target.isReplaced(leader));
         awaitProgress();
         deposed.add(fault);
         heal(fault, leader);
@@ -166,15 +194,42 @@ public final class Chaos {
 
     private void strike(Fault fault) throws IOException, InterruptedException {
         NodeProcess victim = victim();
-        fault.inject(cluster, victim);
+        inject(fault, victim);
         pause(1 + random.nextInt(LONGEST_FAULT_MS));
         heal(fault, victim);
         // Every third node that comes back is left behind for the next fault.
         if (random.nextInt(3) > 0) {
             awaitAnswers(victim);
         } else {
-            cluster.await(target.kind() + " " + victim.id() + " to run", PATIENCE, () -> target.answers(victim));
+            await(target.kind() + " " + victim.id() + " to run", () -> target.answers(victim));
         }
+    }
+
+    private void inject(Fault fault, NodeProcess victim) throws IOException, InterruptedException {
+        if (fault.cutsPower()) {
+            workload.fillLog(true);
+            awaitMomentForPowerCut(victim);
+            powerCuts++;
+            powerCutsOfAll += fault.sparesOthers() ? 0 : 1;
+        }
+        history.faultStarts(fault, victim.id());
+        fault.inject(cluster, victim);
+        workload.fillLog(false);
+    }
+
+    /** The victim reuses segments at every cut, and at about every second one it also writes a snapshot. */
+    private void awaitMomentForPowerCut(NodeProcess victim) throws IOException {
+        PowerCutTiming timing = new PowerCutTiming(cluster.directory(victim));
+        await(target.kind() + " " + victim.id() + " to reuse segments", timing::overwritesOldSegments);
+        pause(random.nextInt(LONGEST_CALM_MS));
+        long deadlineNs = System.nanoTime() + (random.nextBoolean() ? SNAPSHOT_WAIT_NS : 0);
+        while (!timing.writesSnapshot()) {
+            if (System.nanoTime() - deadlineNs >= 0) {
+                return;
+            }
+            pause(1);
+        }
+        powerCutsInSnapshots++;
     }
 
     private void heal(Fault fault, NodeProcess victim) throws IOException, InterruptedException {
@@ -184,10 +239,37 @@ public final class Chaos {
             pause(AT_THE_DOOR_MS);
         }
         fault.heal(cluster, victim);
+        history.faultStops(fault, victim.id());
+        if (fault.cutsPower()) {
+            requireRecovery(fault.sparesOthers() ? List.of(victim) : cluster.nodes());
+        }
+    }
+
+    /** A process that sees that it has lost acknowledged data refuses to start, so no read could show that loss. */
+    private void requireRecovery(List<NodeProcess> victims) throws IOException {
+        try {
+            await("recovery from the power cut", () -> victims.stream().allMatch(target::answers));
+        } catch (IOException e) {
+            NodeProcess dead =
+                    victims.stream().filter(NodeProcess::hasDied).findFirst().orElseThrow(() -> e);
+            String log = dead.logTail();
+            findings.violation(
+                    target.kind() + " " + dead.id() + " has not recovered its acknowledged writes after a power cut: "
+                            + log.substring(Math.max(0, log.lastIndexOf("balsa: "))));
+        }
+    }
+
+    /** A violation ends the wait, so that a timeout that follows from it does not hide it. */
+    private void await(String what, BooleanSupplier condition) throws IOException {
+        cluster.await(what, PATIENCE, () -> hasFailed() || condition.getAsBoolean());
+    }
+
+    private boolean hasFailed() {
+        return !findings.violations().isEmpty();
     }
 
     private void awaitAnswers(NodeProcess node) throws IOException {
-        cluster.await(target.kind() + " " + node.id() + " to answer again", PATIENCE, () -> target.follows(node));
+        await(target.kind() + " " + node.id() + " to answer again", () -> target.follows(node));
     }
 
     /** The leader half of the time: its loss is what hurts. */
@@ -201,13 +283,26 @@ public final class Chaos {
 
     private void awaitProgress() throws IOException {
         long before = findings.acknowledged.sum();
-        cluster.await("a write to be acknowledged", PATIENCE, () -> findings.acknowledged.sum() > before);
+        await("a write to be acknowledged", () -> findings.acknowledged.sum() > before);
     }
 
     private boolean reckon() throws IOException {
         String replicas;
         try (StillBusy busy = busy("comparing the " + target.kind() + "s, and reading every key back from each")) {
             replicas = target.checkReplicas(workload);
+        }
+        return report(replicas);
+    }
+
+    private boolean report(String replicas) {
+        if (powerCuts > 0) {
+            out.printf(
+                    Locale.ROOT,
+                    "%d power cuts while segments were reused: %d of all %ss at once, %d during a snapshot%n",
+                    powerCuts,
+                    powerCutsOfAll,
+                    target.kind(),
+                    powerCutsInSnapshots);
         }
         out.printf(
                 Locale.ROOT,

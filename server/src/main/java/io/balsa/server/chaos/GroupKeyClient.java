@@ -6,6 +6,7 @@ import io.balsa.RaftClient;
 import io.balsa.api.Outcome;
 import io.balsa.server.host.KvRequests;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -21,19 +22,14 @@ record GroupKeyClient(List<RaftClient> groups, Duration timeout) implements KeyC
     }
 
     @Override
-    public void set(String key, long value) throws NotApplied, OutcomeUnknown {
-        write(key, KvRequests.put(key, bytesOf(value)));
+    public void set(String key, String value) throws NotApplied, OutcomeUnknown {
+        write(key, KvRequests.put(key, value.getBytes(UTF_8)));
     }
 
     /** By a read and a compare-and-set, which fails if the read was stale or the command is applied twice. */
     @Override
     public long increment(String key) throws NotApplied, OutcomeUnknown {
-        String before;
-        try {
-            before = get(key);
-        } catch (OutcomeUnknown e) {
-            throw new NotApplied(e.getMessage());
-        }
+        String before = getBeforeWrite(key);
         long sum = before == null ? 1 : Long.parseLong(before) + 1;
         return write(key, KvRequests.compareAndSet(key, bytesOf(sum - 1), bytesOf(sum))) ? sum : -1;
     }
@@ -42,6 +38,32 @@ record GroupKeyClient(List<RaftClient> groups, Duration timeout) implements KeyC
     public @Nullable String get(String key) throws NotApplied, OutcomeUnknown {
         byte[] value = KvRequests.value(applied(groupOf(key).queryAndWait(KvRequests.get(key), timeout)));
         return value == null ? null : new String(value, UTF_8);
+    }
+
+    /** By a read and a compare-and-set, so it is refused if another writer comes in between. */
+    @Override
+    public void append(String key, int element) throws NotApplied, OutcomeUnknown {
+        String before = getBeforeWrite(key);
+        byte[] after = ((before == null ? "" : before + " ") + element).getBytes(UTF_8);
+        if (!write(key, KvRequests.compareAndSet(key, before == null ? null : before.getBytes(UTF_8), after))) {
+            throw new NotApplied("another writer changed " + key);
+        }
+    }
+
+    @Override
+    public List<Integer> list(String key) throws NotApplied, OutcomeUnknown {
+        String value = get(key);
+        return value == null
+                ? List.of()
+                : Arrays.stream(value.split(" ")).map(Integer::valueOf).toList();
+    }
+
+    private @Nullable String getBeforeWrite(String key) throws NotApplied {
+        try {
+            return get(key);
+        } catch (OutcomeUnknown e) {
+            throw new NotApplied(e.getMessage());
+        }
     }
 
     /** Now and then it pauses afterwards, so that the next call meets a group that sleeps or is about to. */

@@ -1,6 +1,7 @@
 package io.balsa.server.chaos;
 
 import java.net.InetSocketAddress;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,7 @@ public interface KeyClient extends AutoCloseable {
         }
     }
 
-    void set(String key, long value) throws NotApplied, OutcomeUnknown;
+    void set(String key, String value) throws NotApplied, OutcomeUnknown;
 
     /** Adds one. @return the sum */
     long increment(String key) throws NotApplied, OutcomeUnknown;
@@ -27,6 +28,12 @@ public interface KeyClient extends AutoCloseable {
     /** The value; null when there is none. */
     @Nullable
     String get(String key) throws NotApplied, OutcomeUnknown;
+
+    /** Appends to a list, which other connections append to as well. */
+    void append(String key, int element) throws NotApplied, OutcomeUnknown;
+
+    /** The whole list; empty when there is none. */
+    List<Integer> list(String key) throws NotApplied, OutcomeUnknown;
 
     @Override
     void close();

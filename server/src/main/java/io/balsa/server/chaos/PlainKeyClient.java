@@ -5,6 +5,8 @@ import io.balsa.server.client.RedisClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Over the server's own small client. */
@@ -27,8 +29,8 @@ public final class PlainKeyClient implements KeyClient {
     }
 
     @Override
-    public void set(String key, long value) throws NotApplied, OutcomeUnknown {
-        call("SET", key, Long.toString(value));
+    public void set(String key, String value) throws NotApplied, OutcomeUnknown {
+        call("SET", key, value);
     }
 
     @Override
@@ -40,6 +42,19 @@ public final class PlainKeyClient implements KeyClient {
     public @Nullable String get(String key) throws NotApplied, OutcomeUnknown {
         Object value = call("GET", key);
         return value == null ? null : value.toString();
+    }
+
+    @Override
+    public void append(String key, int element) throws NotApplied, OutcomeUnknown {
+        call("RPUSH", key, Integer.toString(element));
+    }
+
+    @Override
+    public List<Integer> list(String key) throws NotApplied, OutcomeUnknown {
+        List<?> elements = (List<?>) Objects.requireNonNull(call("LRANGE", key, "0", "-1"));
+        return elements.stream()
+                .map(element -> Integer.valueOf(element.toString()))
+                .toList();
     }
 
     @Override

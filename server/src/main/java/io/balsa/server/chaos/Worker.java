@@ -12,13 +12,15 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Writes one key after the other, each many times, by SET and by INCR, and reads it in between through another node, which
- * need not have heard of the last write: a linearizable read must give exactly what was acknowledged last. One virtual thread;
- * its histories may be read once it has ended.
+ * need not have heard of the last write: a linearizable read must give exactly what was acknowledged last. Half of its
+ * operations go to the {@link SharedLists} instead. One virtual thread; its histories may be read once it has ended.
  */
 final class Worker {
 
     private static final int NONE = -1;
     private static final long ELSEWHERE_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private static final String FILLER = "x".repeat(16 * 1024);
 
     private final int number;
     private final int nodes;
@@ -26,17 +28,24 @@ final class Worker {
     private final Link writes;
     private final Link reads;
     private final Findings findings;
+    private final SharedLists lists;
+    private final SharedLists.Caller caller;
     private final SplittableRandom random;
     private final List<KeyHistory> histories = new ArrayList<>();
     private final AtomicInteger awakened = new AtomicInteger(NONE);
     private KeyHistory current;
+    private volatile boolean fillsLog;
     private volatile boolean stopped;
 
-    Worker(int number, List<InetSocketAddress> nodes, KeyClient.Connector connector, Findings findings, long seed) {
+    Worker(int number, Workload workload, long seed) {
+        List<InetSocketAddress> nodes = workload.nodes;
+        KeyClient.Connector connector = workload.connector;
         this.number = number;
         this.nodes = nodes.size();
         this.writesPerKey = connector.writesPerKey();
-        this.findings = findings;
+        this.findings = workload.findings;
+        this.lists = workload.lists;
+        this.caller = lists.newCaller();
         this.random = new SplittableRandom(seed);
         this.writes = new Link(nodes, connector, number % nodes.size());
         this.reads = new Link(nodes, connector, otherNode());
@@ -55,6 +64,11 @@ final class Worker {
     /** The next read goes to that node, which stood still meanwhile. Any thread. */
     void readFrom(int node) {
         awakened.set(node);
+    }
+
+    /** Whether it also writes long values, so that segments fill quickly. Any thread. */
+    void fillLog(boolean isOn) {
+        fillsLog = isOn;
     }
 
     void run() {
@@ -88,6 +102,10 @@ final class Worker {
             reads.moveTo(node);
             read();
             findings.awakenedReads.increment();
+        } else if (fillsLog && random.nextInt(4) == 0) {
+            writes.client().set("filler:" + number, FILLER);
+        } else if (random.nextBoolean()) {
+            useList(lists.active(random.nextInt(SharedLists.ACTIVE)));
         } else if (random.nextInt(4) == 0) {
             read();
         } else {
@@ -96,6 +114,15 @@ final class Worker {
         if (current.acknowledged() >= writesPerKey) {
             current = nextKey();
             reads.moveTo(otherNode());
+        }
+    }
+
+    private void useList(ListHistory list) throws NotApplied, OutcomeUnknown {
+        if (random.nextInt(4) == 0) {
+            caller.read(reads.client(), list, "read: ");
+            findings.reads.increment();
+        } else {
+            caller.append(writes.client(), list);
         }
     }
 
@@ -113,7 +140,7 @@ final class Worker {
         long next = current.next();
         try {
             if (random.nextBoolean()) {
-                connected.set(current.key, next);
+                connected.set(current.key, Long.toString(next));
             } else {
                 long sum = connected.increment(current.key);
                 if (sum != next) {

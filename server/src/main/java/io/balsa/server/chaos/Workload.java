@@ -13,11 +13,13 @@ import java.util.SplittableRandom;
 final class Workload {
     private final List<Worker> workers = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
-    private final List<InetSocketAddress> nodes;
-    private final KeyClient.Connector connector;
-    private final Findings findings;
+    final List<InetSocketAddress> nodes;
+    final KeyClient.Connector connector;
+    final Findings findings;
+    final SharedLists lists;
 
-    Workload(List<NodeProcess> nodes, KeyClient.Connector connector, Findings findings) {
+    Workload(List<NodeProcess> nodes, KeyClient.Connector connector, Findings findings, HistoryFile history) {
+        this.lists = new SharedLists(findings, history);
         this.connector = connector;
         this.findings = findings;
         this.nodes = nodes.stream().map(NodeProcess::address).toList();
@@ -25,7 +27,7 @@ final class Workload {
 
     void start(int count, SplittableRandom seeds) {
         for (int i = 0; i < count; i++) {
-            Worker worker = new Worker(i, nodes, connector, findings, seeds.nextLong());
+            Worker worker = new Worker(i, this, seeds.nextLong());
             workers.add(worker);
             threads.add(Thread.ofVirtual().name("worker-" + i).start(worker::run));
         }
@@ -37,6 +39,10 @@ final class Workload {
         workers.forEach(worker -> worker.readFrom(index));
     }
 
+    void fillLog(boolean isOn) {
+        workers.forEach(worker -> worker.fillLog(isOn));
+    }
+
     void stop() throws InterruptedException {
         workers.forEach(Worker::stop);
         for (Thread thread : threads) {
@@ -46,16 +52,22 @@ final class Workload {
 
     /** Reads every key from that node. @return how many */
     long check(NodeProcess node) throws IOException {
+        String occasion = "at the end, from node " + node.id() + ": ";
         long count = 0;
         try (KeyClient client = connector.connect(node.address())) {
             for (Worker worker : workers) {
                 for (KeyHistory history : worker.histories()) {
                     String problem = history.problemWith(client.get(history.key));
                     if (problem != null) {
-                        findings.violation("at the end, from node " + node.id() + ": " + problem);
+                        findings.violation(occasion + problem);
                     }
                     count++;
                 }
+            }
+            SharedLists.Caller caller = lists.newCaller();
+            for (ListHistory list : lists.all()) {
+                caller.read(client, list, occasion);
+                count++;
             }
         } catch (NotApplied | OutcomeUnknown e) {
             throw new IOException("reading all keys from node " + node.id() + " failed: " + e.getMessage(), e);

@@ -3,8 +3,12 @@ package io.balsa.server.cli;
 import io.balsa.server.chaos.Chaos;
 import io.balsa.server.chaos.PlainKeyClient;
 import io.balsa.server.cluster.LocalCluster;
+import io.balsa.server.cluster.LoopDisk;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
@@ -59,11 +63,32 @@ final class ChaosCommand implements Callable<Integer> {
             description = "fsync or page-cache (default: ${DEFAULT-VALUE}).")
     private String durability = "fsync";
 
+    @Option(
+            names = "--power-cuts",
+            arity = "0..1",
+            fallbackValue = "ext4",
+            paramLabel = "FS",
+            description =
+                    "Also cuts the power of one process or of all. Each gets a loop image with ext4 (the default) or"
+                            + " xfs, which is shut down without a flush. Needs Linux and root.")
+    private @Nullable String fileSystem;
+
+    @Option(
+            names = "--history",
+            paramLabel = "FILE",
+            description = "Writes the operations on lists in Jepsen's EDN format for list-append.")
+    private @Nullable Path historyFile;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         Given.requirePositive("--rounds", rounds);
         Given.requireWithin("--nodes", nodes, 1, MOST_NODES);
-        String settings = Given.durability(durability) + "\n" + Chaos.SETTINGS;
+        String settings = Given.durability(durability) + "\n" + Chaos.SETTINGS
+                + (fileSystem == null ? "" : Chaos.POWER_CUT_SETTINGS);
+        if (fileSystem != null && !LoopDisk.FILE_SYSTEMS.contains(fileSystem)) {
+            throw new UserError(
+                    "--power-cuts is " + String.join(" or ", LoopDisk.FILE_SYSTEMS) + ", not " + fileSystem);
+        }
         Integer groupCount = groups;
         if (groupCount != null) {
             Given.requirePositive("--groups", groupCount);
@@ -72,15 +97,40 @@ final class ChaosCommand implements Callable<Integer> {
         long chosen = seed == null ? ThreadLocalRandom.current().nextLong(1_000_000) : seed;
         out.println("chaos, " + rounds + " rounds on " + nodes
                 + (groupCount == null ? " nodes" : " hosts with " + groupCount + " groups") + ", seed " + chosen);
-        try (LocalCluster cluster = groupCount == null
-                ? LocalCluster.create("balsa-chaos", nodes, settings, NODE_FLAGS)
-                : LocalCluster.ofHosts("balsa-chaos", nodes, settings + Chaos.HOST_SETTINGS, NODE_FLAGS)) {
+        try (Writer history = openHistory();
+                LocalCluster cluster = groupCount == null
+                        ? LocalCluster.create("balsa-chaos", nodes, settings, NODE_FLAGS)
+                        : LocalCluster.ofHosts("balsa-chaos", nodes, settings + Chaos.HOST_SETTINGS, NODE_FLAGS)) {
+            if (fileSystem != null) {
+                mountDisks(cluster, fileSystem);
+            }
             Chaos chaos = groupCount == null
-                    ? new Chaos(out, cluster, PlainKeyClient::connect, chosen)
-                    : Chaos.ofHosts(out, cluster, groupCount, chosen);
+                    ? new Chaos(out, cluster, PlainKeyClient::connect, chosen, history)
+                    : Chaos.ofHosts(out, cluster, groupCount, chosen, history);
             boolean held = keepUnlessHeld(out, cluster, () -> chaos.run(rounds));
+            history.flush();
             out.println(held ? "everything held" : "FAILED; repeat with --seed " + chosen);
             return held ? ExitCode.OK : ExitCode.SOFTWARE;
+        }
+    }
+
+    private Writer openHistory() {
+        try {
+            return historyFile == null ? Writer.nullWriter() : Files.newBufferedWriter(historyFile);
+        } catch (IOException e) {
+            throw new UserError(
+                    "cannot write --history " + historyFile + "; name a file in a writable directory (" + e + ")", e);
+        }
+    }
+
+    private static void mountDisks(LocalCluster cluster, String fileSystem) {
+        try {
+            cluster.mountDisks(fileSystem);
+        } catch (IOException e) {
+            throw new UserError(
+                    "--power-cuts needs Linux, mkfs." + fileSystem + " and the permission to mount loop images (root): "
+                            + e.getMessage(),
+                    e);
         }
     }
 

@@ -32,6 +32,7 @@ public final class LocalCluster implements AutoCloseable {
     private final Path driverFolder;
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final List<Integer> adminPorts = new ArrayList<>();
+    private final List<LoopDisk> disks = new ArrayList<>();
     private final Common common;
     private final Thread cleanUp = new Thread(this::endEarly, "local-cluster-clean-up");
     private volatile boolean keepsFolder;
@@ -175,6 +176,22 @@ public final class LocalCluster implements AutoCloseable {
     /** The data directory of a node. */
     public Path directory(NodeProcess node) {
         return folder.resolve("node" + node.id());
+    }
+
+    /** Makes each node's data directory a file system of its own. Call it before the first start. */
+    public synchronized void mountDisks(String fileSystem) throws IOException {
+        for (NodeProcess node : nodes) {
+            disks.add(LoopDisk.create(directory(node), fileSystem));
+        }
+    }
+
+    public boolean hasDisks() {
+        return !disks.isEmpty();
+    }
+
+    /** After {@link #mountDisks}. */
+    public LoopDisk disk(NodeProcess node) {
+        return disks.get(node.id() - 1);
     }
 
     public List<NodeProcess> nodes() {
@@ -321,7 +338,18 @@ public final class LocalCluster implements AutoCloseable {
         if (isOfHosts()) {
             relays().close();
         }
+        disks.forEach(this::unmount);
         return delete(driverFolder) & (keepsFolder || delete(folder));
+    }
+
+    private void unmount(LoopDisk disk) {
+        try (disk) {
+            if (keepsFolder) {
+                disk.replaceByCopy();
+            }
+        } catch (IOException e) {
+            System.err.println("balsa: " + e.getMessage());
+        }
     }
 
     private static boolean delete(Path folder) {

@@ -8,6 +8,7 @@ import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +28,7 @@ class ChaosTest {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         try (LocalCluster cluster = LocalCluster.create("balsa-chaos-test", 3, Chaos.SETTINGS, FLAGS)) {
-            Chaos chaos = new Chaos(out, cluster, JedisKeyClient::connect, 42);
+            Chaos chaos = new Chaos(out, cluster, JedisKeyClient::connect, 42, Writer.nullWriter());
             boolean held = chaos.run(ROUNDS);
             assertThat(held).as(bytes.toString(StandardCharsets.UTF_8)).isTrue();
             assertThat(bytes.toString(StandardCharsets.UTF_8))
@@ -46,7 +47,7 @@ class ChaosTest {
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         try (LocalCluster cluster =
                 LocalCluster.ofHosts("balsa-chaos-test", 3, Chaos.SETTINGS + Chaos.HOST_SETTINGS, FLAGS)) {
-            Chaos chaos = Chaos.ofHosts(out, cluster, 12, 42);
+            Chaos chaos = Chaos.ofHosts(out, cluster, 12, 42, Writer.nullWriter());
             boolean held = chaos.run(2 * EFFORT);
             assertThat(held).as(bytes.toString(StandardCharsets.UTF_8)).isTrue();
             assertThat(bytes.toString(StandardCharsets.UTF_8))

@@ -1,6 +1,8 @@
 package io.balsa.server.chaos;
 
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.DefaultJedisClientConfig;
@@ -32,8 +34,8 @@ final class JedisKeyClient implements KeyClient {
     }
 
     @Override
-    public void set(String key, long value) throws NotApplied, OutcomeUnknown {
-        call(client -> client.set(key, Long.toString(value)));
+    public void set(String key, String value) throws NotApplied, OutcomeUnknown {
+        call(client -> client.set(key, value));
     }
 
     @Override
@@ -45,6 +47,17 @@ final class JedisKeyClient implements KeyClient {
     @Override
     public @Nullable String get(String key) throws NotApplied, OutcomeUnknown {
         return call(client -> client.get(key));
+    }
+
+    @Override
+    public void append(String key, int element) throws NotApplied, OutcomeUnknown {
+        call(client -> client.rpush(key, Integer.toString(element)));
+    }
+
+    @Override
+    public List<Integer> list(String key) throws NotApplied, OutcomeUnknown {
+        List<String> elements = Objects.requireNonNull(call(client -> client.lrange(key, 0, -1)));
+        return elements.stream().map(Integer::valueOf).toList();
     }
 
     @Override

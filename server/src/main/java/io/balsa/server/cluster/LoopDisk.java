@@ -1,0 +1,153 @@
+package io.balsa.server.cluster;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A file system in an image file of its own, which can lose power: it is shut down without a flush, and so drops all data and metadata that
+ * the kernel has not written to the image. Needs Linux and the permission to mount. Thread-safe.
+ */
+public final class LoopDisk implements AutoCloseable {
+    /** The types that have the shutdown ioctl and that the journal supports. */
+    public static final List<String> FILE_SYSTEMS = List.of("ext4", "xfs");
+
+    /** The image is sparse. */
+    private static final long IMAGE_BYTES = 2L << 30;
+    /** {@code EXT4_IOC_SHUTDOWN} and {@code XFS_IOC_GOINGDOWN}. */
+    private static final long SHUTDOWN = 0x8004587DL;
+    /** Flushes neither data nor the file system's log. */
+    private static final int NOLOGFLUSH = 2;
+
+    private static final int O_CLOEXEC = 0x80000;
+    private static final int NO_DESCRIPTOR = -1;
+
+    private final MethodHandle open = function("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
+    private final MethodHandle close = function("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+    private final MethodHandle ioctl = function(
+            "ioctl", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS), Linker.Option.firstVariadicArg(2));
+
+    private final Path image;
+    private final Path mountPoint;
+    private boolean isMounted;
+    /** The root of the mounted image. Unlike a path, a descriptor cannot come to mean the file system below the mount point. */
+    private int root = NO_DESCRIPTOR;
+
+    private LoopDisk(Path image, Path mountPoint) {
+        this.image = image;
+        this.mountPoint = mountPoint;
+    }
+
+    /** Creates a directory and an image beside it, and mounts the image there. */
+    public static LoopDisk create(Path mountPoint, String fileSystem) throws IOException {
+        Path image = Files.createFile(mountPoint.resolveSibling(mountPoint.getFileName() + ".img"));
+        try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
+            file.setLength(IMAGE_BYTES);
+        }
+        run("mkfs." + fileSystem, "-q", image.toString());
+        LoopDisk disk = new LoopDisk(image, Files.createDirectory(mountPoint));
+        disk.mount();
+        return disk;
+    }
+
+    /** Shuts the file system down. Every later write and sync fails, until {@link #restorePower}. */
+    public synchronized void cutPower() throws IOException {
+        requireMounted();
+        try (Arena arena = Arena.ofConfined()) {
+            if (call(ioctl, root, SHUTDOWN, arena.allocateFrom(JAVA_INT, NOLOGFLUSH)) != 0) {
+                throw new IOException("the kernel refused to shut down the file system in " + image);
+            }
+        }
+    }
+
+    /** Mounts the image again, which drops its page cache and replays its log. No process may have a file open on it. */
+    public synchronized void restorePower() throws IOException {
+        requireMounted();
+        close();
+        mount();
+    }
+
+    /** Unmounts the image, and leaves a copy of its files in the mount point instead. */
+    synchronized void replaceByCopy() throws IOException {
+        Path copy = mountPoint.resolveSibling(mountPoint.getFileName() + ".copy");
+        restorePower();
+        run("cp", "-a", mountPoint.toString(), copy.toString());
+        close();
+        Files.delete(mountPoint);
+        Files.move(copy, mountPoint);
+        Files.delete(image);
+    }
+
+    /** Unmounts the image, which also frees its loop device. */
+    @Override
+    public synchronized void close() throws IOException {
+        if (root != NO_DESCRIPTOR) {
+            call(close, root);
+            root = NO_DESCRIPTOR;
+        }
+        if (isMounted) {
+            run("umount", mountPoint.toString());
+            isMounted = false;
+        }
+    }
+
+    private void requireMounted() throws IOException {
+        if (!isMounted) {
+            throw new IOException(image + " is not mounted");
+        }
+    }
+
+    private void mount() throws IOException {
+        Object deviceBelow = deviceOf(mountPoint);
+        run("mount", "-o", "loop", image.toString(), mountPoint.toString());
+        isMounted = true;
+        try (Arena arena = Arena.ofConfined()) {
+            root = call(open, arena.allocateFrom(mountPoint.toString()), O_CLOEXEC);
+            if (root == NO_DESCRIPTOR
+                    || deviceOf(Path.of("/proc/self/fd/" + root)).equals(deviceBelow)) {
+                throw new IOException(image + " did not appear at " + mountPoint);
+            }
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private static Object deviceOf(Path path) throws IOException {
+        return Files.getAttribute(path, "unix:dev");
+    }
+
+    private static void run(String... command) throws IOException {
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        process.getOutputStream().close();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        if (process.onExit().join().exitValue() != 0) {
+            throw new IOException(String.join(" ", command) + " failed: " + output.strip());
+        }
+    }
+
+    private static int call(MethodHandle function, Object... arguments) throws IOException {
+        try {
+            return (int) function.invokeWithArguments(arguments);
+        } catch (Throwable e) {
+            throw new IOException("a call of the C library failed", e);
+        }
+    }
+
+    @SuppressWarnings("restricted") // native access is granted in jvm.args
+    private static MethodHandle function(String name, FunctionDescriptor descriptor, Linker.Option... options) {
+        Linker linker = Linker.nativeLinker();
+        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), descriptor, options);
+    }
+}
