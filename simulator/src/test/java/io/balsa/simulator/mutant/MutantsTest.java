@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,14 @@ class MutantsTest {
                 .toList();
     }
 
+    @Test
+    void quotesLinesThatExist() {
+        assertThat(Mutant.all())
+                .isNotEmpty()
+                .allSatisfy(mutant -> assertThat(mutant.sources()).isNotEmpty());
+    }
+
+    @Tag("thorough")
     @ParameterizedTest
     @MethodSource("half")
     void isCaught(Mutant mutant) {
