@@ -51,8 +51,16 @@ final class Placement {
         return null;
     }
 
-    /** The voter that should lead instead of this one; 0 for none. */
+    /**
+     * The voter that should lead instead of this one; 0 for none. A host that closes, or whose disk hangs, may be unable to bring an eligible
+     * voter up to date. It then hands over to a drained or replaced host, which does that and hands over in turn.
+     */
     private int nextLeader(Raft raft) {
+        int next = bestVoter(raft, false);
+        return next != 0 || hosts.isFit(hosts.self()) ? next : bestVoter(raft, true);
+    }
+
+    private int bestVoter(Raft raft, boolean takesAnyFitHost) {
         List<Member> voters = raft.membership().voters();
         boolean mayStay = mayLead(hosts.self());
         int best = 0;
@@ -63,7 +71,7 @@ final class Placement {
         int self = indexOfSelf(voters);
         for (int i = 0; i < voters.size() - 1; i++) {
             Member voter = voters.get((self + 1 + (start + i) % (voters.size() - 1)) % voters.size());
-            boolean isReady = mayLead(voter.id())
+            boolean isReady = (takesAnyFitHost ? hosts.isFit(voter.id()) : mayLead(voter.id()))
                     && (!mayStay || hosts.isSteady(voter.id()))
                     && raft.members().mayFollow(voter.id());
             if (isReady && voter.priority() > bestPriority) {

@@ -150,6 +150,24 @@ class SleepingGroupsTest {
     }
 
     @Test
+    void aHostWithAHungDiskHandsOverToADrainedHostIfTheOtherIsBehind() {
+        hosts.await(hosts.host(1).catalogue().drain(2, true));
+        hosts.until("host 2 is drained", () -> hosts.leaders().get(1) == 0);
+        hosts.kill(3);
+        hosts.await(hosts.host(1).submit(1, ADD));
+        hosts.pass(3_000);
+        hosts.untilAsleep();
+        hosts.host(1).journal.holdDurability(true);
+        hosts.host(1).journal.holdReads(true);
+
+        TurnedHosts.Host behind = hosts.start(3);
+
+        hosts.until(
+                "host 3 has caught up", () -> behind.counts.values().stream().anyMatch(count -> count.value == 1));
+        hosts.until("host 3 leads all groups", () -> hosts.leaders().equals(List.of(0, 0, GROUPS)));
+    }
+
+    @Test
     void aFollowerThatMissesTheSleepWakesTheLeaderAndDeposesNobody() {
         hosts.network
                 .link(1, 2)
