@@ -263,6 +263,17 @@ public final class Storage {
         return snapshots.harmedCount();
     }
 
+    /**
+     * The highest index among its snapshots, including those that this run has found damaged; 0 for none.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public long highestSnapshotIndex() {
+        long listed =
+                snapshots.list().isEmpty() ? 0 : snapshots.list().getFirst().index();
+        return snapshots.rejectedIndexes().stream().reduce(listed, Math::max);
+    }
+
     /** Nothing fails from now on, and nothing stalls; what is damaged stays so. */
     public void heal() {
         faults.heal();

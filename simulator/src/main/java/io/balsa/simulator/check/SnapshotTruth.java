@@ -24,6 +24,9 @@ final class SnapshotTruth extends Checker {
     /** By node: up to where it has purged its log to remove a hole. */
     private final Long2LongHashMap holesPurged = new Long2LongHashMap(UNKNOWN);
 
+    /** By node: the part before its log that a snapshot covered when a damaged journal was recovered. */
+    private final Long2LongHashMap coveredAtStart = new Long2LongHashMap(0);
+
     SnapshotTruth(ClusterView cluster) {
         super(cluster);
     }
@@ -59,6 +62,7 @@ final class SnapshotTruth extends Checker {
         // A repair may give up the older snapshot to get rid of a hole.
         long forRepair = Math.min(newest, holesPurged.get(node.id()));
         long kept = Math.max(Math.max(oldest, forRepair), beganAfter.get(node.id()));
+        kept = Math.max(kept, coveredAtStart.get(node.id()));
         require(purged <= kept, node, "purged its log up to %d, its older snapshot is of %d", purged, kept);
     }
 
@@ -95,12 +99,19 @@ final class SnapshotTruth extends Checker {
                 : cluster.ledger().find(index, cluster.committed().termAt(index));
     }
 
-    /** The last turn may have purged a hole. With page-cache, recovery also takes a missing first segment for a purge. */
+    /**
+     * The last turn may have purged a hole. With page-cache, recovery also takes a missing first segment for a purge. Both rely on the newest
+     * snapshot, which the restore may then find damaged. The node is without a state in that case, which {@link StateRecovery} checks.
+     */
     @Override
     void onStart(NodeView node, Recovered recovered) {
         Node real = node.node();
         if (real != null && real.storage().isJournalDamaged()) {
             holesPurged.put(node.id(), recovered.firstIndex() - 1);
+            long covered = Math.max(real.storage().highestSnapshotIndex(), coveredAtStart.get(node.id()));
+            coveredAtStart.put(node.id(), Math.min(covered, recovered.firstIndex() - 1));
+        } else {
+            coveredAtStart.remove(node.id());
         }
         boolean beginsAnew = recovered.lastIndex() > 0 && recovered.lastIndex() < recovered.firstIndex();
         if (beginsAnew && recovered.floor() == null && !node.journal().mayBecome(recovered)) {
