@@ -85,6 +85,7 @@
     <jmh.version>1.37</jmh.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>3.2.4</jackson.version>
+    <pcollections.version>5.0.0</pcollections.version>
     <slf4j.version>2.0.20</slf4j.version>
     <!-- 2.0.20 of the bridge was never published; it works with any 2.0.x of the API. -->
     <slf4j-jdk-platform-logging.version>2.0.18</slf4j-jdk-platform-logging.version>
@@ -409,6 +410,7 @@
               <sourceFileInclude>io/balsa/journal/chronicle/SegmentRollCycle.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/transport/aeron/*.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/typed/*.java</sourceFileInclude>
+              <sourceFileInclude>io/balsa/typed/annotation/*.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/simulator/*.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/simulator/check/*.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/simulator/machine/FailedSync.java</sourceFileInclude>

@@ -23,10 +23,17 @@
       <groupId>io.balsa</groupId>
       <artifactId>balsa-engine</artifactId>
     </dependency>
-    <!-- Only JacksonCodecs needs it. An application with its own codecs leaves it out. -->
+    <!-- Only JSON needs it. -->
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <!-- Only an application that declares persistent collections needs it. -->
+    <dependency>
+      <groupId>org.pcollections</groupId>
+      <artifactId>pcollections</artifactId>
+      <version>${pcollections.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>

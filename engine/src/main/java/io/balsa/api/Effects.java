@@ -1,6 +1,7 @@
 package io.balsa.api;
 
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The side effects available to a state machine: timers and messages to clients. Every replica must perform them at the same log position,
@@ -41,5 +42,24 @@ public interface Effects {
      */
     default boolean send(long session, DirectBuffer message, int offset, int length) {
         throw new UnsupportedOperationException(getClass().getName() + " sends no messages");
+    }
+
+    /**
+     * Asks the engine to store the schema with the data, and to check it against stored ones. Call it from {@link StateMachine#attach}.
+     *
+     * @return whether it does
+     * @hidden Internal, not part of the API.
+     */
+    default boolean declareSchema(StateMachineSchema schema) {
+        return false;
+    }
+
+    /**
+     * The text of the last schema before the entry that is being applied; null if the log has had none. Equal on all replicas.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default @Nullable String schemaInForce() {
+        return null;
     }
 }

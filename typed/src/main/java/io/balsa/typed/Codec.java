@@ -7,7 +7,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 
 /**
- * Converts the values of one type to bytes and back. {@link JacksonCodecs} is the default implementation.
+ * Converts the values of one type to bytes and back. Implement it to replace the binary codec and {@link JacksonCodecs}.
  *
  * <p>A codec must be thread safe and deterministic. Every replica must accept the same bytes and decode them to the same value, and must
  * encode a value to the same bytes, because replicas compare their results. Decoded bytes come from clients: never load or instantiate a

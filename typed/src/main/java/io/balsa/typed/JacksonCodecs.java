@@ -3,6 +3,15 @@ package io.balsa.typed;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import io.balsa.typed.internal.json.DefaultComponents;
+import io.balsa.typed.internal.json.JsonValidator;
+import io.balsa.typed.internal.json.PersistentCollections;
+import io.balsa.typed.internal.json.SealedInterfaces;
+import io.balsa.typed.internal.json.StableOrder;
+import io.balsa.typed.internal.json.Surrogates;
+import io.balsa.typed.internal.model.DeclaredType;
+import io.balsa.typed.internal.model.DeclaredTypes;
+import io.balsa.typed.internal.schema.Schema;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -10,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
@@ -34,6 +44,7 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.MapperBuilder;
 import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.type.TypeFactory;
 
 /**
  * Codecs built on Jackson 3, which need {@code tools.jackson.core:jackson-databind} on the class path. They support records, sealed
@@ -64,18 +75,30 @@ public final class JacksonCodecs implements Codec.Factory {
     public <T> Codec<T> create(Class<T> type, Codec.Use use) {
         ObjectMapper mapper = mappers.computeIfAbsent(use, this::newMapper);
         // Jackson inspects a class at its first use, which would otherwise delay the event loop.
-        for (JavaType declared : DeclaredTypes.of(type, use, mapper.getTypeFactory())) {
+        for (DeclaredType each : DeclaredTypes.of(type, use == Codec.Use.STATE)) {
+            JavaType declared = toJackson(each, mapper.getTypeFactory());
             mapper.readerFor(declared);
             mapper.writerFor(declared);
         }
         return new JacksonCodec<>(mapper.readerFor(type), mapper.writerFor(type), use == Codec.Use.REQUEST);
     }
 
+    private static JavaType toJackson(DeclaredType type, TypeFactory factory) {
+        JavaType[] arguments = type.arguments().stream()
+                .map(argument -> toJackson(argument, factory))
+                .toArray(JavaType[]::new);
+        return type.raw().isArray()
+                ? factory.constructArrayType(arguments[0])
+                : factory.constructParametricType(type.raw(), arguments);
+    }
+
     private ObjectMapper newMapper(Codec.Use use) {
         boolean isRequest = use == Codec.Use.REQUEST;
         MapperBuilder<?, ?> builder = new ObjectMapper(formatFor(use)).rebuild();
         return builder.annotationIntrospector(new SealedInterfaces(isRequest))
+                .addModule(new DefaultComponents())
                 .addModule(new SimpleModule()
+                        .setDeserializers(new PersistentCollections())
                         .setSerializerModifier(new StableOrder(use == Codec.Use.STATE))
                         .addAbstractTypeMapping(Set.class, LinkedHashSet.class)
                         .addAbstractTypeMapping(SequencedSet.class, LinkedHashSet.class)
@@ -115,7 +138,28 @@ public final class JacksonCodecs implements Codec.Factory {
         return builder.build();
     }
 
-    private record JacksonCodec<T>(ObjectReader reader, ObjectWriter writer, boolean isRequest) implements Codec<T> {
+    private record JacksonCodec<T>(ObjectReader reader, ObjectWriter writer, boolean isRequest)
+            implements ValidatingCodec<T> {
+        @Override
+        public String format() {
+            return reader.parserFactory().getFormatName().toLowerCase(Locale.ROOT);
+        }
+
+        @Override
+        public void validate(Schema schema, Schema.Root root, byte[] bytes) {
+            if (reader.parserFactory() instanceof JsonFactory) {
+                JsonValidator.requireUtf8(bytes);
+            }
+            try (JsonParser parser = reader.createParser(bytes)) {
+                JsonValidator.validate(schema, root, parser);
+            }
+        }
+
+        @Override
+        public T decodeValidated(byte[] bytes) {
+            return present(reader.readValue(bytes));
+        }
+
         @Override
         public void write(T value, OutputStream out) throws IOException {
             try {

@@ -6,12 +6,24 @@ import io.balsa.api.MessageListener;
 import io.balsa.api.Outcome;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.api.ResultWriter;
+import io.balsa.typed.internal.model.DeclaredType;
+import io.balsa.typed.internal.model.Shapes;
+import io.balsa.typed.internal.schema.Definition;
+import io.balsa.typed.internal.schema.Limits;
+import io.balsa.typed.internal.schema.OwnSchema;
+import io.balsa.typed.internal.schema.Schema;
+import io.balsa.typed.internal.schema.Shape;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The types that a service and its clients exchange, with their codecs. Create one for each service, and keep it in a constant. Thread safe.
@@ -27,19 +39,53 @@ public final class Protocol<C, Q, R> {
     private static final byte ACCEPTED = '+';
     private static final byte REJECTED = '-';
 
-    private final String commandName;
-    private final Codec.Factory codecs;
-    private final Codec<C> commands;
-    private final Codec<Q> queries;
-    private final Codec<R> replies;
-    private final Map<Class<?>, Codec<?>> states = new ConcurrentHashMap<>();
+    /** Null for a binary protocol without Jackson. */
+    private final Codec.@Nullable Factory codecs;
 
-    private Protocol(Class<C> commands, Class<Q> queries, Class<R> replies, Codec.Factory codecs) {
-        this.commandName = commands.getSimpleName();
+    private final DualCodec<C> commands;
+    private final DualCodec<Q> queries;
+    private final DualCodec<R> replies;
+    private final Limits limits;
+    private final int breakingChange;
+    /** The schema of the calls, without the state; null for an application's own codecs. */
+    private final @Nullable Schema requests;
+
+    // By the type of the state. Shared, because a host creates a state machine for each of its groups.
+    private final Map<Class<?>, DualCodec<?>> states = new ConcurrentHashMap<>();
+    private final Map<Class<?>, OwnSchema> schemas = new ConcurrentHashMap<>();
+
+    private Protocol(
+            Class<C> commands, Class<Q> queries, Class<R> replies, Codec.@Nullable Factory codecs, boolean isBinary) {
         this.codecs = codecs;
-        this.commands = codecs.create(commands, Codec.Use.REQUEST);
-        this.queries = codecs.create(queries, Codec.Use.REQUEST);
-        this.replies = codecs.create(replies, Codec.Use.REPLY);
+        this.commands = new DualCodec<>(commands, Codec.Use.REQUEST, codecs, isBinary);
+        this.queries = new DualCodec<>(queries, Codec.Use.REQUEST, codecs, isBinary);
+        this.replies = new DualCodec<>(replies, Codec.Use.REPLY, codecs, isBinary);
+        this.limits = Limits.DEFAULT;
+        this.breakingChange = 0;
+        this.requests = codecs == null || codecs instanceof JacksonCodecs ? describe(null) : null;
+    }
+
+    private Protocol(Protocol<C, Q, R> base, Limits limits, int breakingChange) {
+        if (base.requests == null) {
+            throw new IllegalStateException("a protocol with its own Codec.Factory has no schema and no limits");
+        }
+        this.codecs = base.codecs;
+        this.commands = base.commands;
+        this.queries = base.queries;
+        this.replies = base.replies;
+        this.limits = limits;
+        this.breakingChange = breakingChange;
+        this.requests = describe(null);
+    }
+
+    /**
+     * A protocol with the binary codec, which is several times faster than JSON and needs no other library. With Jackson on the class path it
+     * also reads the JSON of {@link #of(Class, Class, Class)}, so an application can switch by a rolling upgrade.
+     *
+     * @throws IllegalArgumentException if a type is not supported; the message names the component
+     */
+    public static <C, Q, R> Protocol<C, Q, R> binary(Class<C> commands, Class<Q> queries, Class<R> replies) {
+        return new Protocol<>(commands, queries, replies, hasJackson() ? JacksonCodecs.json() : null, true);
     }
 
     /**
@@ -49,13 +95,9 @@ public final class Protocol<C, Q, R> {
      * @throws IllegalStateException if Jackson is not on the class path
      */
     public static <C, Q, R> Protocol<C, Q, R> of(Class<C> commands, Class<Q> queries, Class<R> replies) {
-        try {
-            Class.forName("tools.jackson.databind.ObjectMapper", false, Protocol.class.getClassLoader());
-        } catch (ClassNotFoundException | NoClassDefFoundError e) {
+        if (!hasJackson()) {
             throw new IllegalStateException(
-                    "the default codec needs Jackson 3: add the dependency tools.jackson.core:jackson-databind,"
-                            + " or pass a Codec.Factory to Protocol.of",
-                    e);
+                    "JSON needs Jackson 3: " + DualCodec.ADD_JACKSON + ", or use Protocol.binary");
         }
         return of(commands, queries, replies, JacksonCodecs.json());
     }
@@ -63,7 +105,45 @@ public final class Protocol<C, Q, R> {
     /** A protocol with other codecs, which also write the snapshots. */
     public static <C, Q, R> Protocol<C, Q, R> of(
             Class<C> commands, Class<Q> queries, Class<R> replies, Codec.Factory codecs) {
-        return new Protocol<>(commands, queries, replies, codecs);
+        return new Protocol<>(commands, queries, replies, Objects.requireNonNull(codecs, "codecs"), false);
+    }
+
+    private static boolean hasJackson() {
+        try {
+            Class.forName("tools.jackson.databind.ObjectMapper", false, Protocol.class.getClassLoader());
+            return true;
+        } catch (ClassNotFoundException | NoClassDefFoundError e) {
+            return false;
+        }
+    }
+
+    /**
+     * A copy with other limits for commands and queries. They are stored with the schema, so logged commands keep the limits of their time.
+     *
+     * @param maxDepth levels of records, sealed interfaces and collections, up to 450; 250 by default
+     * @param maxDigits digits of a {@code BigInteger} or {@code BigDecimal}, and the magnitude of its scale; 1,000 by default
+     * @throws IllegalStateException if this protocol has the application's own codecs
+     */
+    public Protocol<C, Q, R> withLimits(int maxDepth, int maxDigits) {
+        if (maxDepth < 1 || maxDepth > Limits.MAX_REQUEST_DEPTH || maxDigits < 1) {
+            throw new IllegalArgumentException("maxDepth must be from 1 to %d and maxDigits positive, not %d and %d"
+                    .formatted(Limits.MAX_REQUEST_DEPTH, maxDepth, maxDigits));
+        }
+        return new Protocol<>(this, new Limits(maxDepth, maxDigits), breakingChange);
+    }
+
+    /**
+     * A copy whose types are not compared with stored schemas of a lower number when a node starts. First stop all writes, and let every member
+     * take a snapshot. A node still stops at a command or snapshot that it cannot read.
+     *
+     * @param number 1 for the application's first incompatible change, and one more for each later one
+     * @throws IllegalStateException if this protocol has the application's own codecs
+     */
+    public Protocol<C, Q, R> withBreakingChange(int number) {
+        if (number < 1) {
+            throw new IllegalArgumentException("breaking changes are numbered from 1, not " + number);
+        }
+        return new Protocol<>(this, limits, number);
     }
 
     /** Typed calls through a {@link io.balsa.RaftNode} or a {@link io.balsa.RaftClient}. */
@@ -82,7 +162,7 @@ public final class Protocol<C, Q, R> {
             public void onMessage(long index, DirectBuffer message, int offset, int length) {
                 R decoded;
                 try {
-                    decoded = decodeMessage(copy(message, offset, length));
+                    decoded = decodeMessage(DualCodec.copy(message, offset, length));
                 } catch (RuntimeException e) {
                     onMissed.run();
                     return;
@@ -160,36 +240,59 @@ public final class Protocol<C, Q, R> {
         if (result.length > 0 && result[0] == REJECTED) {
             String message = result.length > 1
                     ? new String(result, 1, result.length - 1, StandardCharsets.UTF_8)
-                    : "the cluster rejected the command: it is not a valid " + commandName
+                    : "the cluster rejected the command: it is not a valid " + commands.type.getSimpleName()
                             + " (is a component null?), or it is too new for the nodes' release";
             return new TypedOutcome.Rejected<>(index, message);
         }
-        String problem = "the call was applied at index " + index + ", but its result cannot be decoded: ";
+
         if (result.length == 0 || result[0] != ACCEPTED) {
-            throw new IllegalArgumentException(problem + "the cluster does not run a TypedStateMachine");
+            throw undecodable(index, "the cluster does not run a TypedStateMachine", null);
         }
         try {
             return new TypedOutcome.Applied<>(index, replies.decode(result, 1, result.length - 1));
         } catch (RuntimeException e) {
-            throw new IllegalArgumentException(problem + e.getMessage(), e);
+            throw undecodable(index, e.getMessage(), e);
         }
     }
 
+    private static IllegalArgumentException undecodable(
+            long index, @Nullable String reason, @Nullable Throwable cause) {
+        return new IllegalArgumentException(
+                "the call was applied at index " + index + ", but its result cannot be decoded: " + reason, cause);
+    }
+
+    /** By this protocol's own types. A logged command goes through a {@link CommandGate} instead. */
     C decodeCommand(DirectBuffer command, int offset, int length) {
-        return commands.decode(copy(command, offset, length), 0, length);
+        return decodeRequest(commands, Schema.Root.COMMANDS, command, offset, length);
     }
 
     Q decodeQuery(DirectBuffer query, int offset, int length) {
-        return queries.decode(copy(query, offset, length), 0, length);
+        return decodeRequest(queries, Schema.Root.QUERIES, query, offset, length);
     }
 
-    byte[] encodeMessage(R message) {
-        return replies.encode(message);
+    private <T> T decodeRequest(DualCodec<T> codec, Schema.Root root, DirectBuffer bytes, int offset, int length) {
+        if (requests == null) {
+            return codec.decodeWithoutSchema(bytes, offset, length);
+        }
+        if (codec.isBinary(bytes, offset, length) && !requests.formats().contains(Schema.BINARY)) {
+            throw new IllegalArgumentException(
+                    "types with custom Jackson annotations need Protocol.binary to read the binary format");
+        }
+        return codec.decode(requests, root, bytes, offset, length);
     }
 
-    void writeResult(R reply, ResultWriter result) {
-        byte[] bytes = replies.encode(reply);
-        result.putByte(ACCEPTED).putBytes(bytes, 0, bytes.length);
+    byte[] encodeMessage(R message, boolean asBinary) {
+        return replies.encode(message, asBinary);
+    }
+
+    /** A result has the format of its request, so the caller can read it, and replicas with either codec write the same bytes. */
+    void writeResult(R reply, DirectBuffer request, int offset, int length, ResultWriter result) {
+        result.putByte(ACCEPTED);
+        if (replies.isBinary(request, offset, length)) {
+            replies.binary().write(reply, result);
+        } else {
+            result.putBytes(replies.other().encode(reply));
+        }
     }
 
     static void writeRejection(String explanation, ResultWriter result) {
@@ -197,15 +300,48 @@ public final class Protocol<C, Q, R> {
         result.putByte(REJECTED).putBytes(bytes, 0, bytes.length);
     }
 
-    /** Shared, because a host creates a state machine for each of its groups. */
     @SuppressWarnings("unchecked")
-    <S> Codec<S> stateCodec(Class<S> type) {
-        return (Codec<S>) states.computeIfAbsent(type, _ -> codecs.create(type, Codec.Use.STATE));
+    <S> DualCodec<S> stateCodec(Class<S> type) {
+        return (DualCodec<S>) states.computeIfAbsent(
+                type, _ -> new DualCodec<>(type, Codec.Use.STATE, codecs, commands.writesBinary));
     }
 
-    private static byte[] copy(DirectBuffer buffer, int offset, int length) {
-        byte[] bytes = new byte[length];
-        buffer.getBytes(offset, bytes);
-        return bytes;
+    CommandGate<C> newGate(Class<?> stateType) {
+        return new CommandGate<>(
+                commands,
+                requests == null
+                        ? null
+                        : schemas.computeIfAbsent(
+                                stateType, _ -> new OwnSchema(describe(stateCodec(stateType)), readableFormats())));
+    }
+
+    /** @param state null to leave the state out */
+    private Schema describe(@Nullable DualCodec<?> state) {
+        Shapes shapes = new Shapes();
+        Map<Schema.Root, Shape> roots = new EnumMap<>(Schema.Root.class);
+        roots.put(Schema.Root.COMMANDS, shapes.of(DeclaredType.of(commands.type)));
+        roots.put(Schema.Root.QUERIES, shapes.of(DeclaredType.of(queries.type)));
+        roots.put(Schema.Root.REPLIES, shapes.of(DeclaredType.of(replies.type)));
+        List<String> formats = readableFormats();
+        if (!commands.writesBinary && shapes.definitions().values().stream().anyMatch(Definition::isCustom)) {
+            // A binary request would bypass annotations that validate a command or hide a part of a reply.
+            formats.remove(Schema.BINARY);
+        }
+        if (state != null) {
+            roots.put(Schema.Root.STATE, shapes.of(DeclaredType.of(state.type)));
+        }
+        return new Schema(formats, limits, breakingChange, roots, shapes.definitions());
+    }
+
+    /** The one that this protocol writes comes first. */
+    private List<String> readableFormats() {
+        List<String> formats = new ArrayList<>();
+        if (commands.otherFormat() instanceof String other) {
+            formats.add(other);
+        }
+        if (commands.hasBinary() && queries.hasBinary() && replies.hasBinary()) {
+            formats.add(commands.writesBinary ? 0 : formats.size(), Schema.BINARY);
+        }
+        return formats;
     }
 }

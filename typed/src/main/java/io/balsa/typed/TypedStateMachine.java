@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * The rules of {@link StateMachine} hold: be deterministic, do not block, and do not throw from {@link #apply(Object, Command)}. Override
  * {@link #onTimer} and the other callbacks of that interface as needed.
  *
- * <p>A command that cannot be decoded changes nothing, and its caller receives {@link TypedOutcome.Rejected}.
+ * <p>A command that cannot be decoded changes nothing, and its caller receives {@link TypedOutcome.Rejected}. The schema of the types is
+ * stored with the data, and a node whose types cannot read that data refuses to start.
  *
  * @param <C> commands
  * @param <Q> queries
@@ -30,6 +31,8 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
      * part of it in another field.
      */
     protected S state;
+
+    final CommandGate<C> commandGate;
 
     private final Protocol<C, Q, R> protocol;
     private final Codec<S> stateCodec;
@@ -44,6 +47,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
      */
     protected TypedStateMachine(Protocol<C, Q, R> protocol, Class<S> stateType, S initialState) {
         this.protocol = protocol;
+        this.commandGate = protocol.newGate(stateType);
         this.stateCodec = protocol.stateCodec(stateType);
         this.state = initialState;
         this.keeper = new StateKeeper<>(stateCodec, initialState);
@@ -66,9 +70,8 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     }
 
     /**
-     * Whether to apply a decoded command. If not, it is rejected exactly like one that cannot be decoded. During a rolling upgrade, reject
-     * new commands until the state says that all nodes know them; old and new replicas then agree. Must depend only on the command and the
-     * state.
+     * Whether to apply a decoded command. If not, it is rejected exactly like one that cannot be decoded. Must depend only on the
+     * command and the state.
      *
      * @return true unless overridden
      */
@@ -105,7 +108,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
 
     /** As {@link Effects#send}. The client decodes the message with {@link Protocol#messages}. */
     protected final boolean send(long session, R message) {
-        byte[] bytes = protocol.encodeMessage(message);
+        byte[] bytes = protocol.encodeMessage(message, commandGate.sendsBinary());
         return effects().send(session, new UnsafeBuffer(bytes), 0, bytes.length);
     }
 
@@ -129,16 +132,17 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     @Override
     public final void attach(Effects attached) {
         effects = attached;
+        commandGate.attach(attached);
     }
 
     @Override
     public final void apply(Command entry, ResultWriter result) {
-        C command = decodeOrNull(entry.buffer(), entry.offset(), entry.length());
+        C command = commandGate.decode(entry.buffer(), entry.offset(), entry.length());
         if (command == null || !accepts(command)) {
             // Without the codec's message, which can differ between replicas and between releases.
             Protocol.writeRejection("", result);
         } else {
-            protocol.writeResult(apply(command, entry), result);
+            protocol.writeResult(apply(command, entry), entry.buffer(), entry.offset(), entry.length(), result);
         }
     }
 
@@ -164,6 +168,9 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     @Override
     public final void query(
             @Nullable Identity caller, DirectBuffer bytes, int offset, int length, ResultWriter result) {
+        if (commandGate.answerSchemaQuery(bytes, offset, length, result)) {
+            return;
+        }
         Q query;
         try {
             query = protocol.decodeQuery(bytes, offset, length);
@@ -171,7 +178,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
             Protocol.writeRejection("the cluster cannot decode the query: " + e.getMessage(), result);
             return;
         }
-        protocol.writeResult(query(query, caller), result);
+        protocol.writeResult(query(query, caller), bytes, offset, length, result);
     }
 
     @Override

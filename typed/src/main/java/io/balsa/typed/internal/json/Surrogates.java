@@ -1,4 +1,4 @@
-package io.balsa.typed;
+package io.balsa.typed.internal.json;
 
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -7,11 +7,11 @@ import tools.jackson.core.JsonToken;
  * Keeps unpaired surrogates out of requests and out of the keys of a snapshot. Jackson writes such a map key as JSON but cannot read it
  * back, and cannot write such a string as CBOR at all.
  */
-final class Surrogates {
+public final class Surrogates {
     private Surrogates() {}
 
     /** Checks every name and string of a document. */
-    static void requirePaired(JsonParser parser) {
+    public static void requirePaired(JsonParser parser) {
         for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
             if (token == JsonToken.PROPERTY_NAME || token == JsonToken.VALUE_STRING) {
                 requirePaired(parser.getString());

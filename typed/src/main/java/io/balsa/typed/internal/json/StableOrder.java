@@ -1,5 +1,7 @@
-package io.balsa.typed;
+package io.balsa.typed.internal.json;
 
+import io.balsa.typed.internal.model.Container;
+import io.balsa.typed.internal.model.StoredNames;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
@@ -25,13 +27,13 @@ import tools.jackson.databind.type.MapType;
  * Sorts sets and maps that have no order of their own before they are written. {@code Set.of} and {@code HashMap} iterate differently in
  * each JVM, and replicas must write the same bytes.
  */
-final class StableOrder extends ValueSerializerModifier {
+public final class StableOrder extends ValueSerializerModifier {
     private static final long serialVersionUID = 1;
 
     private final boolean isState;
 
     /** @param isState whether to refuse what a snapshot would not restore, such as a comparator */
-    StableOrder(boolean isState) {
+    public StableOrder(boolean isState) {
         this.isState = isState;
     }
 
@@ -73,18 +75,16 @@ final class StableOrder extends ValueSerializerModifier {
 
     private Object inStableOrder(Object value, SerializationContext context) {
         return switch (value) {
-            case SortedSet<?> set -> inNaturalOrder(set, set.comparator());
-            case SortedMap<?, ?> map -> inNaturalOrder(map, map.comparator());
+            case SortedSet<?> _, SortedMap<?, ?> _ -> inNaturalOrder(value);
             case SequencedSet<?> _, SequencedMap<?, ?> _, EnumSet<?> _ -> value;
             case Map<?, ?> map -> new TreeMap<>(map); // every supported key is Comparable
             default -> byEncoding((Set<?>) value, context);
         };
     }
 
-    private Object inNaturalOrder(Object sorted, @Nullable Comparator<?> comparator) {
-        if (isState && comparator != null) {
-            throw new IllegalArgumentException("a snapshot cannot hold the Comparator of a sorted set or map;"
-                    + " use the natural order, and make the elements Comparable");
+    private Object inNaturalOrder(Object sorted) {
+        if (isState) {
+            Container.requireNoComparator(sorted);
         }
         return sorted;
     }
@@ -106,6 +106,6 @@ final class StableOrder extends ValueSerializerModifier {
     /** Two variants of a sealed interface can have the same components. */
     private static String variantOf(Object value) {
         Class<?> type = value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
-        return type.isRecord() || type.isEnum() ? SealedInterfaces.nameOf(type) : "";
+        return type.isRecord() || type.isEnum() ? StoredNames.of(type) : "";
     }
 }

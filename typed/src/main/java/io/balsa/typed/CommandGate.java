@@ -1,0 +1,141 @@
+package io.balsa.typed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.api.Effects;
+import io.balsa.api.ResultWriter;
+import io.balsa.typed.internal.binary.BinaryCodec;
+import io.balsa.typed.internal.schema.Compatibility;
+import io.balsa.typed.internal.schema.OwnSchema;
+import io.balsa.typed.internal.schema.Schema;
+import java.util.Objects;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a logged command is applied or rejected. The schema in force at its place in the log decides, not the types of this
+ * replica, so every replica and every replay comes to the same result. A replica that cannot follow that decision stops. Loop thread.
+ */
+final class CommandGate<C> {
+    private final DualCodec<C> codec;
+    /** Null for an application's own codec. */
+    private final @Nullable OwnSchema own;
+
+    /** Null unless an engine stores the schema. A state machine that a test calls directly goes by its own types. */
+    private @Nullable Effects engine;
+
+    private @Nullable String inForceText;
+    private OwnSchema.@Nullable Stored inForce;
+
+    CommandGate(DualCodec<C> codec, @Nullable OwnSchema own) {
+        this.codec = codec;
+        this.own = own;
+    }
+
+    @Nullable
+    OwnSchema ownSchema() {
+        return own;
+    }
+
+    void attach(Effects effects) {
+        engine = own != null && effects.declareSchema(own) ? effects : null;
+    }
+
+    /**
+     * Decodes a logged command.
+     *
+     * @return null if it is rejected
+     * @throws IllegalStateException if other replicas may apply it, and this one cannot
+     */
+    @Nullable
+    C decode(DirectBuffer bytes, int offset, int length) {
+        OwnSchema.Stored stored = inForce();
+        if (own != null && !admits(stored, own.schema(), bytes, offset, length)) {
+            return null;
+        }
+        try {
+            return stored == null
+                    ? codec.decodeWithoutSchema(bytes, offset, length)
+                    : codec.decode(stored.schema(), Schema.Root.COMMANDS, bytes, offset, length);
+        } catch (RuntimeException malformed) {
+            return null;
+        }
+    }
+
+    /** Answers the query with which {@code balsa tail} asks for the schema. Returns false for any other query. */
+    boolean answerSchemaQuery(DirectBuffer query, int offset, int length, ResultWriter result) {
+        if (own == null || length != 1 || !BinaryCodec.isBinary(query, offset, length)) {
+            return false;
+        }
+        result.putBytes(own.text().getBytes(UTF_8));
+        return true;
+    }
+
+    /** Replicas compare their messages, so the schema in force chooses the format for all of them. */
+    boolean sendsBinary() {
+        OwnSchema.Stored stored = inForce();
+        return stored == null
+                ? codec.writesBinary && codec.otherFormat() == null
+                : stored.schema().writesBinary();
+    }
+
+    private boolean admits(
+            OwnSchema.@Nullable Stored stored, Schema types, DirectBuffer bytes, int offset, int length) {
+        boolean isBinary = BinaryCodec.isBinary(bytes, offset, length);
+        if (stored == null) {
+            // Release 0.2.0 wrote this part of the log, or still runs on a member. It rejects binary commands.
+            requireReadable(isBinary || codec.otherFormat() != null, Schema.JSON);
+            return !isBinary;
+        }
+        if (!acceptsFormat(stored, isBinary)) {
+            return false;
+        }
+        if (stored.isSame()) {
+            return true;
+        }
+        if (!codec.fits(stored.schema(), bytes, offset, length)) {
+            return false;
+        }
+        if (!stored.isRelated() || !codec.fits(types.withLimits(stored.schema().limits()), bytes, offset, length)) {
+            throw new IllegalStateException(
+                    "the command fits the schema in the log, but not the types of this node, which differ in "
+                            + String.join(", ", Compatibility.differences(stored.schema(), types))
+                            + ". Start this node with a release of the application that knows the command");
+        }
+        return true;
+    }
+
+    private boolean acceptsFormat(OwnSchema.Stored stored, boolean isBinary) {
+        if (isBinary) {
+            requireReadable(!stored.acceptsBinary() || codec.hasBinary(), Schema.BINARY);
+            return stored.acceptsBinary();
+        }
+        for (String format : stored.schema().formats()) {
+            if (!format.equals(Schema.BINARY)) {
+                requireReadable(format.equals(codec.otherFormat()), format);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static void requireReadable(boolean isReadable, String format) {
+        if (!isReadable) {
+            throw new IllegalStateException("the command may be in the format " + format
+                    + ", which this node cannot read: "
+                    + (format.equals(Schema.JSON) ? DualCodec.ADD_JACKSON : "use the codec that wrote the log"));
+        }
+    }
+
+    private OwnSchema.@Nullable Stored inForce() {
+        if (own == null) {
+            return null;
+        }
+        String text = engine == null ? own.text() : engine.schemaInForce();
+        if (!Objects.equals(text, inForceText)) {
+            inForce = text == null ? null : own.stored(text);
+        }
+        inForceText = text;
+        return inForce;
+    }
+}

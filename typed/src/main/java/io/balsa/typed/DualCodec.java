@@ -1,0 +1,153 @@
+package io.balsa.typed;
+
+import io.balsa.typed.internal.binary.BinaryCodec;
+import io.balsa.typed.internal.binary.BinaryValidator;
+import io.balsa.typed.internal.binary.Purpose;
+import io.balsa.typed.internal.schema.Limits;
+import io.balsa.typed.internal.schema.Schema;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PushbackInputStream;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The codecs of one type: the binary one, that of a {@link Codec.Factory}, or both. The first byte of a value selects the one that reads it.
+ */
+final class DualCodec<T> implements Codec<T> {
+    static final String ADD_JACKSON = "add the dependency tools.jackson.core:jackson-databind";
+
+    final Class<T> type;
+    final boolean writesBinary;
+
+    private final @Nullable BinaryCodec<T> binary;
+    private final @Nullable Codec<T> other;
+    private final @Nullable String otherFormat;
+
+    /** @param factory null for a binary protocol without Jackson */
+    DualCodec(Class<T> type, Use use, @Nullable Factory factory, boolean writesBinary) {
+        this.type = type;
+        this.writesBinary = writesBinary;
+        this.other = factory == null ? null : factory.create(type, use);
+        this.otherFormat = other instanceof ValidatingCodec<T> codec ? codec.format() : null;
+        Purpose purpose = Purpose.valueOf(use.name());
+        if (writesBinary) {
+            this.binary = new BinaryCodec<>(type, purpose);
+        } else {
+            this.binary = Schema.JSON.equals(otherFormat) ? binaryIfPossible(type, purpose) : null;
+        }
+    }
+
+    /** An application that uses JSON must start even if its types do not suit the binary codec. */
+    private static <T> @Nullable BinaryCodec<T> binaryIfPossible(Class<T> type, Purpose purpose) {
+        try {
+            return new BinaryCodec<>(type, purpose);
+        } catch (IllegalArgumentException unsupported) {
+            return null;
+        }
+    }
+
+    boolean hasBinary() {
+        return binary != null;
+    }
+
+    /** Null without Jackson, and for an application's own codec. */
+    @Nullable
+    String otherFormat() {
+        return otherFormat;
+    }
+
+    BinaryCodec<T> binary() {
+        if (binary == null) {
+            throw new IllegalArgumentException("this protocol does not support the binary format");
+        }
+        return binary;
+    }
+
+    Codec<T> other() {
+        if (other == null) {
+            throw new IllegalArgumentException("the bytes are not in the binary format; to read JSON, " + ADD_JACKSON);
+        }
+        return other;
+    }
+
+    boolean isBinary(DirectBuffer bytes, int offset, int length) {
+        return binary != null && BinaryCodec.isBinary(bytes, offset, length);
+    }
+
+    @Override
+    public void write(T value, OutputStream out) throws IOException {
+        if (writesBinary) {
+            binary().write(value, out);
+        } else {
+            other().write(value, out);
+        }
+    }
+
+    @Override
+    public T read(InputStream in) throws IOException {
+        if (binary == null) {
+            return other().read(in);
+        }
+        PushbackInputStream whole = new PushbackInputStream(in);
+        int first = whole.read();
+        if (first >= 0) {
+            whole.unread(first);
+        }
+        return BinaryCodec.isMarker(first) ? binary.read(whole) : other().read(whole);
+    }
+
+    @Override
+    public byte[] encode(T value) {
+        return encode(value, writesBinary);
+    }
+
+    byte[] encode(T value, boolean asBinary) {
+        return asBinary ? binary().encode(value) : other().encode(value);
+    }
+
+    @Override
+    public T decode(byte[] bytes, int offset, int length) {
+        return binary != null && length > 0 && BinaryCodec.isMarker(bytes[offset] & 0xFF)
+                ? binary.decode(new UnsafeBuffer(bytes), offset, length, Limits.STORED)
+                : other().decode(bytes, offset, length);
+    }
+
+    /** Decodes a command or query within the limits of a schema. Throws an unchecked exception to reject it. */
+    T decode(Schema schema, Schema.Root root, DirectBuffer bytes, int offset, int length) {
+        if (isBinary(bytes, offset, length)) {
+            return binary().decode(bytes, offset, length, schema.limits());
+        }
+        ValidatingCodec<T> codec = (ValidatingCodec<T>) other();
+        byte[] copy = copy(bytes, offset, length);
+        codec.validate(schema, root, copy);
+        return codec.decodeValidated(copy);
+    }
+
+    /** Decodes with the factory's codec alone. */
+    T decodeWithoutSchema(DirectBuffer bytes, int offset, int length) {
+        return other().decode(copy(bytes, offset, length), 0, length);
+    }
+
+    /** Whether a command fits a schema, which need not be that of this type. */
+    boolean fits(Schema schema, DirectBuffer bytes, int offset, int length) {
+        try {
+            if (isBinary(bytes, offset, length)) {
+                BinaryValidator.validate(schema, bytes, offset, length);
+            } else {
+                ((ValidatingCodec<T>) other()).validate(schema, Schema.Root.COMMANDS, copy(bytes, offset, length));
+            }
+            return true;
+        } catch (RuntimeException mismatch) {
+            return false;
+        }
+    }
+
+    static byte[] copy(DirectBuffer buffer, int offset, int length) {
+        byte[] bytes = new byte[length];
+        buffer.getBytes(offset, bytes);
+        return bytes;
+    }
+}

@@ -1,0 +1,15 @@
+package io.balsa.typed;
+
+import io.balsa.typed.internal.schema.Schema;
+
+/** A codec whose format follows the declared types, so that a schema describes its bytes. Keeps Jackson's classes from its callers. */
+interface ValidatingCodec<T> extends Codec<T> {
+    /** The name of the format in a schema. */
+    String format();
+
+    /** Throws an unchecked exception if a command or query does not fit the schema. */
+    void validate(Schema schema, Schema.Root root, byte[] bytes);
+
+    /** As {@link #decode}, without the checks that {@link #validate} has made. */
+    T decodeValidated(byte[] bytes);
+}

@@ -1,0 +1,184 @@
+package io.balsa.typed.internal.binary;
+
+import static java.lang.invoke.MethodType.methodType;
+
+import io.balsa.typed.internal.model.Container;
+import io.balsa.typed.internal.model.DefaultValue;
+import io.balsa.typed.internal.model.StoredNames;
+import io.balsa.typed.internal.schema.Definition;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A record: the key and value of each component that does not have its default, in the order of the keys. The readers of the components and
+ * the constructor are composed into one method handle, and so are the writers, which the JIT compiles like code written for the record.
+ */
+final class RecordCoder implements Coder {
+    private static final MethodHandle READ = slotMethod("read", methodType(Object.class, Input.class));
+    private static final MethodHandle WRITE = slotMethod("write", methodType(void.class, Object.class, Output.class));
+
+    private final Class<?> type;
+    private final Set<Integer> removedKeys;
+
+    /** {@code (Input)Object}. */
+    @SuppressWarnings("NullAway.Init") // set by link
+    private MethodHandle reader;
+
+    /** {@code (Object, Output)void}. */
+    @SuppressWarnings("NullAway.Init") // set by link
+    private MethodHandle writer;
+
+    /** One component. It is a record because the JIT treats the fields of a bound record as constants. */
+    record Slot(
+            RecordCoder owner,
+            RecordComponent source,
+            int key,
+            Coder coder,
+            @Nullable DefaultValue absent) {
+        void write(@Nullable Object value, Output out) {
+            if (absent == null || value == null || !absent.matches(value)) {
+                out.putInt(key);
+                coder.writeNullable(value, out);
+            } else if (out.purpose == Purpose.STATE) {
+                Container.requireNoComparator(value);
+            }
+        }
+
+        @Nullable
+        Object read(Input in) {
+            if (!find(in)) {
+                if (absent == null) {
+                    throw new IllegalArgumentException(
+                            owner.type.getSimpleName() + "." + source.getName() + " is missing");
+                }
+                return absent.create();
+            }
+            Object value = coder.readNullable(in);
+            Input.require(
+                    absent == null || !in.isRequest() || !absent.matches(value), "a default value is written out");
+            return value;
+        }
+
+        /** Moves to the value of this component, if the bytes have one. */
+        boolean find(Input in) {
+            while (!in.takeKey(key)) {
+                if (in.peek() == Tags.END || in.peekInt() > key) {
+                    return false;
+                }
+                owner.skipUnknown(in);
+            }
+            return true;
+        }
+    }
+
+    RecordCoder(Class<?> type) {
+        this.type = type;
+        this.removedKeys =
+                StoredNames.removedFrom(type).stream().map(Definition::keyOf).collect(Collectors.toSet());
+    }
+
+    /** Completes this coder with its components, in the order of their declaration. A separate step, because they may contain the record. */
+    void link(List<Slot> declared) {
+        List<Slot> sorted =
+                declared.stream().sorted(Comparator.comparingInt(Slot::key)).toList();
+        try {
+            reader = composeReader(declared, sorted);
+            writer = composeWriter(sorted);
+        } catch (ReflectiveOperationException | InaccessibleObjectException e) {
+            throw new IllegalArgumentException(
+                    type.getName() + " is not accessible: open its package to io.balsa.typed", e);
+        }
+    }
+
+    private MethodHandle composeReader(List<Slot> declared, List<Slot> sorted) throws ReflectiveOperationException {
+        Constructor<?> canonical = type.getDeclaredConstructor(
+                declared.stream().map(slot -> slot.source.getType()).toArray(Class<?>[]::new));
+        canonical.setAccessible(true);
+        MethodType erased = MethodType.genericMethodType(declared.size());
+        MethodHandle constructor = MethodHandles.lookup()
+                .unreflectConstructor(canonical)
+                .asFixedArity()
+                .asType(erased);
+        MethodHandle byKey = MethodHandles.permuteArguments(
+                constructor, erased, declared.stream().mapToInt(sorted::indexOf).toArray());
+        // Filters run from left to right, and all read from the same input.
+        MethodHandle filtered = MethodHandles.filterArguments(
+                byKey, 0, sorted.stream().map(READ::bindTo).toArray(MethodHandle[]::new));
+        return MethodHandles.permuteArguments(filtered, methodType(Object.class, Input.class), new int[sorted.size()]);
+    }
+
+    private static MethodHandle composeWriter(List<Slot> sorted) throws IllegalAccessException {
+        MethodHandle rest = MethodHandles.empty(methodType(void.class, Object.class, Output.class));
+        for (Slot slot : sorted.reversed()) {
+            Method accessor = slot.source.getAccessor();
+            accessor.setAccessible(true);
+            MethodHandle getter = MethodHandles.lookup().unreflect(accessor).asType(MethodType.genericMethodType(1));
+            rest = MethodHandles.foldArguments(rest, MethodHandles.filterArguments(WRITE.bindTo(slot), 0, getter));
+        }
+        return rest;
+    }
+
+    @Override
+    public void write(Object value, Output out) {
+        out.enter();
+        out.putByte(Tags.RECORD);
+        try {
+            writer.invokeExact(value, out);
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
+        out.putByte(Tags.END);
+        out.leave();
+    }
+
+    @Override
+    public Object read(Input in) {
+        in.enter();
+        in.expect(Tags.RECORD);
+        Object value;
+        try {
+            value = (Object) reader.invokeExact(in);
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
+        while (!in.take(Tags.END)) {
+            skipUnknown(in);
+        }
+        in.leave();
+        return value;
+    }
+
+    private void skipUnknown(Input in) {
+        int key = in.readInt();
+        if (in.isRequest() || (in.purpose == Purpose.STATE && !removedKeys.contains(key))) {
+            throw new IllegalArgumentException("the bytes have a component that " + type.getSimpleName() + " lacks");
+        }
+        in.skip();
+    }
+
+    /** An error, such as a lack of memory, is not a property of the bytes, and must not become a rejection. */
+    static RuntimeException unchecked(Throwable thrown) {
+        if (thrown instanceof Error error) {
+            throw error;
+        }
+        return thrown instanceof RuntimeException e ? e : new IllegalArgumentException(thrown);
+    }
+
+    private static MethodHandle slotMethod(String name, MethodType type) {
+        try {
+            return MethodHandles.lookup().findVirtual(Slot.class, name, type);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError(name, e);
+        }
+    }
+}

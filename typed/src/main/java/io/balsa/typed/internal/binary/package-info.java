@@ -1,0 +1,5 @@
+/** The binary format of {@code docs/binary-codec.md}: a tree of coders for an application's types, and readers that need only a schema. */
+@NullMarked
+package io.balsa.typed.internal.binary;
+
+import org.jspecify.annotations.NullMarked;

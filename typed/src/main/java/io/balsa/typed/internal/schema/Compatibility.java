@@ -1,0 +1,143 @@
+package io.balsa.typed.internal.schema;
+
+import io.balsa.typed.internal.schema.Definition.Member;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Finds the changes that keep one schema from reading the values of another unchanged. A pure function of the two. */
+public final class Compatibility {
+    private final Schema stored;
+    private final Schema current;
+    /** JSON reads a missing component of a reply or the state as zero or null, and applications rely on that. */
+    private final boolean hasImplicitDefaults;
+
+    private final boolean comparesJsonCommands;
+    private final Set<List<Shape>> compared = new HashSet<>();
+    private final List<String> changes = new ArrayList<>();
+    /** Members that the current schema lacks, even on purpose, or cannot read. */
+    private final Set<String> differing = new TreeSet<>();
+
+    private Compatibility(Schema stored, Schema current, Schema.Root root) {
+        this.stored = stored;
+        this.current = current;
+        this.comparesJsonCommands =
+                root == Schema.Root.COMMANDS && !stored.formats().equals(List.of(Schema.BINARY));
+        this.hasImplicitDefaults = (root == Schema.Root.STATE || root == Schema.Root.REPLIES)
+                && !stored.writesBinary()
+                && !current.writesBinary();
+    }
+
+    /** Describes each unsafe change below a root, with its remedy. Empty if {@code current} reads every value of {@code stored}. */
+    public static List<String> unsafeChanges(Schema stored, Schema current, Schema.Root root) {
+        return compare(stored, current, root).changes;
+    }
+
+    /** The members in which the commands of two schemas differ, safely or not. */
+    public static Set<String> differences(Schema first, Schema second) {
+        Set<String> paths = compare(first, second, Schema.Root.COMMANDS).differing;
+        paths.addAll(compare(second, first, Schema.Root.COMMANDS).differing);
+        return paths;
+    }
+
+    private static Compatibility compare(Schema stored, Schema current, Schema.Root root) {
+        Compatibility comparison = new Compatibility(stored, current, root);
+        comparison.compareShapes(
+                "the type of the " + SchemaText.word(root), stored.shapeOf(root), current.shapeOf(root));
+        return comparison;
+    }
+
+    private void compareShapes(String path, Shape before, Shape after) {
+        if (!matches(before, after)) {
+            differing.add(path);
+            changes.add(path + " changed from " + describe(stored, before) + " to " + describe(current, after)
+                    + " (keep the old type, and add a new component or command)");
+        }
+    }
+
+    private static String describe(Schema schema, Shape shape) {
+        String kind = shape instanceof Shape.Named named
+                ? SchemaText.word(schema.definitionOf(named).kind()) + " "
+                : "";
+        return kind + SchemaText.print(shape);
+    }
+
+    /** Changes inside a definition are reported there, and count as a match here. */
+    private boolean matches(Shape before, Shape after) {
+        return switch (before) {
+            case Scalar scalar -> after.equals(scalar) || scalar.widensTo(after);
+            case Shape.Generic generic -> after instanceof Shape.Generic other && containersMatch(generic, other);
+            case Shape.Named named -> after instanceof Shape.Named other && definitionsMatch(named, other);
+        };
+    }
+
+    private boolean containersMatch(Shape.Generic before, Shape.Generic after) {
+        // Keys are not widened, because JSON stores them as names.
+        return before.kind() == after.kind()
+                && (before.kind().isMap() && before.item(0) instanceof Scalar key
+                        ? after.item(0).equals(key)
+                        : matches(before.item(0), after.item(0)))
+                && (!before.kind().isMap() || matches(before.item(1), after.item(1)));
+    }
+
+    private boolean definitionsMatch(Shape.Named oldName, Shape.Named newName) {
+        Definition before = stored.definitionOf(oldName);
+        Definition after = current.definitionOf(newName);
+        if (before.kind() != after.kind()) {
+            return false;
+        }
+        if (compared.add(List.of(oldName, newName))) {
+            before.members().forEach(member -> compareMember(newName.name(), member, after));
+            if (after.kind() == Definition.Kind.RECORD && !hasImplicitDefaults) {
+                after.members().stream()
+                        .filter(member -> member.defaultValue() == null && before.member(member.name()) == null)
+                        .forEach(member -> changes.add(newName.name() + "." + member.name()
+                                + " was added without a default (annotate it with @Default, or make it an Optional)"));
+            }
+            if (comparesJsonCommands
+                    && before.isCustom() != after.isCustom()
+                    && before.removed().equals(after.removed())) {
+                changes.add(newName.name()
+                        + " gained or lost Jackson annotations that can change its JSON (keep them as they were)");
+            }
+            if (after.kind() == Definition.Kind.ENUM && !shared(before, after).equals(shared(after, before))) {
+                changes.add("the constants of " + newName.name()
+                        + " were reordered, which changes how they sort (keep their order)");
+            }
+        }
+        return true;
+    }
+
+    private void compareMember(String typeName, Member before, Definition type) {
+        String path = typeName + "." + before.name();
+        Member after = type.member(before.name());
+        if (after == null) {
+            differing.add(path);
+            if (!type.removed().contains(before.name())) {
+                changes.add("%s was renamed or removed (put @Alias(\"%s\") on its new name, or @Removed(\"%s\") on %s)"
+                        .formatted(path, before.name(), before.name(), typeName));
+            }
+        } else if (before.shape() != null) {
+            compareShapes(path, before.valueShape(), after.valueShape());
+            if (!Objects.equals(before.defaultValue(), after.defaultValue())) {
+                changes.add("the default of " + path + " changed from " + defaultOf(before) + " to " + defaultOf(after)
+                        + " (keep it as it was)");
+            }
+        }
+    }
+
+    private static String defaultOf(Member member) {
+        return member.defaultValue() == null ? "none" : "\"" + member.defaultValue() + "\"";
+    }
+
+    /** The names that both have, in the order of the first. */
+    private static List<String> shared(Definition first, Definition second) {
+        return first.members().stream()
+                .map(Member::name)
+                .filter(name -> second.member(name) != null)
+                .toList();
+    }
+}

@@ -1,0 +1,50 @@
+package io.balsa.typed.internal.schema;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * The types of a state machine, and everything else that decides which bytes are a command.
+ *
+ * @param formats in which commands are accepted; messages and snapshots are written in the first
+ * @param breakingChange the number of the last change that the application declared as incompatible; 0 for none
+ * @param definitions by the name of their {@link Shape.Named}
+ */
+public record Schema(
+        List<String> formats,
+        Limits limits,
+        int breakingChange,
+        Map<Root, Shape> roots,
+        Map<String, Definition> definitions) {
+    public static final String BINARY = "binary";
+    public static final String JSON = "json";
+
+    /** The four types of a state machine. */
+    public enum Root {
+        COMMANDS,
+        QUERIES,
+        REPLIES,
+        STATE
+    }
+
+    public Shape shapeOf(Root root) {
+        return Objects.requireNonNull(roots.get(root));
+    }
+
+    public Definition definitionOf(Shape.Named shape) {
+        Definition definition = definitions.get(shape.name());
+        if (definition == null) {
+            throw new IllegalArgumentException("the schema does not define " + shape.name());
+        }
+        return definition;
+    }
+
+    public boolean writesBinary() {
+        return formats.getFirst().equals(BINARY);
+    }
+
+    public Schema withLimits(Limits others) {
+        return new Schema(formats, others, breakingChange, roots, definitions);
+    }
+}
