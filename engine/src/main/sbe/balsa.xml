@@ -108,6 +108,8 @@
             <validValue name="MOVE" description="Forward only">2</validValue>
             <validValue name="DELETE">3</validValue>
             <validValue name="LIST" description="Never in the log">4</validValue>
+            <validValue name="TAKE" sinceVersion="10" description="OPEN that makes `reader` the cursor's owner">5</validValue>
+            <validValue name="COMMIT" sinceVersion="10" description="MOVE that names its `reader`">6</validValue>
         </enum>
         <enum name="FeedStatus" encodingType="uint8">
             <validValue name="COMMANDS" description="The page holds templates `Entry`: those that were applied, and one CALLER wherever the caller changes">1</validValue>
@@ -115,9 +117,10 @@
             <validValue name="GAP" description="`nextIndex` is the lowest that can be read, and `snapshotIndex` that of the newest snapshot">3</validValue>
             <validValue name="BEHIND" description="To a member: the sender has not applied that index yet">4</validValue>
             <validValue name="NO_SNAPSHOT">5</validValue>
-            <validValue name="OTHER_LOG" description="`historyId` or `previousTerm` does not fit the sender's log">6</validValue>
+            <validValue name="OTHER_LOG" description="`historyId`, `previousTerm` or `previousTimeMs` does not fit the sender's log">6</validValue>
             <validValue name="DENIED" description="The client lacks the role">7</validValue>
             <validValue name="BUSY" description="Too many readers">8</validValue>
+            <validValue name="CURSOR_LOST" sinceVersion="10" description="`owner` owns no cursor any more">9</validValue>
         </enum>
         <enum name="SessionChange" encodingType="uint8">
             <validValue name="OPEN" description="The index of the entry is the id of the new session">1</validValue>
@@ -316,6 +319,9 @@
         <field name="historyId" id="4" type="int64" description="Of the log that was read so far; 0: not known"/>
         <field name="snapshotIndex" id="5" type="int64" description="0: commands are wanted; -1: the newest snapshot"/>
         <field name="snapshotId" id="6" type="int64"/>
+        <field name="previousTimeMs" id="7" type="int64" sinceVersion="10" description="Of the entry before fromIndex; 0: not known"/>
+        <field name="owner" id="8" type="int64" sinceVersion="10" description="As `reader` of CursorEntry"/>
+        <field name="ownerSince" id="9" type="int64" sinceVersion="10" description="Index of the entry by which it took its cursor; 0: it owns none"/>
     </sbe:message>
 
     <sbe:message name="FeedPage" id="63" sinceVersion="8" description="A part of the answer to a FeedRequest">
@@ -329,13 +335,20 @@
         <field name="pageLength" id="8" type="int32" description="Of the whole page"/>
         <field name="pageOffset" id="9" type="int32" description="Of these bytes"/>
         <field name="status" id="10" type="FeedStatus"/>
+        <field name="timeMs" id="12" type="int64" sinceVersion="10" description="Of the entry before nextIndex; 0: not known"/>
         <data name="bytes" id="11" type="varDataEncoding"/>
     </sbe:message>
 
-    <sbe:message name="CursorEntry" id="64" sinceVersion="8" description="Payload of entries of type CURSOR and of their requests: no messageHeader. The cursor's name follows, in ASCII">
+    <sbe:message name="CursorEntry" id="64" sinceVersion="8" description="Payload of entries of type CURSOR and of their requests: no messageHeader. Only TAKE and COMMIT have the fields of version 10. The cursor's name follows, in ASCII">
         <field name="kind" id="1" type="ClusterRequestKind" description="Always CURSOR"/>
         <field name="change" id="2" type="CursorChange"/>
         <field name="index" id="3" type="int64" description="At which the reader resumes"/>
+        <field name="reader" id="4" type="int64" sinceVersion="10" description="Random; 0 in the COMMIT of a reader that was not made the owner"/>
+        <field name="replaces" id="5" type="int64" sinceVersion="10" description="TAKE: refused if the cursor was taken after this index"/>
+        <field name="checkpointIndex" id="6" type="int64" sinceVersion="10" description="The reader's checkpoint, which the leader compares with its log; 0: none"/>
+        <field name="checkpointTerm" id="7" type="int64" sinceVersion="10"/>
+        <field name="checkpointTimeMs" id="8" type="int64" sinceVersion="10"/>
+        <field name="checkpointHistory" id="9" type="int64" sinceVersion="10"/>
     </sbe:message>
 
     <!-- Between members, about who is one -->

@@ -179,6 +179,16 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
     }
 
     @Override
+    public CommandFeed tail(CommandFeed.Checkpoint from) {
+        return forms.feeds().tail(from);
+    }
+
+    @Override
+    public CommandFeed tail(String cursor, CommandFeed.Checkpoint from) {
+        return forms.feeds().tail(cursor, from);
+    }
+
+    @Override
     public CompletableFuture<Map<String, Long>> cursors(Duration timeout) {
         return forms.feeds().cursors(timeout);
     }

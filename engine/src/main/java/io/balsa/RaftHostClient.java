@@ -3,6 +3,7 @@ package io.balsa;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.MembershipChange;
 import io.balsa.config.Address;
+import io.balsa.internal.host.Catalogue;
 import io.balsa.internal.host.CatalogueCalls;
 import io.balsa.internal.host.ClientShard;
 import io.balsa.internal.host.HostReport;
@@ -41,10 +42,25 @@ public final class RaftHostClient implements AutoCloseable {
 
     /**
      * The client of a group, after asking the catalogue for it. Keep it for as long as the group exists: once that is deleted, its calls time
-     * out. All results for one group share one session, and closing one closes them all.
+     * out and its feeds fail. All results for one group share one session, and closing one closes them all.
      */
     public CompletableFuture<RaftClient> group(String name) {
-        return catalogue.find(name).thenCompose(shard::group).thenApply(RaftClient::new);
+        return catalogue.find(name).thenCompose(this::clientOf);
+    }
+
+    private CompletableFuture<RaftClient> clientOf(Catalogue.Entry group) {
+        return shard.group(group).thenApply(handle -> {
+            handle.pendingCalls().forms().feeds().source().detectDeletionWith(() -> isDeleted(group));
+            return new RaftClient(handle);
+        });
+    }
+
+    /** A new group may have taken its name. False if the catalogue does not answer. */
+    private CompletableFuture<Boolean> isDeleted(Catalogue.Entry group) {
+        return catalogue
+                .find(group.spec().name())
+                .thenApply(found -> found.spec().id() != group.spec().id())
+                .exceptionally(failure -> failure.getCause() instanceof IllegalArgumentException);
     }
 
     /** As {@link RaftHost#createGroup(String, String)}, with the settings of the host that leads the catalogue. */

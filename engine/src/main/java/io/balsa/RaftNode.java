@@ -250,6 +250,16 @@ public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
     }
 
     @Override
+    public CommandFeed tail(CommandFeed.Checkpoint from) {
+        return threads.calls().feeds().tail(from);
+    }
+
+    @Override
+    public CommandFeed tail(String cursor, CommandFeed.Checkpoint from) {
+        return threads.calls().feeds().tail(cursor, from);
+    }
+
+    @Override
     public CompletableFuture<Map<String, Long>> cursors(Duration timeout) {
         return threads.calls().feeds().cursors(timeout);
     }

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Reads the commands that the state machine has applied, each once and in log order. Open one with {@link ReplicatedStateMachine#tail(long)},
@@ -27,31 +29,60 @@ public interface CommandFeed extends AutoCloseable {
 
     /**
      * Passes the next commands to the handler, on the calling thread. A call delivers at most about 1 MiB. It keeps waiting through elections
-     * and lost connections. If the handler throws, the next call delivers that command again.
+     * and lost connections, up to the {@link #leaderTimeout}. If the handler throws, the next call delivers that command again.
      *
      * @param timeout how long to wait if there is no command yet; with zero it never blocks. An interrupt ends the wait, and leaves the
      *     thread's interrupt flag set
      * @return the number of commands delivered; 0 if none came in time, or the feed was closed meanwhile
      * @throws GapException if the next commands have been compacted away; the position is unchanged
-     * @throws FeedException if the feed, node or client is closed, or the cluster refuses the reader; the message says why
+     * @throws LogChangedException if the position is not known to belong to this cluster's log
+     * @throws CursorLostException if another reader has opened this feed's cursor, or the cursor was deleted
+     * @throws FeedException if the feed, node or client is closed, the group was deleted, no leader can be reached, or the cluster refuses the
+     *     reader; the message says why
      * @throws IllegalStateException if it would block the event loop of the node or client
      */
     int poll(Handler handler, Duration timeout);
 
     /**
      * The index to resume from: every command below it has been delivered or skipped. {@link #END} until the cluster has answered, for a feed
-     * that begins at the end or at its cursor.
+     * that begins at the end or at its cursor. Inside the handler it is the index after the command that is being handled.
+     *
+     * <p>After a recovery or a restore the same index can mean another command, so store the {@link #checkpoint} instead.
      */
     long position();
 
     /**
-     * Continues at another index, earlier or later. The cursor stays where it is.
+     * The {@link #position}, with the identity of the log up to there. For exactly-once processing, store it atomically with your own data, inside
+     * the handler or after a poll, and resume with {@link ReplicatedStateMachine#tail(String, Checkpoint)}. A feed that was placed by an index or
+     * a cursor learns that identity when its position first advances.
+     *
+     * @throws IllegalStateException while the position is {@link #END}
+     */
+    default Checkpoint checkpoint() {
+        throw new UnsupportedOperationException(getClass().getName() + " has no checkpoints");
+    }
+
+    /**
+     * Sets how long the feed waits while its node or client has no contact with a leader; one minute by default. After that, {@link #poll} throws
+     * a {@link FeedException}, and the next poll starts another such period.
+     *
+     * @param timeout positive
+     */
+    default void leaderTimeout(Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no leader timeout");
+    }
+
+    /**
+     * Continues at another index, earlier or later. The cursor stays where it is, except after a {@link LogChangedException}.
      *
      * @param index from 1, or {@link #END}
      */
     void seek(long index);
 
-    /** As {@link #commit(long)} for the {@link #position}. Does nothing if the feed has not moved past a command since the last commit. */
+    /**
+     * As {@link #commit(long)} for the {@link #position}. Inside the handler it leaves out the command that is being handled. Does nothing if the
+     * feed has not moved past a command since the last commit.
+     */
     CompletableFuture<Void> commit();
 
     /**
@@ -59,7 +90,7 @@ public interface CommandFeed extends AutoCloseable {
      * resumes there. Commit only what you have stored safely. A commit is a log entry, so about one a second is enough.
      *
      * @return completed when the cursor has moved; exceptionally, with a {@link FeedException}, if that is not known. A later commit makes up
-     *     for a failed one
+     *     for a failed one, except after a {@link CursorLostException} or a {@link LogChangedException}
      * @throws IllegalStateException if the feed has no cursor
      * @throws IllegalArgumentException if the index is beyond the {@link #position}
      */
@@ -79,6 +110,60 @@ public interface CommandFeed extends AutoCloseable {
     /** Ends this reader. Its cursor stays until {@link ReplicatedStateMachine#deleteCursor}. Any thread. Idempotent. */
     @Override
     void close();
+
+    /**
+     * A position in one particular log. Store it as {@link #toString}, and read it back with {@link #parse}. A component that is 0 is unknown, and
+     * is not compared.
+     *
+     * @param index the index to resume from
+     * @param term of the entry before that index
+     * @param timeMs cluster time of that entry. It tells logs apart that have the same terms, such as two runs from copied data directories
+     * @param history names the first election or the backup that the log began with
+     */
+    record Checkpoint(long index, long term, long timeMs, long history) {
+        private static final Pattern TEXT =
+                Pattern.compile("([1-9]\\d{0,17})(?:-(\\d{1,18})-(\\d{1,18})-([0-7]?[0-9a-f]{1,15}))?");
+
+        public Checkpoint {
+            if (index < 1 || term < 0 || timeMs < 0 || history < 0) {
+                throw new IllegalArgumentException(
+                        "a checkpoint has an index from 1 on and no negative component, unlike " + index + ", " + term
+                                + ", " + timeMs + ", " + history);
+            }
+        }
+
+        /** A plain index, such as a stored {@link CommandFeed#position}. It does not identify its log. */
+        public static Checkpoint of(long index) {
+            return new Checkpoint(index, 0, 0, 0);
+        }
+
+        /**
+         * Reads the result of {@link #toString}, or a plain index.
+         *
+         * @throws IllegalArgumentException if the text is neither
+         */
+        public static Checkpoint parse(String text) {
+            Matcher parts = TEXT.matcher(text);
+            if (!parts.matches()) {
+                throw new IllegalArgumentException(
+                        "'" + text + "' is neither a checkpoint of a feed nor an index from 1 on");
+            }
+            long index = Long.parseLong(parts.group(1));
+            return parts.group(2) == null
+                    ? of(index)
+                    : new Checkpoint(
+                            index,
+                            Long.parseLong(parts.group(2)),
+                            Long.parseLong(parts.group(3)),
+                            Long.parseLong(parts.group(4), 16));
+        }
+
+        /** At most 80 ASCII characters. Later releases read this format. */
+        @Override
+        public String toString() {
+            return index + "-" + term + "-" + timeMs + "-" + Long.toHexString(history);
+        }
+    }
 
     /** Receives commands. */
     @FunctionalInterface
@@ -100,6 +185,29 @@ public interface CommandFeed extends AutoCloseable {
 
         /** @hidden Internal, not part of the API. */
         public FeedException(String message) {
+            super(message);
+        }
+    }
+
+    /**
+     * The position is, or may be, from a log that a recovery or a restore has replaced, or from another cluster. The reader may have processed
+     * commands that this cluster does not have. To go on, {@link #restore} a snapshot or {@link #seek}; either sets the cursor there.
+     */
+    final class LogChangedException extends FeedException {
+        private static final long serialVersionUID = 1;
+
+        /** @hidden Internal, not part of the API. */
+        public LogChangedException(String message) {
+            super(message);
+        }
+    }
+
+    /** Another reader has taken the cursor over, or it was deleted. This feed can neither read on nor commit, so close it. */
+    final class CursorLostException extends FeedException {
+        private static final long serialVersionUID = 1;
+
+        /** @hidden Internal, not part of the API. */
+        public CursorLostException(String message) {
             super(message);
         }
     }

@@ -270,9 +270,15 @@ public interface ReplicatedStateMachine {
         throw new UnsupportedOperationException(getClass().getName() + " has no feed");
     }
 
+    /** As {@link #tail(long)}, but in any other log than the checkpoint's, polling throws a {@link CommandFeed.LogChangedException}. */
+    default CommandFeed tail(CommandFeed.Checkpoint from) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no feed");
+    }
+
     /**
      * As {@link #tail(long)}, from where a named cursor was last {@linkplain CommandFeed#commit() committed}. A new cursor begins at index 1.
-     * Cursors are replicated, and every member keeps the log after them, up to {@code balsa.snapshots.max-cursor-lag}.
+     * Cursors are replicated, and every member keeps the log after them, up to {@code balsa.snapshots.max-cursor-lag}. The new feed takes the
+     * cursor over, and its earlier reader gets a {@link CommandFeed.CursorLostException}.
      *
      * @param cursor 1 to 128 ASCII letters, digits and {@code . _ - : /}
      */
@@ -280,8 +286,16 @@ public interface ReplicatedStateMachine {
         throw new UnsupportedOperationException(getClass().getName() + " has no feed");
     }
 
-    /** As {@link #tail(String)}, but first sets the cursor to {@code from}. For a reader that stores its position with its own data. */
+    /**
+     * As {@link #tail(String)}, but first sets the cursor to {@code from}. An index does not identify its log. So if it lies beyond a recovery or
+     * restore, and the cursor has not been used since then, polling throws a {@link CommandFeed.LogChangedException}.
+     */
     default CommandFeed tail(String cursor, long from) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no feed");
+    }
+
+    /** As {@link #tail(CommandFeed.Checkpoint)}, and sets the cursor there. For a reader that stores its checkpoint with its own data. */
+    default CommandFeed tail(String cursor, CommandFeed.Checkpoint from) {
         throw new UnsupportedOperationException(getClass().getName() + " has no feed");
     }
 

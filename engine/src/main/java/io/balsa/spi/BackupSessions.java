@@ -22,6 +22,9 @@ public final class BackupSessions {
     /** The state of the feed follows, with its length as an {@code int} before it, and then the sessions. */
     public static final long FEED = -12;
 
+    /** As {@link #FEED}, and each cursor names its owner. */
+    public static final long FEED_WITH_OWNERS = -13;
+
     private BackupSessions() {}
 
     public static void mark(ByteBuffer into, long mark) {
@@ -39,7 +42,7 @@ public final class BackupSessions {
 
     /** What a restored cluster keeps of the sessions in a backup; empty for nothing. */
     public static byte[] afterRestore(byte[] sessions) {
-        if (hasMark(sessions, FEED)) {
+        if (hasMark(sessions, FEED) || hasMark(sessions, FEED_WITH_OWNERS)) {
             int length =
                     ByteBuffer.wrap(sessions).order(ByteOrder.LITTLE_ENDIAN).getInt(MARK_LENGTH);
             return afterRestore(Arrays.copyOfRange(sessions, MARK_LENGTH + Integer.BYTES + length, sessions.length));

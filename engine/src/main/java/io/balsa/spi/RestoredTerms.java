@@ -32,6 +32,11 @@ public final class RestoredTerms {
         return Math.max(byClock, known + LEAST_AHEAD + (byClock - known) / 2);
     }
 
+    /** Whether a recovery or a restore lies between two terms of one log. */
+    public static boolean isJump(long earlier, long later) {
+        return later - earlier >= LEAST_AHEAD;
+    }
+
     /** Whether a node in that term belongs to another cluster than the one which was in the term {@code known}; 0: none is known. */
     public static boolean isBetween(long known, long term) {
         return known > 0 && term - known > MOST_MISSED;

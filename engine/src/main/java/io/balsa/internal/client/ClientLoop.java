@@ -136,7 +136,9 @@ public final class ClientLoop implements Loop {
         if (refusal != null) {
             pendingCalls.withoutLeader(refusal);
         }
-        work += pendingCalls.sweep(nowNs, connection.isAtLeader() || connection.staysWithFollower());
+        boolean hasLeader = connection.isAtLeader() || connection.staysWithFollower();
+        pendingCalls.forms().feeds().source().onTurn(hasLeader, nowNs);
+        work += pendingCalls.sweep(nowNs, hasLeader);
         pendingCalls.flush(nowNs);
         return work;
     }

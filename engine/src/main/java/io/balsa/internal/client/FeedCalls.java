@@ -3,7 +3,10 @@ package io.balsa.internal.client;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.balsa.api.CommandFeed;
+import io.balsa.api.CommandFeed.Checkpoint;
+import io.balsa.api.CommandFeed.CursorLostException;
 import io.balsa.api.CommandFeed.FeedException;
+import io.balsa.api.CommandFeed.LogChangedException;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.codec.CursorChange;
@@ -15,6 +18,7 @@ import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -35,6 +39,8 @@ public final class FeedCalls {
     private final CallForms calls;
     private final CallQueue queue;
     private final NanoClock clock;
+    private final FeedSource source;
+    private int process;
 
     /** A request about a cursor has failed. */
     static final class Refusal extends FeedException {
@@ -42,32 +48,63 @@ public final class FeedCalls {
 
         /** Whether the cluster was merely unavailable. */
         final boolean isTransient;
-        /** Whether it passes once a new leader has heard all members. */
-        final boolean mayPass;
+        /** Null if the leader gave none. */
+        final @Nullable Verdict verdict;
 
-        Refusal(String message, boolean isTransient, boolean mayPass) {
+        Refusal(String message, boolean isTransient, @Nullable Verdict verdict) {
             super(message);
             this.isTransient = isTransient;
-            this.mayPass = mayPass;
+            this.verdict = verdict;
         }
     }
+
+    /**
+     * The answer to a request to open a cursor.
+     *
+     * @param at where the cursor is; null if the request did not name the owner that it would replace
+     * @param ownerSince index of the entry by which the owner took the cursor; 0 if the cluster does not record owners yet
+     */
+    record Opened(@Nullable Checkpoint at, long ownerSince) {}
 
     FeedCalls(CallForms calls, CallQueue queue, NanoClock clock) {
         this.calls = calls;
         this.queue = queue;
         this.clock = clock;
+        this.source = new FeedSource(clock.nanoTime());
+    }
+
+    /** Before any feed is opened: a random number, which tells this process's readers from those of others. */
+    void seed(int random) {
+        process = random;
+    }
+
+    public FeedSource source() {
+        return source;
     }
 
     public CommandFeed tail(long from) {
-        return new FeedReader(this, null, FeedReader.checkIndex(from));
+        return new FeedReader(this, null, checkpointOf(from));
+    }
+
+    public CommandFeed tail(Checkpoint from) {
+        return new FeedReader(this, null, Objects.requireNonNull(from, "from"));
     }
 
     public CommandFeed tail(String cursor) {
-        return new FeedReader(this, CursorRequest.checkName(cursor), CursorRequest.KEEP);
+        return new FeedReader(this, new FeedCursor(this, cursor, CursorRequest.KEEP, null), null);
     }
 
     public CommandFeed tail(String cursor, long from) {
-        return new FeedReader(this, CursorRequest.checkName(cursor), FeedReader.checkIndex(from));
+        Checkpoint at = checkpointOf(from);
+        return new FeedReader(this, new FeedCursor(this, cursor, from, at), at);
+    }
+
+    public CommandFeed tail(String cursor, Checkpoint from) {
+        return new FeedReader(this, new FeedCursor(this, cursor, from.index(), from), from);
+    }
+
+    private static @Nullable Checkpoint checkpointOf(long index) {
+        return FeedReader.checkIndex(index) == CommandFeed.END ? null : Checkpoint.of(index);
     }
 
     public CompletableFuture<Map<String, Long>> cursors(Duration timeout) {
@@ -84,8 +121,31 @@ public final class FeedCalls {
         return call(request, calls.defaultTimeoutNs(), ByteBuffer::getLong);
     }
 
+    CompletableFuture<Opened> open(CursorRequest request) {
+        return call(request, calls.defaultTimeoutNs(), FeedCalls::readOpened);
+    }
+
+    private static Opened readOpened(ByteBuffer reply) {
+        long index = reply.getLong();
+        if (reply.get(0) == Verdict.OTHER_OWNER.ordinal()) {
+            return new Opened(null, index);
+        }
+        if (!reply.hasRemaining()) {
+            return new Opened(Checkpoint.of(index), 0);
+        }
+        long ownerSince = reply.getLong();
+        return new Opened(new Checkpoint(index, reply.getLong(), reply.getLong(), 0), ownerSince);
+    }
+
     private <T> CompletableFuture<T> call(CursorRequest request, long timeoutNs, Function<ByteBuffer, T> reader) {
-        return send(request.encode(), timeoutNs).thenApply(outcome -> switch (outcome) {
+        CompletableFuture<Outcome> answer = send(request.encode(), timeoutNs).thenCompose(outcome -> {
+            // A leader of 0.2.0 knows no claims.
+            boolean isUnknown = outcome instanceof Outcome.NotAppended refused && refused.reason() == Reason.FAILED;
+            return isUnknown && request.claim() != null
+                    ? send(request.withoutClaim().encode(), timeoutNs)
+                    : CompletableFuture.completedFuture(outcome);
+        });
+        return answer.thenApply(outcome -> switch (outcome) {
             case Outcome.Applied applied -> read(request, applied.result(), reader);
             case Outcome.NotAppended refused -> throw refusal(request, refused.reason());
             case Outcome.Unknown unknown -> throw refusal(request, unknown.reason());
@@ -109,15 +169,16 @@ public final class FeedCalls {
         ByteBuffer reply = ByteBuffer.wrap(result).order(ByteOrder.LITTLE_ENDIAN);
         try {
             int code = Byte.toUnsignedInt(reply.get());
-            if (code == Verdict.DONE.ordinal()) {
+            if (code == Verdict.DONE.ordinal()
+                    || (code == Verdict.OTHER_OWNER.ordinal() && request.change() == CursorChange.OPEN)) {
                 return reader.apply(reply);
             }
             if (code < Verdict.values().length) {
                 throw refusal(request, Verdict.values()[code]);
             }
-            throw new Refusal(failure(request) + "the leader refuses it with the unknown code " + code, false, false);
-        } catch (BufferUnderflowException damaged) {
-            throw new Refusal(failure(request) + "the leader's reply is damaged", true, false);
+            throw new Refusal(failure(request) + "the leader refuses it with the unknown code " + code, false, null);
+        } catch (BufferUnderflowException | IllegalArgumentException damaged) {
+            throw new Refusal(failure(request) + "the leader's reply is damaged", true, null);
         }
     }
 
@@ -132,32 +193,51 @@ public final class FeedCalls {
         return Collections.unmodifiableMap(cursors);
     }
 
-    private static Refusal refusal(CursorRequest request, Verdict verdict) {
+    static FeedException refusal(CursorRequest request, Verdict verdict) {
         String why = switch (verdict) {
             case MISSING -> "it has been deleted; open the feed again to create it";
             case BEYOND_LOG ->
                 "index " + request.index() + " is beyond the end of the log; is that position from another cluster,"
                         + " or from before a restore?";
+            case OTHER_OWNER -> "another reader has taken it over";
+            case OTHER_LOG -> otherLog(request.index());
+            case AMBIGUOUS ->
+                "the cluster was recovered or restored, and this cursor has not been used since, so index "
+                        + request.index()
+                        + " may be from the log that was lost. If it is from the present log, open the cursor once"
+                        + " without an index";
+            case UNCONFIRMED -> "the leader no longer has the log at that position, from before a recovery or restore";
             case TOO_MANY -> "there are as many as balsa.limits.max-clients allows; delete one, or raise the limit";
             case MEMBER_NOT_HEARD ->
                 "the first cursor needs every member to support cursors, and the leader has not heard them all;"
                         + " start or remove the member that is down";
             default -> "a member runs a release without cursors; upgrade it first";
         };
-        return new Refusal(failure(request) + why, false, verdict == Verdict.MEMBER_NOT_HEARD);
+        String message = failure(request) + why;
+        return switch (verdict) {
+            case MISSING, OTHER_OWNER -> new CursorLostException(message);
+            case BEYOND_LOG, OTHER_LOG, AMBIGUOUS -> new LogChangedException(message);
+            default -> new Refusal(message, false, verdict);
+        };
     }
 
-    private static Refusal refusal(CursorRequest request, Reason reason) {
+    static String otherLog(long position) {
+        return "the cluster's log is not the one that this reader has read up to index " + (position - 1)
+                + ": it was restored, recovered or created anew. Continue from a snapshot, or from an index of the"
+                + " present log";
+    }
+
+    private static FeedException refusal(CursorRequest request, Reason reason) {
         return switch (reason) {
             // That is how a leader answers a request that it does not know.
             case FAILED -> refusal(request, Verdict.EARLIER_RELEASE);
             case OPERATE_ROLE_NEEDED ->
-                new Refusal(failure(request) + "that needs a certificate with the role operate", false, false);
+                new Refusal(failure(request) + "that needs a certificate with the role operate", false, null);
             case BUSY, NO_LEADER, NOT_LEADER, DEADLINE, SUPERSEDED, LEADER_LOST ->
-                new Refusal(failure(request) + "no leader has confirmed it (" + reason + "); try again", true, false);
+                new Refusal(failure(request) + "no leader has confirmed it (" + reason + "); try again", true, null);
             case DISK_FULL ->
-                new Refusal(failure(request) + "the cluster's disks are full; free space, and try again", true, false);
-            default -> new Refusal(failure(request) + reason, false, false);
+                new Refusal(failure(request) + "the cluster's disks are full; free space, and try again", true, null);
+            default -> new Refusal(failure(request) + reason, false, null);
         };
     }
 
@@ -177,6 +257,11 @@ public final class FeedCalls {
 
     long newReader() {
         return lastReader.incrementAndGet();
+    }
+
+    /** Unique in the cluster, and not 0. */
+    long newOwner() {
+        return ((long) process << Integer.SIZE) + newReader();
     }
 
     void add(FeedFetch fetch) {

@@ -38,6 +38,12 @@ public final class FeedFetch {
     public long from;
     /** Term of the entry before {@link #from}; 0 if the reader does not know it. */
     public long previousTerm;
+    /** Cluster time of that entry; 0 if the reader does not know it. */
+    public long previousTimeMs;
+    /** Names the reader as the owner of its cursor. */
+    public long owner;
+    /** Index of the entry that made it the owner; 0 if it owns no cursor. */
+    public long ownerSince;
     /** Of the log that the reader has read so far; 0 if it does not know it. */
     public long knownHistory;
     /** Index of the snapshot. */
@@ -51,6 +57,8 @@ public final class FeedFetch {
     public long next;
     /** Of the entry before {@link #next}, or of the snapshot. */
     public long term;
+    /** Of the entry before {@link #next}; 0 if it is not known. */
+    public long timeMs;
 
     public long history;
     public long snapshotIndex;
@@ -75,6 +83,7 @@ public final class FeedFetch {
         status = FeedStatus.NULL_VAL;
         next = from;
         term = 0;
+        timeMs = 0;
         history = 0;
         snapshotIndex = 0;
         snapshotId = 0;
@@ -136,6 +145,9 @@ public final class FeedFetch {
         request.reader(reader)
                 .fromIndex(from)
                 .previousTerm(previousTerm)
+                .previousTimeMs(previousTimeMs)
+                .owner(owner)
+                .ownerSince(ownerSince)
                 .historyId(knownHistory)
                 .snapshotIndex(wantedSnapshot)
                 .snapshotId(wantedSnapshotId);
@@ -145,6 +157,10 @@ public final class FeedFetch {
         reader = request.reader();
         from = request.fromIndex();
         previousTerm = request.previousTerm();
+        // A field that the sender's version lacks is decoded as a negative number.
+        previousTimeMs = Math.max(0, request.previousTimeMs());
+        owner = request.owner();
+        ownerSince = Math.max(0, request.ownerSince());
         knownHistory = request.historyId();
         wantedSnapshot = request.snapshotIndex();
         wantedSnapshotId = request.snapshotId();
@@ -163,6 +179,7 @@ public final class FeedFetch {
                 .fromIndex(from)
                 .nextIndex(next)
                 .term(term)
+                .timeMs(timeMs)
                 .historyId(history)
                 .snapshotIndex(snapshotIndex)
                 .snapshotId(snapshotId)
@@ -182,6 +199,7 @@ public final class FeedFetch {
             status = part.status();
             next = part.nextIndex();
             term = part.term();
+            timeMs = Math.max(0, part.timeMs());
             history = part.historyId();
             snapshotIndex = part.snapshotIndex();
             snapshotId = part.snapshotId();
@@ -205,7 +223,7 @@ public final class FeedFetch {
 
     private boolean answersRequest(FeedPageDecoder part) {
         int code = part.statusRaw();
-        if (part.fromIndex() != from || code < FeedStatus.COMMANDS.value() || code > FeedStatus.BUSY.value()) {
+        if (part.fromIndex() != from || code < FeedStatus.COMMANDS.value() || code > FeedStatus.CURSOR_LOST.value()) {
             return false;
         }
         return switch (part.status()) {

@@ -5,13 +5,13 @@ import io.balsa.codec.CursorChange;
 import io.balsa.codec.FeedStatus;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.wire.CursorRequest;
+import io.balsa.internal.wire.CursorRequest.Verdict;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -22,17 +22,16 @@ import org.jspecify.annotations.Nullable;
 final class FeedReader implements CommandFeed {
     /** A waiting reader looks this often whether its node or client has closed, and whether to open its cursor again. */
     private static final long LONGEST_PARK_NS = 50_000_000;
-    /** Attempts to open the first cursor, because a new leader takes a moment to hear all members. */
-    private static final int OPEN_ATTEMPTS = 100;
+
+    private static final Duration DEFAULT_LEADER_TIMEOUT = Duration.ofMinutes(1);
     /** A commit is an entry too, so entries without commands are worth one only in such numbers. */
     private static final long IDLE_ENTRIES_PER_COMMIT = 4096;
 
     private final FeedCalls calls;
-    private final @Nullable String cursor;
     private final FeedCommands commands = new FeedCommands();
-    private final AtomicLong committed = new AtomicLong();
     private final Runnable wake = this::wake;
 
+    private volatile @Nullable FeedCursor cursor;
     private long id;
     private FeedFetch delivering = new FeedFetch(wake);
     private volatile FeedFetch fetching = new FeedFetch(wake);
@@ -41,39 +40,57 @@ final class FeedReader implements CommandFeed {
     private boolean isOnCommand;
 
     private boolean isInHandler;
-    private long position;
-    /** The position once {@link #commands} has no more. */
-    private long pageEnd;
+    /** After the last command whose handler has returned. */
+    private final Position position = new Position();
+    /** The position once {@link #commands} has no more. The next page is fetched from there. */
+    private final Position pageEnd = new Position();
     /** The position after the last command, seek or restore. */
     private long progress;
 
-    private long previousTerm;
     private long history;
-
-    /** Null once the cursor is open, and without a cursor. */
-    private @Nullable CursorRequest toOpen;
-
-    private @Nullable CompletableFuture<Long> opening;
-    private long openAtNs;
-    private int refusedAttempts;
+    private long leaderTimeoutNs = DEFAULT_LEADER_TIMEOUT.toNanos();
+    private long waitingSinceNs;
 
     private volatile @Nullable Thread waiter;
     private volatile boolean isClosed;
 
-    /** @param from with a cursor also {@link CursorRequest#KEEP} */
-    FeedReader(FeedCalls calls, @Nullable String cursor, long from) {
+    /** As a {@link Checkpoint}, but mutable, so that delivering a command allocates nothing. */
+    private static final class Position {
+        long index = END;
+        long term;
+        long timeMs;
+
+        void set(long index, long term, long timeMs) {
+            this.index = index;
+            this.term = term;
+            this.timeMs = timeMs;
+        }
+
+        void set(Position other) {
+            set(other.index, other.term, other.timeMs);
+        }
+    }
+
+    /** @param from null to begin where the cursor is opened, or else at the end */
+    FeedReader(FeedCalls calls, @Nullable FeedCursor cursor, @Nullable Checkpoint from) {
         this.calls = calls;
         this.cursor = cursor;
         id = calls.newReader();
-        position = from == CursorRequest.KEEP ? END : from;
-        pageEnd = position;
-        toOpen = cursor == null ? null : new CursorRequest(CursorChange.OPEN, cursor, from);
-        openAtNs = calls.nowNs();
-        if (toOpen == null) {
-            fetchCommands(position);
-        } else {
-            beginOpening(toOpen);
+        waitingSinceNs = calls.nowNs();
+        if (from != null) {
+            beginAt(from);
         }
+        if (cursor == null) {
+            fetchCommands();
+        } else {
+            cursor.beginOpening(wake);
+        }
+    }
+
+    private void beginAt(Checkpoint at) {
+        position.set(at.index(), at.term(), at.timeMs());
+        pageEnd.set(position);
+        history = at.history();
     }
 
     static long checkIndex(long index) {
@@ -106,123 +123,133 @@ final class FeedReader implements CommandFeed {
         try {
             while (isOnCommand || commands.next()) {
                 // The first entry may be a batch that begins before the position.
-                if (commands.index() >= position) {
+                if (commands.index() >= position.index) {
                     isOnCommand = true;
                     handler.onCommand(commands);
                     isOnCommand = false;
-                    position = commands.index() + 1;
-                    progress = position;
+                    position.set(commands.index() + 1, commands.term(), commands.clusterTimeMs());
+                    progress = position.index;
                     count++;
                 }
             }
         } finally {
             isInHandler = false;
         }
-        position = Math.max(position, pageEnd);
+        if (pageEnd.index > position.index) {
+            position.set(pageEnd);
+        }
         return count;
     }
 
     /** Takes the next step toward a page. @return false if there is none to take without waiting */
     private boolean advance() {
-        if (toOpen != null) {
-            return advanceOpening(toOpen);
+        FeedCursor named = cursor;
+        if (named != null && named.isOpening()) {
+            return advanceOpening(named);
         }
         if (!isFetching) {
-            fetchCommands(position);
+            fetchCommands();
         }
         FeedFetch answer = fetching;
         if (!answer.isDone()) {
             requireRunning();
+            requireSource();
             return false;
         }
         isFetching = false;
         if (answer.status != FeedStatus.COMMANDS) {
             throw failure(answer);
         }
+        if (named != null && named.isUnconfirmed()) {
+            onServedByOtherMember(named);
+            return true;
+        }
         if (!commands.wrap(answer.page(), answer.length())) {
-            throw new FeedException("the commands from index " + position + " arrived damaged; poll again");
+            throw new FeedException("the commands from index " + position.index + " arrived damaged; poll again");
         }
         fetching = delivering;
         delivering = answer;
-        pageEnd = answer.next;
-        remember(answer);
-        fetchCommands(pageEnd);
+        pageEnd.set(answer.next, answer.term, answer.timeMs);
+        rememberHistory(answer);
+        fetchCommands();
         return true;
     }
 
-    private void remember(FeedFetch answer) {
-        previousTerm = answer.term;
+    /** A member has the log that the leader lacks. It has compared a checkpoint with that log, but a plain index remains in doubt. */
+    private void onServedByOtherMember(FeedCursor named) {
+        if (position.term == 0) {
+            throw FeedCalls.refusal(
+                    new CursorRequest(CursorChange.OPEN, named.name, position.index), Verdict.AMBIGUOUS);
+        }
+        reopen(named);
+    }
+
+    private void reopen(FeedCursor named) {
+        FeedCursor next = new FeedCursor(calls, named.name, position.index, null);
+        cursor = next;
+        next.beginOpening(wake);
+    }
+
+    private void rememberHistory(FeedFetch answer) {
         history = HistoryId.isCommitted(answer.history) ? answer.history : history;
     }
 
     private FeedException failure(FeedFetch answer) {
+        FeedCursor named = cursor;
+        if (named != null && answer.status == FeedStatus.OTHER_LOG) {
+            named.onOtherLog();
+        }
         return switch (answer.status) {
-            case GAP -> new GapException(position, answer.next, answer.snapshotIndex);
+            case GAP -> new GapException(position.index, answer.next, answer.snapshotIndex);
             case DENIED -> new FeedException("the feed needs a certificate with the role operate");
-            case OTHER_LOG ->
-                new FeedException(
-                        "the cluster's log is not the one that this reader has read up to index " + (position - 1)
-                                + ": it was restored, recovered or created anew. Use seek or restore to go on");
+            case OTHER_LOG -> new LogChangedException(FeedCalls.otherLog(position.index));
+            case CURSOR_LOST ->
+                new CursorLostException(
+                        "another reader has taken this feed's cursor over, or the cursor was deleted or lost in a"
+                                + " recovery; give each reader a cursor of its own");
             case BUSY -> new FeedException("the member has as many readers as balsa.limits.max-clients allows");
             default -> new FeedException("the leader runs a release without a feed; upgrade it first");
         };
     }
 
-    private void fetchCommands(long from) {
-        fetch(from, FeedFetch.COMMANDS, 0);
+    private void fetchCommands() {
+        fetch(pageEnd.index, FeedFetch.COMMANDS, 0);
     }
 
     private void fetch(long from, long snapshotIndex, long snapshotId) {
         FeedFetch request = fetching;
+        FeedCursor named = cursor;
         boolean isForCommands = snapshotIndex == FeedFetch.COMMANDS;
         request.reader = id;
         request.from = from;
-        request.previousTerm = isForCommands ? previousTerm : 0;
+        request.previousTerm = isForCommands ? pageEnd.term : 0;
+        request.previousTimeMs = isForCommands ? pageEnd.timeMs : 0;
+        request.owner = named == null ? 0 : named.owner;
+        request.ownerSince = named == null ? 0 : named.ownerSince();
         request.knownHistory = isForCommands ? history : 0;
         request.wantedSnapshot = snapshotIndex;
         request.wantedSnapshotId = snapshotId;
         request.clear();
         isFetching = true;
+        waitingSinceNs = calls.nowNs();
         calls.add(request);
         if (isClosed) {
             request.cancel();
         }
     }
 
-    private void beginOpening(CursorRequest request) {
-        opening = calls.change(request);
-        var unused = opening.whenComplete((index, failure) -> wake());
-    }
-
-    private boolean advanceOpening(CursorRequest request) {
+    private boolean advanceOpening(FeedCursor named) {
         requireRunning();
-        if (opening == null && calls.nowNs() - openAtNs >= 0) {
-            beginOpening(request);
-        }
-        CompletableFuture<Long> attempt = opening;
-        if (attempt == null || !attempt.isDone()) {
+        Checkpoint at = named.advanceOpening(wake);
+        if (named.isOpening()) {
+            requireSource();
             return false;
         }
-        opening = null;
-        if (attempt.isCompletedExceptionally()) {
-            onOpeningFailed(attempt.exceptionNow());
-            return false;
-        }
-        toOpen = null;
-        committed.accumulateAndGet(attempt.resultNow(), Math::max);
         // A seek or a restore may have come first.
-        position = position == END && progress == 0 ? attempt.resultNow() : position;
-        return true;
-    }
-
-    private void onOpeningFailed(Throwable cause) {
-        openAtNs = calls.nowNs() + LONGEST_PARK_NS;
-        if (cause instanceof FeedCalls.Refusal refusal
-                && (refusal.isTransient || (refusal.mayPass && ++refusedAttempts < OPEN_ATTEMPTS))) {
-            return;
+        if (at != null && position.index == END && progress == 0) {
+            beginAt(at);
         }
-        refusedAttempts = 0;
-        throw new FeedException(String.valueOf(cause.getMessage()));
+        return true;
     }
 
     /** Waits a while for the loop. @return false if the wait is over */
@@ -232,7 +259,8 @@ final class FeedReader implements CommandFeed {
             return false;
         }
         waiter = Thread.currentThread();
-        boolean isAnswered = isFetching ? fetching.isDone() : opening != null && opening.isDone();
+        FeedCursor named = cursor;
+        boolean isAnswered = isFetching ? fetching.isDone() : named != null && named.isAnswered();
         if (!isAnswered && !isClosed) {
             LockSupport.parkNanos(this, Math.min(leftNs, LONGEST_PARK_NS));
         }
@@ -262,9 +290,37 @@ final class FeedReader implements CommandFeed {
         }
     }
 
+    private void requireSource() {
+        long nowNs = calls.nowNs();
+        FeedException failure = calls.source().failureAfter(nowNs - waitingSinceNs, leaderTimeoutNs, nowNs);
+        if (failure != null && !isClosed) {
+            waitingSinceNs = nowNs;
+            throw failure;
+        }
+    }
+
+    @Override
+    public void leaderTimeout(Duration timeout) {
+        if (!timeout.isPositive()) {
+            throw new IllegalArgumentException("a feed's leader timeout must be positive, unlike " + timeout);
+        }
+        leaderTimeoutNs = FeedCalls.nanos(timeout);
+    }
+
     @Override
     public long position() {
-        return position;
+        return isInHandler && isOnCommand ? commands.index() + 1 : position.index;
+    }
+
+    @Override
+    public Checkpoint checkpoint() {
+        if (isInHandler && isOnCommand) {
+            return new Checkpoint(commands.index() + 1, commands.term(), commands.clusterTimeMs(), history);
+        }
+        if (position.index == END) {
+            throw new IllegalStateException("the feed has no position yet; poll until position() is not END");
+        }
+        return new Checkpoint(position.index, position.term, position.timeMs, history);
     }
 
     @Override
@@ -272,18 +328,22 @@ final class FeedReader implements CommandFeed {
         checkIndex(index);
         requireUsable();
         abandonFetch();
-        moveTo(index);
-        if (toOpen == null) {
-            fetchCommands(index);
+        moveTo(index, 0);
+        FeedCursor named = cursor;
+        if (named == null || named.isOpen()) {
+            fetchCommands();
         }
     }
 
-    private void moveTo(long index) {
-        position = index;
-        pageEnd = index;
+    private void moveTo(long index, long term) {
+        position.set(index, term, 0);
+        pageEnd.set(position);
         progress = index;
-        previousTerm = 0;
         history = 0;
+        FeedCursor named = cursor;
+        if (named != null && named.needsPosition()) {
+            reopen(named);
+        }
     }
 
     /** The loop may still write into that fetch, and answers for that id may still come. */
@@ -294,38 +354,37 @@ final class FeedReader implements CommandFeed {
         id = calls.newReader();
         commands.clear();
         isOnCommand = false;
-        if (pageEnd != position) {
-            pageEnd = position;
-            previousTerm = 0;
-        }
+        pageEnd.set(position);
     }
 
     @Override
     public CompletableFuture<Void> commit() {
-        requireCursor();
-        long stored = committed.get();
-        boolean isDue = toOpen == null
-                && position > stored
-                && (progress > stored || progress == END || position - stored >= IDLE_ENTRIES_PER_COMMIT);
-        progress = isDue && progress == END ? position : progress;
-        return isDue ? commit(position) : CompletableFuture.completedFuture(null);
+        FeedCursor named = requireCursor();
+        long stored = named.committed();
+        long index = position.index;
+        boolean isDue = named.isOpen()
+                && index > stored
+                && (progress > stored || progress == END || index - stored >= IDLE_ENTRIES_PER_COMMIT);
+        progress = isDue && progress == END ? index : progress;
+        return isDue ? commit(index) : CompletableFuture.completedFuture(null);
     }
 
     @Override
     public CompletableFuture<Void> commit(long index) {
-        String name = requireCursor();
-        if (index < 1 || index > position) {
-            throw new IllegalArgumentException("cannot commit index " + index + ": the feed's position is " + position);
+        FeedCursor named = requireCursor();
+        if (index < 1 || index > position()) {
+            throw new IllegalArgumentException(
+                    "cannot commit index " + index + ": the feed's position is " + position());
         }
-        return calls.change(new CursorRequest(CursorChange.MOVE, name, index))
-                .thenAccept(stored -> committed.accumulateAndGet(stored, Math::max));
+        return named.commit(index, checkpoint());
     }
 
-    private String requireCursor() {
-        if (cursor == null) {
+    private FeedCursor requireCursor() {
+        FeedCursor named = cursor;
+        if (named == null) {
             throw new IllegalStateException("this feed has no cursor to commit; open it with a name");
         }
-        return cursor;
+        return named;
     }
 
     @Override
@@ -348,14 +407,18 @@ final class FeedReader implements CommandFeed {
                 abandonFetch();
             }
         }
-        moveTo(delivering.snapshotIndex + 1);
-        remember(delivering);
+        moveTo(delivering.snapshotIndex + 1, delivering.term);
+        rememberHistory(delivering);
         return delivering.snapshotIndex;
     }
 
     @Override
     public void close() {
         isClosed = true;
+        FeedCursor named = cursor;
+        if (named != null) {
+            named.close();
+        }
         fetching.cancel();
         calls.wakeLoop();
         wake();

@@ -85,6 +85,7 @@ public final class PendingCalls {
         queue = new CallQueue(limits, clock);
         completions = new Completions(queue);
         forms = new CallForms(queue, limits, clock, unknownOutcomes, events);
+        forms.feeds().seed(chance);
     }
 
     /** Longest batch with these limits. It is no longer than the longest command, so it fits wherever that does. */

@@ -142,6 +142,16 @@ public final class PlainCalls implements ReplicatedStateMachine {
     }
 
     @Override
+    public CommandFeed tail(CommandFeed.Checkpoint from) {
+        return others.tail(from);
+    }
+
+    @Override
+    public CommandFeed tail(String cursor, CommandFeed.Checkpoint from) {
+        return others.tail(cursor, from);
+    }
+
+    @Override
     public CompletableFuture<Map<String, Long>> cursors(Duration timeout) {
         return others.cursors(timeout);
     }

@@ -54,6 +54,13 @@ public final class Feed {
         server().onClientRequest(link, received, frame);
     }
 
+    /** That client's readers no longer count towards the limit. */
+    public void onClientGone(long link) {
+        if (server != null) {
+            server.onClientGone(link);
+        }
+    }
+
     /** A request or a part of a page from a member. */
     public void onMemberFrame(ReceivedFrame received, DirectBuffer frame) {
         server().onMemberFrame(received, frame);
@@ -71,6 +78,7 @@ public final class Feed {
      * @return how much there was to do
      */
     public int poll(long appliedIndex) {
+        calls.source().onTurn(context.leaderId() != 0, context.clock().nowNs());
         for (FeedFetch fetch = calls.take(); fetch != null; fetch = calls.take()) {
             server().onLocalRequest(fetch);
         }

@@ -7,9 +7,10 @@ import io.balsa.codec.FeedRequestDecoder;
 import io.balsa.codec.FeedStatus;
 import io.balsa.core.Raft;
 import io.balsa.internal.client.FeedFetch;
-import io.balsa.internal.membership.HistoryId;
+import io.balsa.internal.request.FeedPositions;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.Requester;
+import io.balsa.internal.statemachine.Cursors;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.ReceivedFrame;
 import java.util.ArrayList;
@@ -63,6 +64,12 @@ final class FeedServer {
         int sent;
         /** Whether it is relayed because this node does not advance, and not because the commands are gone here. */
         boolean isAhead;
+        /** Of a request for the end: the last committed index when it was first served; 0 before. */
+        long endIndex;
+        /** The entry whose cluster time was last looked up or served, so that only a reader's first request needs an extra read. */
+        long timedIndex;
+        /** Of that entry; 0 if it could not be read. */
+        long timeMs;
 
         @Nullable
         Relay relay;
@@ -91,6 +98,8 @@ final class FeedServer {
     private @Nullable Reader cold;
 
     private long coldRequest;
+    /** The entry whose time the journal reads; 0 if it reads a page. */
+    private long coldTimedIndex;
     /** Readers take turns from here on. */
     private int nextReader;
 
@@ -119,6 +128,16 @@ final class FeedServer {
             onRemoteRequest(Requester.CLIENT, link);
         } else {
             refuse(Requester.CLIENT, link, FeedStatus.DENIED);
+        }
+    }
+
+    /** A transfer is kept until it times out, because its reader may continue over a new link. */
+    void onClientGone(long link) {
+        for (int i = readers.size() - 1; i >= 0; i--) {
+            Reader reader = readers.get(i);
+            if (reader.kind == Requester.CLIENT && reader.source == link && reader.transfer == null) {
+                readers.remove(i).state = State.ANSWERED;
+            }
         }
     }
 
@@ -190,6 +209,7 @@ final class FeedServer {
         reader.state = State.WAITING;
         reader.requests++;
         reader.isAhead = false;
+        reader.endIndex = 0;
         reader.heardNs = context.clock().nowNs();
     }
 
@@ -245,16 +265,12 @@ final class FeedServer {
     }
 
     private void serveCommands(Reader reader, FeedFetch fetch) {
-        if (isOfOtherLog(fetch)) {
+        if (FeedPositions.isOfOtherLog(raft, appliedIndex, fetch.from - 1, fetch.previousTerm, fetch.knownHistory)) {
             answer(reader, FeedStatus.OTHER_LOG);
+        } else if (hasLostCursor(fetch)) {
+            answer(reader, FeedStatus.CURSOR_LOST);
         } else if (fetch.from == CommandFeed.END) {
-            // Until an entry of the leader's term is committed, nobody knows where the committed log ends.
-            if (raft.leaderId() != 0 && raft.termAt(raft.commitIndex()) == raft.term()) {
-                fetch.next = raft.knownCommitIndex() + 1;
-                answer(reader, FeedStatus.COMMANDS);
-            } else {
-                awaitCommands(reader);
-            }
+            serveEnd(reader, fetch);
         } else if (fetch.from < firstIndex()) {
             askOthers(reader);
         } else if (fetch.from <= appliedIndex) {
@@ -263,6 +279,22 @@ final class FeedServer {
             answer(reader, FeedStatus.BEHIND);
         } else {
             awaitCommands(reader);
+        }
+    }
+
+    private void serveEnd(Reader reader, FeedFetch fetch) {
+        // Until an entry of the leader's term is committed, the end of the committed log is not known.
+        if (reader.endIndex == 0 && raft.leaderId() != 0 && raft.termAt(raft.commitIndex()) == raft.term()) {
+            reader.endIndex = raft.knownCommitIndex();
+        }
+        long last = reader.endIndex;
+        if (last == 0 || last > Math.min(appliedIndex, raft.lastIndex())) {
+            awaitCommands(reader);
+        } else if (findTime(reader, last)) {
+            fetch.next = last + 1;
+            fetch.term = last < raft.firstIndex() - 1 ? 0 : raft.termAt(last);
+            fetch.timeMs = reader.timeMs;
+            answer(reader, FeedStatus.COMMANDS);
         }
     }
 
@@ -306,34 +338,53 @@ final class FeedServer {
         return Math.max(raft.firstIndex(), feed.service.feed().firstIndex());
     }
 
-    /** Indexes mean other commands after a restore from a backup, or after a recovery that lost committed entries. */
-    private boolean isOfOtherLog(FeedFetch fetch) {
-        long history = raft.envelope().history().id();
-        if (HistoryId.isCommitted(history)
-                && HistoryId.isCommitted(fetch.knownHistory)
-                && HistoryId.differ(history, fetch.knownHistory)) {
-            return true;
+    private boolean hasLostCursor(FeedFetch fetch) {
+        Cursors cursors = feed.service.feed().cursors();
+        return fetch.ownerSince != 0
+                && fetch.ownerSince <= appliedIndex
+                && (cursors == null || !cursors.isOwner(fetch.owner));
+    }
+
+    /** Puts the time of an applied entry into {@link Reader#timeMs}. @return false while the journal has to read it */
+    private boolean findTime(Reader reader, long index) {
+        if (reader.timedIndex != index) {
+            long timeMs = index < raft.firstIndex() ? 0 : pages.timeInMemory(raft, index);
+            if (timeMs >= 0) {
+                reader.timedIndex = index;
+                reader.timeMs = timeMs;
+            } else if (cold == null && index <= raft.writtenIndex()) {
+                coldTimedIndex = index;
+                readJournal(reader, index, index);
+            }
         }
-        long previous = fetch.from - 1;
-        return fetch.previousTerm != 0
-                && previous >= raft.firstIndex() - 1
-                && previous <= appliedIndex
-                && raft.termAt(previous) != fetch.previousTerm;
+        return reader.timedIndex == index;
     }
 
     private void readCommands(Reader reader, FeedFetch fetch) {
+        if (fetch.previousTimeMs != 0 && !findTime(reader, fetch.from - 1)) {
+            return;
+        }
+        if (fetch.previousTimeMs != 0 && reader.timeMs != 0 && reader.timeMs != fetch.previousTimeMs) {
+            answer(reader, FeedStatus.OTHER_LOG);
+            return;
+        }
         int bytes = pages.fromMemory(fetch, feed.service.feed(), raft, appliedIndex, TURN_BYTES);
         long toIndex = Math.min(appliedIndex, raft.writtenIndex());
         if (bytes > 0) {
             budget -= bytes;
             answer(reader, FeedStatus.COMMANDS);
         } else if (cold == null && fetch.from <= toIndex) {
-            cold = reader;
-            coldRequest = reader.requests;
-            reader.state = State.READING;
-            feed.journal.read(
-                    Feed.READ_TOKEN, fetch.from, toIndex, reader.kind == Requester.MEMBER ? TURN_BYTES : READ_BYTES);
+            coldTimedIndex = 0;
+            readJournal(reader, fetch.from, toIndex);
         }
+    }
+
+    private void readJournal(Reader reader, long fromIndex, long toIndex) {
+        cold = reader;
+        coldRequest = reader.requests;
+        reader.state = State.READING;
+        feed.journal.read(
+                Feed.READ_TOKEN, fromIndex, toIndex, reader.kind == Requester.MEMBER ? TURN_BYTES : READ_BYTES);
     }
 
     void onRead(DirectBuffer frames, int offset, int length) {
@@ -344,6 +395,12 @@ final class FeedServer {
         }
         // The next read is for another reader, if one waits.
         nextReader = readers.indexOf(reader);
+        if (coldTimedIndex != 0) {
+            reader.timedIndex = coldTimedIndex;
+            reader.timeMs = length == 0 ? 0 : pages.timeOf(frames, offset);
+            reader.state = State.WAITING;
+            return;
+        }
         // The log may have been purged meanwhile, and with it the record of what was applied.
         if (reader.fetch.from >= firstIndex()
                 && pages.fromJournal(reader.fetch, feed.service.feed(), frames, offset, length)) {
@@ -412,6 +469,10 @@ final class FeedServer {
     }
 
     private void answer(Reader reader, FeedStatus status) {
+        if (status == FeedStatus.COMMANDS) {
+            reader.timedIndex = reader.fetch.next - 1;
+            reader.timeMs = reader.fetch.timeMs;
+        }
         reader.fetch.status = status;
         reader.fetch.history = raft.envelope().history().id();
         reader.heardNs = context.clock().nowNs();

@@ -6,6 +6,7 @@ import io.balsa.internal.client.FeedFetch;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.statemachine.FeedState;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.TimeStamps;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,18 @@ final class PageWriter {
         return page.next > page.from;
     }
 
+    /** The cluster time of the entry at an index; negative if that is not in memory. */
+    long timeInMemory(Raft raft, long index) {
+        return raft.entryAt(index, entry) ? timeOf(entry.buffer(), entry.frameOffset()) : -1;
+    }
+
+    /** The cluster time of the entry at that offset. */
+    long timeOf(DirectBuffer frames, int offset) {
+        long timeMs = TimeStamps.millis(entry.wrap(frames, offset).clusterTimeMs());
+        entry.wrap(NOTHING, 0);
+        return timeMs;
+    }
+
     private void add(FeedFetch page, FeedState state) {
         if ((entry.isCommand() || entry.isOnce()) && !state.isSkipped(entry.index())) {
             if (entry.callerId() != 0) {
@@ -57,6 +70,7 @@ final class PageWriter {
         }
         page.next = entry.lastIndex() + 1;
         page.term = entry.term();
+        page.timeMs = TimeStamps.millis(entry.clusterTimeMs());
     }
 
     private void addSession(FeedFetch page, long session) {

@@ -6,6 +6,7 @@ import io.balsa.codec.FeedRequestEncoder;
 import io.balsa.codec.FeedStatus;
 import io.balsa.core.Raft;
 import io.balsa.internal.client.FeedFetch;
+import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.MemberVersions;
@@ -120,7 +121,7 @@ final class Relay {
         }
     }
 
-    /** @return whether the fetch has its page now */
+    /** @return whether the fetch has its answer now */
     boolean onPart(int member, FeedPageDecoder part, FeedFetch fetch) {
         if (part.reader() != id || member != asked || !fetch.readPart(part)) {
             return false;
@@ -133,6 +134,11 @@ final class Relay {
         if (fetch.status == FeedStatus.COMMANDS || fetch.status == FeedStatus.SNAPSHOT) {
             preferred = member;
             return true;
+        }
+        if (fetch.status == FeedStatus.OTHER_LOG || fetch.status == FeedStatus.CURSOR_LOST) {
+            // A member of another history says nothing about this reader.
+            return !HistoryId.differ(
+                    fetch.history, context.raft().envelope().history().id());
         }
         if (fetch.status == FeedStatus.GAP) {
             firstIndex = Math.min(firstIndex, fetch.next);

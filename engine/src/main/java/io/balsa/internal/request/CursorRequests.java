@@ -1,14 +1,18 @@
 package io.balsa.internal.request;
 
+import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.api.Reason;
 import io.balsa.codec.CursorChange;
 import io.balsa.core.Raft;
 import io.balsa.internal.client.FeedFetch;
 import io.balsa.internal.statemachine.Cursors;
+import io.balsa.internal.statemachine.Cursors.Cursor;
 import io.balsa.internal.statemachine.ResultBuffer;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.CursorRequest;
 import io.balsa.internal.wire.CursorRequest.Verdict;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +32,9 @@ final class CursorRequests {
         this.answers = answers;
     }
 
-    /** @return the change, if the payload is to be appended; null if the request has been answered */
+    /** @return what is to be appended; null if the request has been answered */
     @Nullable
-    CursorChange admit(Requester from, DirectBuffer payload, int offset, int length) {
+    CursorRequest admit(Requester from, DirectBuffer payload, int offset, int length) {
         CursorRequest request = CursorRequest.decode(payload, offset, length);
         Cursors cursors = service.feed().cursors();
         if (!context.isLeader()) {
@@ -43,14 +47,51 @@ final class CursorRequests {
         } else if (request.change() == CursorChange.LIST) {
             answer(from, Verdict.DONE, cursors == null ? NOTHING : cursors.toBytes());
         } else {
-            Verdict verdict = verdictWithoutEntry(request, cursors);
-            if (verdict == null) {
-                context.raft().members().requireVersion(FeedFetch.KNOWN_FROM);
-                return request.change();
-            }
-            answer(from, verdict, new byte[Long.BYTES]);
+            return admitChange(from, request, cursors);
         }
         return null;
+    }
+
+    private @Nullable CursorRequest admitChange(Requester from, CursorRequest request, @Nullable Cursors cursors) {
+        Cursor cursor = cursors == null ? null : cursors.find(request.name());
+        Verdict verdict = checkPosition(request, cursor);
+        if (verdict == null) {
+            verdict = cursor != null && isExcluded(request, cursor)
+                    ? Verdict.OTHER_OWNER
+                    : verdictWithoutEntry(request, cursors);
+        }
+        if (verdict != null) {
+            ByteBuffer since = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+            answer(
+                    from,
+                    verdict,
+                    since.putLong(cursor == null ? 0 : cursor.ownerSince()).array());
+            return null;
+        }
+        boolean namesOwner = request.reader() != 0
+                && ((cursors != null && cursors.hasOwners()) || whyNotBegin(Cursors.OWNERS_FROM) == null);
+        context.raft().members().requireVersion(namesOwner ? Cursors.OWNERS_FROM : FeedFetch.KNOWN_FROM);
+        return namesOwner ? request : request.withoutClaim();
+    }
+
+    /** A deposed leader may not know the present owner, so a commit is refused only when its entry is applied. An open is simply repeated. */
+    private static boolean isExcluded(CursorRequest request, Cursor cursor) {
+        return request.change() == CursorChange.OPEN && cursor.excludes(request);
+    }
+
+    private @Nullable Verdict checkPosition(CursorRequest request, @Nullable Cursor cursor) {
+        Raft raft = context.raft();
+        boolean opens = request.change() == CursorChange.OPEN;
+        if (request.claim() == null) {
+            // For this verdict, a client of 0.2.0 asks whether the position is from before a restore.
+            boolean isAmbiguous = opens && FeedPositions.checkIndex(raft, request.index(), cursor) == Verdict.AMBIGUOUS;
+            return isAmbiguous ? Verdict.BEYOND_LOG : null;
+        }
+        Checkpoint at = request.claim().checkpoint();
+        if (at != null && at.term() != 0) {
+            return FeedPositions.checkCheckpoint(raft, service.reachedIndex(), at);
+        }
+        return at != null && opens ? FeedPositions.checkIndex(raft, at.index(), cursor) : null;
     }
 
     private boolean hasAppliedEarlierTerms() {
@@ -65,22 +106,22 @@ final class CursorRequests {
             return cursors == null ? withoutCursors : null;
         }
         if (cursors == null) {
-            return whyNotBegin();
+            return whyNotBegin(FeedFetch.KNOWN_FROM);
         }
         return cursors.has(request.name()) || cursors.size() < context.limits().maxClients() ? null : Verdict.TOO_MANY;
     }
 
     /**
-     * A member of an earlier release stops at the first entry about a cursor. The configuration has to be committed, or a truncation could bring
+     * A member of an earlier release stops at the first entry of that version. The configuration has to be committed, or a truncation could bring
      * back a member that was not heard.
      */
-    private @Nullable Verdict whyNotBegin() {
+    private @Nullable Verdict whyNotBegin(int version) {
         Raft raft = context.raft();
-        if (versions.isAnyBefore(FeedFetch.KNOWN_FROM, raft)) {
+        if (versions.isAnyBefore(version, raft)) {
             return Verdict.EARLIER_RELEASE;
         }
-        boolean mayBegin = raft.members().configurationIndex() <= raft.commitIndex()
-                && versions.areAllFrom(FeedFetch.KNOWN_FROM, raft);
+        boolean mayBegin =
+                raft.members().configurationIndex() <= raft.commitIndex() && versions.areAllFrom(version, raft);
         return mayBegin ? null : Verdict.MEMBER_NOT_HEARD;
     }
 
@@ -92,8 +133,9 @@ final class CursorRequests {
 
     /** Once a turn. */
     void poll() {
-        if (service.feed().cursors() != null) {
-            context.raft().members().requireVersion(FeedFetch.KNOWN_FROM);
+        Cursors cursors = service.feed().cursors();
+        if (cursors != null) {
+            context.raft().members().requireVersion(cursors.hasOwners() ? Cursors.OWNERS_FROM : FeedFetch.KNOWN_FROM);
         }
     }
 }

@@ -299,14 +299,16 @@ public final class Proposals implements Sender.LocalLeader {
         if (!CursorRequest.isOne(payload, offset, length)) {
             return false;
         }
-        CursorChange change = cursors.admit(from, payload, offset, length);
-        if (change == null) {
+        CursorRequest request = cursors.admit(from, payload, offset, length);
+        if (request == null) {
             return true;
         }
-        long index = append(EntryType.CURSOR, 0, 0, payload, offset, length);
+        CursorChange change = request.change();
+        DirectBuffer entry = request.encode();
+        long index = append(EntryType.CURSOR, 0, 0, entry, 0, entry.capacity());
         if (isOutOfSpace(index) && change != CursorChange.OPEN) {
             index = awaitOutcome(
-                    raft.diskSpace().appendCursorChange(change == CursorChange.DELETE, payload, offset, length));
+                    raft.diskSpace().appendCursorChange(change == CursorChange.DELETE, entry, 0, entry.capacity()));
         }
         if (index < 0) {
             answers.notAppended(from, refusalOf(index, diskFull));

@@ -256,6 +256,7 @@ final class FrameRouter implements TransportHandler {
     private void onGoodbye(long clientLink) {
         clients.remove(clientLink);
         messages.remove(clientLink);
+        feed.onClientGone(clientLink);
         pending.removeSource(Requester.CLIENT, clientLink);
     }
 

@@ -3,18 +3,59 @@ package io.balsa.internal.statemachine;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.balsa.api.CommandFeed;
+import io.balsa.codec.CursorChange;
 import io.balsa.internal.wire.CursorRequest;
 import io.balsa.internal.wire.CursorRequest.Verdict;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.TimeStamps;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Map;
 import java.util.TreeMap;
+import org.agrona.collections.LongHashSet;
+import org.jspecify.annotations.Nullable;
 
 /** The named cursors of feed readers, each with the index at which it resumes. A part of the replicated state. Loop thread. */
 public final class Cursors {
-    private final TreeMap<String, Long> byName = new TreeMap<>();
+    /** Schema version of the first nodes whose cursors have owners. */
+    public static final int OWNERS_FROM = 10;
+
+    private final TreeMap<String, Cursor> byName = new TreeMap<>();
+    private final LongHashSet owners = new LongHashSet();
     private long lowest = Long.MAX_VALUE;
+    private String lowestName = "";
+    private boolean hasOwners;
+
+    /**
+     * @param owner the reader that opened it last, which alone may move it; 0 if that reader named none
+     * @param ownerSince index of the entry by which it did so; 0 before {@link #hasOwners}
+     * @param usedInTerm in which it was last opened, or moved by its owner; 0 if that is not known. Before {@link #hasOwners} no snapshot holds it,
+     *     so replicas may differ, and applying an entry must not depend on it
+     */
+    public record Cursor(long index, long owner, long ownerSince, long usedInTerm) {
+        /** Whether the request is refused because it comes from another reader than the owner. */
+        public boolean excludes(CursorRequest request) {
+            return owner != request.reader()
+                    && switch (request.change()) {
+                        case OPEN -> request.claim() != null && request.claim().replaces() < ownerSince;
+                        case MOVE -> true;
+                        default -> false;
+                    };
+        }
+    }
+
+    /** Whether an entry has ever named a reader. From then on, snapshots have data format 15. */
+    public boolean hasOwners() {
+        return hasOwners;
+    }
+
+    public boolean isOwner(long reader) {
+        return owners.contains(reader);
+    }
+
+    public @Nullable Cursor find(String name) {
+        return byName.get(name);
+    }
 
     public int size() {
         return byName.size();
@@ -29,69 +70,119 @@ public final class Cursors {
         return lowest;
     }
 
+    /** The name of that cursor; empty if there is none. */
+    public String lowestName() {
+        return lowestName;
+    }
+
     /** Applies an entry of the type {@code CURSOR}. A late copy of a move changes nothing, because a move never goes back. */
     void apply(EntryFrame entry, ResultBuffer result) {
         CursorRequest request = CursorRequest.decode(entry.buffer(), entry.offset(), entry.length());
         if (request == null) {
             throw new IllegalStateException(entry + " changes a cursor in a way that this release does not know");
         }
-        Verdict verdict = request.index() > entry.index() ? Verdict.BEYOND_LOG : change(request, entry.index());
-        result.withoutLimit().putByte((byte) verdict.ordinal()).putLong(byName.getOrDefault(request.name(), 0L));
-        findLowest();
+        hasOwners |= request.claim() != null;
+        result.withoutLimit();
+        Cursor before = byName.get(request.name());
+        if (before != null && before.excludes(request)) {
+            result.putByte((byte) Verdict.OTHER_OWNER.ordinal()).putLong(before.ownerSince());
+            return;
+        }
+        Verdict verdict = request.index() > entry.index() ? Verdict.BEYOND_LOG : change(request, before, entry);
+        Cursor after = byName.get(request.name());
+        result.putByte((byte) verdict.ordinal()).putLong(after == null ? 0 : after.index());
+        if (after != null && request.change() == CursorChange.OPEN && request.claim() != null) {
+            boolean followsEntry = after.index() == entry.index() + 1;
+            result.putLong(after.ownerSince())
+                    .putLong(followsEntry ? entry.term() : 0)
+                    .putLong(followsEntry ? TimeStamps.millis(entry.clusterTimeMs()) : 0);
+        }
+        summarize();
     }
 
-    private Verdict change(CursorRequest request, long entryIndex) {
-        String name = request.name();
+    private Verdict change(CursorRequest request, @Nullable Cursor before, EntryFrame entry) {
         switch (request.change()) {
-            case OPEN -> {
-                if (request.index() == CursorRequest.KEEP) {
-                    byName.putIfAbsent(name, 1L);
-                } else {
-                    byName.put(name, request.index() == CommandFeed.END ? entryIndex + 1 : request.index());
-                }
-            }
+            case OPEN -> byName.put(request.name(), opened(request, before, entry));
             case MOVE -> {
-                if (byName.computeIfPresent(name, (same, index) -> Math.max(index, request.index())) == null) {
+                if (before == null) {
                     return Verdict.MISSING;
                 }
+                long term = request.claim() == null ? before.usedInTerm() : entry.term();
+                byName.put(
+                        request.name(),
+                        new Cursor(
+                                Math.max(before.index(), request.index()), before.owner(), before.ownerSince(), term));
             }
-            case DELETE -> byName.remove(name);
+            case DELETE -> byName.remove(request.name());
             default -> {}
         }
         return Verdict.DONE;
     }
 
-    private void findLowest() {
+    private Cursor opened(CursorRequest request, @Nullable Cursor before, EntryFrame entry) {
+        if (before != null && request.claim() != null && before.owner() == request.reader()) {
+            // A repeated request must not set the cursor again.
+            return before;
+        }
+        long index = request.index() == CommandFeed.END ? entry.index() + 1 : request.index();
+        if (index == CursorRequest.KEEP) {
+            index = before == null ? 1 : before.index();
+        }
+        return new Cursor(index, request.reader(), hasOwners ? entry.index() : 0, entry.term());
+    }
+
+    private void summarize() {
         lowest = Long.MAX_VALUE;
-        for (long index : byName.values()) {
-            lowest = Math.min(lowest, index);
+        lowestName = "";
+        owners.clear();
+        for (Map.Entry<String, Cursor> named : byName.entrySet()) {
+            Cursor cursor = named.getValue();
+            if (cursor.index() < lowest) {
+                lowest = cursor.index();
+                lowestName = named.getKey();
+            }
+            owners.add(cursor.owner());
         }
     }
 
     /** Each cursor's index, the length of its name, and the name. */
     public byte[] toBytes() {
+        return toBytes(false);
+    }
+
+    /** As {@link #toBytes()}. If {@link #hasOwners}, the cursor's other numbers follow each name. */
+    byte[] toSnapshot() {
+        return toBytes(hasOwners);
+    }
+
+    private byte[] toBytes(boolean withOwners) {
         int length = byName.keySet().stream()
-                .mapToInt(name -> Long.BYTES + 1 + name.length())
+                .mapToInt(name -> (withOwners ? 4 : 1) * Long.BYTES + 1 + name.length())
                 .sum();
         ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
-        for (Map.Entry<String, Long> cursor : byName.entrySet()) {
-            bytes.putLong(cursor.getValue())
-                    .put((byte) cursor.getKey().length())
-                    .put(cursor.getKey().getBytes(US_ASCII));
-        }
+        byName.forEach((name, cursor) -> {
+            bytes.putLong(cursor.index()).put((byte) name.length()).put(name.getBytes(US_ASCII));
+            if (withOwners) {
+                bytes.putLong(cursor.owner()).putLong(cursor.ownerSince()).putLong(cursor.usedInTerm());
+            }
+        });
         return bytes.array();
     }
 
     /** Reads all that remains. @throws java.nio.BufferUnderflowException when these bytes are no cursors */
-    static Cursors read(ByteBuffer from) {
+    static Cursors read(ByteBuffer from, boolean hasOwners) {
         Cursors cursors = new Cursors();
+        cursors.hasOwners = hasOwners;
         while (from.hasRemaining()) {
             long index = from.getLong();
             byte[] name = new byte[Byte.toUnsignedInt(from.get())];
             from.get(name);
-            cursors.byName.put(new String(name, US_ASCII), index);
+            Cursor cursor = hasOwners
+                    ? new Cursor(index, from.getLong(), from.getLong(), from.getLong())
+                    : new Cursor(index, 0, 0, 0);
+            cursors.byName.put(new String(name, US_ASCII), cursor);
         }
-        cursors.findLowest();
+        cursors.summarize();
         return cursors;
     }
 }

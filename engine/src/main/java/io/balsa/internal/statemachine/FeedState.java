@@ -215,7 +215,7 @@ public final class FeedState {
         if (cursors == null) {
             return sessions;
         }
-        byte[] named = cursors.toBytes();
+        byte[] named = cursors.toSnapshot();
         int length = 4 * Long.BYTES + skipped.length() + stretches.length() + Integer.BYTES + named.length;
         int resumedCount = resumed == null ? 0 : resumed.size();
         length += Integer.BYTES + resumedCount * 3 * Long.BYTES;
@@ -223,7 +223,9 @@ public final class FeedState {
             length += Long.BYTES + 2 * Integer.BYTES + definition.payload().capacity();
         }
         ByteBuffer bytes = wrap(new byte[Math.addExact(HEADER_LENGTH + length, sessions.length)]);
-        bytes.putLong(0).putLong(MARK).putInt(length);
+        bytes.putLong(0)
+                .putLong(cursors.hasOwners() ? BackupSessions.FEED_WITH_OWNERS : MARK)
+                .putInt(length);
         bytes.putLong(firstIndex).putLong(holdableFrom).putLong(holdableBytes).putLong(openStretchBytes);
         skipped.write(bytes);
         stretches.write(bytes);
@@ -250,9 +252,14 @@ public final class FeedState {
     /** @return negative if there is no such state */
     private static int lengthIn(byte[] content) {
         ByteBuffer bytes = wrap(content);
-        boolean isThere = content.length >= HEADER_LENGTH && bytes.getLong() == 0 && bytes.getLong() == MARK;
-        int length = isThere ? bytes.getInt() : -1;
+        boolean isThere =
+                content.length >= HEADER_LENGTH && (BackupSessions.hasMark(content, MARK) || hasOwners(content));
+        int length = isThere ? bytes.position(BackupSessions.MARK_LENGTH).getInt() : -1;
         return length <= bytes.remaining() ? length : -1;
+    }
+
+    private static boolean hasOwners(byte[] content) {
+        return BackupSessions.hasMark(content, BackupSessions.FEED_WITH_OWNERS);
     }
 
     /**
@@ -269,14 +276,14 @@ public final class FeedState {
             return state;
         }
         try {
-            state.read(wrap(content).position(HEADER_LENGTH).limit(HEADER_LENGTH + length));
+            state.read(wrap(content).position(HEADER_LENGTH).limit(HEADER_LENGTH + length), hasOwners(content));
             return state;
         } catch (BufferUnderflowException | IllegalArgumentException damaged) {
             return null;
         }
     }
 
-    private void read(ByteBuffer from) {
+    private void read(ByteBuffer from, boolean hasOwners) {
         firstIndex = from.getLong();
         holdableFrom = from.getLong();
         holdableBytes = from.getLong();
@@ -293,7 +300,7 @@ public final class FeedState {
             from.get(payload);
             define(index, id, CallerCodec.decode(payload));
         }
-        cursors = Cursors.read(from);
+        cursors = Cursors.read(from, hasOwners);
     }
 
     private static ByteBuffer wrap(byte[] content) {

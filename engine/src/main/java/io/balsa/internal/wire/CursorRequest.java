@@ -3,6 +3,7 @@ package io.balsa.internal.wire;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.balsa.api.CommandFeed;
+import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.codec.ClusterRequestKind;
 import io.balsa.codec.CursorChange;
 import io.balsa.codec.CursorEntryDecoder;
@@ -14,16 +15,32 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request about a named cursor, which is also the payload of its log entry. The reply is one byte, the code of a {@link Verdict}. After
- * {@code DONE} follows the cursor's index, or for {@code LIST} each cursor's index, name length (one byte) and name.
+ * {@code DONE} follows the cursor's index, or for {@code LIST} each cursor's index, name length (one byte) and name. If an {@code OPEN} has made
+ * its reader the owner, three more numbers follow: the index of the entry that did so, and the term and time of the entry before the cursor, or 0.
  *
  * @param index for {@code OPEN} also {@link #KEEP} or {@link CommandFeed#END}
+ * @param claim null in the form that 0.2.0 knows. With one, {@code OPEN} is encoded as {@code TAKE}, and {@code MOVE} as {@code COMMIT}
  */
-public record CursorRequest(CursorChange change, String name, long index) {
+public record CursorRequest(
+        CursorChange change,
+        String name,
+        long index,
+        @Nullable Claim claim) {
     /** In place of an index: an existing cursor stays where it is, and a new one begins at 1. */
     public static final long KEEP = 0;
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:/-]{1,128}");
-    private static final int NAME_OFFSET = CursorEntryEncoder.BLOCK_LENGTH;
+    private static final int LENGTH_WITHOUT_CLAIM = CursorEntryEncoder.readerEncodingOffset();
+
+    /**
+     * Identifies the reader, and the log that it has read.
+     *
+     * @param reader random; 0 for a reader that was not made the owner
+     * @param replaces an {@code OPEN} is refused if the cursor was taken after this index, so that a delayed request cannot take it back
+     * @param checkpoint for the leader to compare with its log; null for none
+     */
+    public record Claim(
+            long reader, long replaces, @Nullable Checkpoint checkpoint) {}
 
     /** The code on the wire is the ordinal, so new ones go last. */
     public enum Verdict {
@@ -32,7 +49,27 @@ public record CursorRequest(CursorChange change, String name, long index) {
         BEYOND_LOG,
         TOO_MANY,
         EARLIER_RELEASE,
-        MEMBER_NOT_HEARD
+        MEMBER_NOT_HEARD,
+        /** The cursor has another owner. The index of the entry by which that took it follows. */
+        OTHER_OWNER,
+        OTHER_LOG,
+        /** A plain index beyond a recovery or restore, since which the cursor has not been used. */
+        AMBIGUOUS,
+        /** A recovery or restore may have replaced the log at that position, which the leader has purged. */
+        UNCONFIRMED
+    }
+
+    public CursorRequest(CursorChange change, String name, long index) {
+        this(change, name, index, null);
+    }
+
+    public CursorRequest withoutClaim() {
+        return new CursorRequest(change, name, index);
+    }
+
+    /** 0 for none. */
+    public long reader() {
+        return claim == null ? 0 : claim.reader();
     }
 
     /** @throws IllegalArgumentException unless it can be the name of a cursor */
@@ -51,32 +88,70 @@ public record CursorRequest(CursorChange change, String name, long index) {
 
     /** @return null if the bytes are damaged, or come from a later release */
     public static @Nullable CursorRequest decode(DirectBuffer payload, int offset, int length) {
-        if (length < NAME_OFFSET) {
+        if (length < LENGTH_WITHOUT_CLAIM) {
             return null;
         }
         CursorEntryDecoder entry =
-                new CursorEntryDecoder().wrap(payload, offset, NAME_OFFSET, CursorEntryDecoder.SCHEMA_VERSION);
-        if (entry.changeRaw() < CursorChange.OPEN.value() || entry.changeRaw() > CursorChange.LIST.value()) {
+                new CursorEntryDecoder().wrap(payload, offset, LENGTH_WITHOUT_CLAIM, CursorEntryDecoder.SCHEMA_VERSION);
+        if (entry.changeRaw() < CursorChange.OPEN.value() || entry.changeRaw() > CursorChange.COMMIT.value()) {
             return null;
         }
-        byte[] ascii = new byte[length - NAME_OFFSET];
-        payload.getBytes(offset + NAME_OFFSET, ascii);
+        CursorChange change = switch (entry.change()) {
+            case TAKE -> CursorChange.OPEN;
+            case COMMIT -> CursorChange.MOVE;
+            default -> entry.change();
+        };
+        boolean hasClaim = change != entry.change();
+        int nameOffset = hasClaim ? CursorEntryDecoder.BLOCK_LENGTH : LENGTH_WITHOUT_CLAIM;
+        if (length < nameOffset || entry.index() < CommandFeed.END) {
+            return null;
+        }
+        byte[] ascii = new byte[length - nameOffset];
+        payload.getBytes(offset + nameOffset, ascii);
         String name = new String(ascii, US_ASCII);
-        boolean isSound =
-                entry.change() == CursorChange.LIST || NAME.matcher(name).matches();
-        return isSound && entry.index() >= CommandFeed.END
-                ? new CursorRequest(entry.change(), name, entry.index())
-                : null;
+        try {
+            return new CursorRequest(
+                    change,
+                    change == CursorChange.LIST ? name : checkName(name),
+                    entry.index(),
+                    hasClaim ? claimOf(entry) : null);
+        } catch (IllegalArgumentException damaged) {
+            return null;
+        }
+    }
+
+    private static Claim claimOf(CursorEntryDecoder entry) {
+        Checkpoint checkpoint = entry.checkpointIndex() == 0
+                ? null
+                : new Checkpoint(
+                        entry.checkpointIndex(),
+                        entry.checkpointTerm(),
+                        entry.checkpointTimeMs(),
+                        entry.checkpointHistory());
+        return new Claim(entry.reader(), entry.replaces(), checkpoint);
     }
 
     public DirectBuffer encode() {
-        UnsafeBuffer payload = new UnsafeBuffer(new byte[NAME_OFFSET + name.length()]);
-        new CursorEntryEncoder()
+        int nameOffset = claim == null ? LENGTH_WITHOUT_CLAIM : CursorEntryEncoder.BLOCK_LENGTH;
+        UnsafeBuffer payload = new UnsafeBuffer(new byte[nameOffset + name.length()]);
+        CursorEntryEncoder entry = new CursorEntryEncoder()
                 .wrap(payload, 0)
                 .kind(ClusterRequestKind.CURSOR)
                 .change(change)
                 .index(index);
-        payload.putBytes(NAME_OFFSET, name.getBytes(US_ASCII));
+        if (claim != null) {
+            entry.change(change == CursorChange.OPEN ? CursorChange.TAKE : CursorChange.COMMIT)
+                    .reader(claim.reader())
+                    .replaces(claim.replaces());
+            Checkpoint at = claim.checkpoint();
+            if (at != null) {
+                entry.checkpointIndex(at.index())
+                        .checkpointTerm(at.term())
+                        .checkpointTimeMs(at.timeMs())
+                        .checkpointHistory(at.history());
+            }
+        }
+        payload.putBytes(nameOffset, name.getBytes(US_ASCII));
         return payload;
     }
 }

@@ -110,7 +110,7 @@ public final class ReceivedFrame {
         int template = header.templateId();
         return switch (speaker) {
             case MEMBER -> ofMember(template, header.version());
-            case CLIENT -> ofClient(template);
+            case CLIENT -> ofClient(template, header.version());
             case NODE -> toClient(template, header.version());
         };
     }
@@ -194,6 +194,12 @@ public final class ReceivedFrame {
 
     /** Of each template that has it, {@code history} is the first field of version 5. */
     private static int inVersion(int version, int templateId, int presentLength) {
+        if (templateId == FeedRequestDecoder.TEMPLATE_ID && version < FeedRequestDecoder.previousTimeMsSinceVersion()) {
+            return FeedRequestDecoder.previousTimeMsEncodingOffset();
+        }
+        if (templateId == FeedPageDecoder.TEMPLATE_ID && version < FeedPageDecoder.timeMsSinceVersion()) {
+            return FeedPageDecoder.timeMsEncodingOffset();
+        }
         int historyAt = historyOffset(templateId);
         if (historyAt == NO_HISTORY || presentLength == NOT_SPOKEN) {
             return presentLength;
@@ -266,11 +272,11 @@ public final class ReceivedFrame {
     }
 
     /** As {@link #ofMember}, for what a client says to a node. The hello of earlier releases ends before the session. */
-    private static int ofClient(int templateId) {
+    private static int ofClient(int templateId, int version) {
         return switch (templateId) {
             case RequestsDecoder.TEMPLATE_ID -> RequestsDecoder.BLOCK_LENGTH;
             case ClientHelloDecoder.TEMPLATE_ID -> ClientHelloDecoder.sessionEncodingOffset();
-            case FeedRequestDecoder.TEMPLATE_ID -> FeedRequestDecoder.BLOCK_LENGTH;
+            case FeedRequestDecoder.TEMPLATE_ID -> inVersion(version, templateId, FeedRequestDecoder.BLOCK_LENGTH);
             case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.BLOCK_LENGTH;
             default -> NOT_SPOKEN;
         };
@@ -283,7 +289,7 @@ public final class ReceivedFrame {
             case WelcomeDecoder.TEMPLATE_ID -> inVersion(version, templateId, WelcomeDecoder.BLOCK_LENGTH);
             case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.BLOCK_LENGTH;
             case MessagesDecoder.TEMPLATE_ID -> MessagesDecoder.BLOCK_LENGTH;
-            case FeedPageDecoder.TEMPLATE_ID -> FeedPageDecoder.BLOCK_LENGTH;
+            case FeedPageDecoder.TEMPLATE_ID -> inVersion(version, templateId, FeedPageDecoder.BLOCK_LENGTH);
             default -> NOT_SPOKEN;
         };
     }

@@ -57,6 +57,9 @@ final class OrderLog {
             long committedNs = System.nanoTime();
             while (true) {
                 log.poll(COMMIT_INTERVAL);
+                if (System.out.checkError()) {
+                    throw new IOException("cannot write to standard output, so the cursor stays");
+                }
                 if (System.nanoTime() - committedNs >= COMMIT_INTERVAL.toNanos()) {
                     feed.commit(); // a log entry, so not after every command
                     committedNs = System.nanoTime();

@@ -1,12 +1,14 @@
 package io.balsa.journal.chronicle;
 
 import io.balsa.api.Command;
+import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.api.Identity;
 import io.balsa.spi.JournalException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -21,6 +23,8 @@ import net.openhft.chronicle.queue.RollCycles;
 import net.openhft.chronicle.queue.TailerDirection;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
+import net.openhft.chronicle.queue.impl.single.TableStoreWriteLock;
+import net.openhft.chronicle.threads.Pauser;
 import net.openhft.chronicle.wire.DocumentContext;
 import net.openhft.chronicle.wire.ValueIn;
 import net.openhft.chronicle.wire.Wire;
@@ -36,7 +40,7 @@ public final class FeedQueue implements AutoCloseable {
 
     private static final int EXCERPT_OVERHEAD = 4096;
 
-    /** Holds the log index at which the queue begins, which is the checkpoint until there is an excerpt. */
+    /** Holds the checkpoint at which the queue begins, which counts until there is an excerpt. In 0.2.0 it held a plain index. */
     private static final String START_FILE = "first-index";
 
     private final Path directory;
@@ -79,6 +83,7 @@ public final class FeedQueue implements AutoCloseable {
         SingleChronicleQueue queue = null;
         try {
             queue = builder.build();
+            releaseWriteLock(queue);
             return new FeedQueue(directory, lock, queue);
         } catch (RuntimeException e) {
             if (queue != null) {
@@ -86,6 +91,16 @@ public final class FeedQueue implements AutoCloseable {
             }
             lock.close();
             throw e;
+        }
+    }
+
+    /**
+     * The directory's lock shows that no other writer runs. Chronicle goes by the process id instead, which in a container is the same at every
+     * start, so it would wait for a writer that was killed.
+     */
+    private static void releaseWriteLock(SingleChronicleQueue queue) {
+        try (TableStoreWriteLock writeLock = new TableStoreWriteLock(queue.metaStore(), Pauser::balanced, 0L)) {
+            writeLock.forceUnlock();
         }
     }
 
@@ -162,25 +177,26 @@ public final class FeedQueue implements AutoCloseable {
     }
 
     /**
-     * The index that was {@linkplain #storeStart stored} as the beginning; 0 for none.
+     * What was {@linkplain #storeStart stored} as the beginning; null for nothing.
      *
      * @throws IllegalArgumentException if its file is damaged
      */
-    public long start() throws IOException {
+    public @Nullable Checkpoint start() throws IOException {
         Path file = directory.resolve(START_FILE);
         if (Files.notExists(file)) {
-            return 0;
+            return null;
         }
-        String text = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
-        if (!text.matches("[1-9][0-9]{0,17}")) {
-            throw new IllegalArgumentException(file + " holds no log index; give the index to begin at with --from");
+        try {
+            return Checkpoint.parse(
+                    Files.readString(file, StandardCharsets.ISO_8859_1).strip());
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(file + " holds no log index; give the index to begin at with --from", e);
         }
-        return Long.parseLong(text);
     }
 
-    /** Stores the index at which the queue begins, atomically and durably. */
-    public void storeStart(long index) throws IOException {
-        Path unfinished = Files.writeString(directory.resolve(START_FILE + ".new"), index + "\n");
+    /** Stores where the queue begins, atomically and durably. */
+    public void storeStart(Checkpoint start) throws IOException {
+        Path unfinished = Files.writeString(directory.resolve(START_FILE + ".new"), start + "\n");
         force(unfinished);
         Files.move(unfinished, directory.resolve(START_FILE), StandardCopyOption.ATOMIC_MOVE);
         force(directory);
@@ -213,6 +229,14 @@ public final class FeedQueue implements AutoCloseable {
             cycle = appender.cycle();
             unsynced.add(appender.currentFile());
         }
+    }
+
+    /** Before the first append: makes durable what an earlier writer appended before it was killed. */
+    public void syncExisting() throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + SingleChronicleQueue.SUFFIX)) {
+            files.forEach(file -> unsynced.add(file.toFile()));
+        }
+        sync();
     }
 
     /** Makes what was appended durable. Chronicle's own sync is asynchronous, and hides errors. */

@@ -42,7 +42,7 @@ final class FeedCall {
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "60",
-            description = "How long to wait for the first answer (default: ${DEFAULT-VALUE}).")
+            description = "How long to wait for a leader (default: ${DEFAULT-VALUE}).")
     private int timeoutSeconds = 60;
 
     @Mixin

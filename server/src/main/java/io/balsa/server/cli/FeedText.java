@@ -1,6 +1,7 @@
 package io.balsa.server.cli;
 
 import io.balsa.api.Command;
+import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.api.Identity;
 import java.time.Instant;
 import java.util.Base64;
@@ -34,10 +35,12 @@ final class FeedText {
         return line.append('\n').toString();
     }
 
-    static String json(Command command) {
+    /** @param after where to resume after this command */
+    static String json(Command command, Checkpoint after) {
         Identity caller = command.caller();
         return "{\"index\":" + command.index() + ",\"term\":" + command.term() + ",\"time\":" + command.clusterTimeMs()
-                + ",\"session\":" + command.session() + ",\"sequence\":" + command.sequence() + ",\"caller\":"
+                + ",\"session\":" + command.session() + ",\"sequence\":" + command.sequence() + ",\"checkpoint\":\""
+                + after + "\",\"caller\":"
                 + (caller == null ? "null" : quoted(caller.name())) + ",\"command\":\""
                 + Base64.getEncoder().encodeToString(bytesOf(command)) + "\"}\n";
     }

@@ -2,6 +2,7 @@ package io.balsa.server.cli;
 
 import io.balsa.RaftClient;
 import io.balsa.api.CommandFeed;
+import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.api.CommandFeed.GapException;
 import io.balsa.config.BalsaConfig;
 import io.balsa.internal.platform.Interrupts;
@@ -12,11 +13,11 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -37,7 +38,7 @@ final class TailCommand implements Callable<Integer> {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(15);
     private static final long COMMIT_INTERVAL_NS = 1_000_000_000;
-    private static final long NOT_GIVEN = 0;
+    private static final String END = "end";
 
     enum Output {
         TEXT,
@@ -53,9 +54,9 @@ final class TailCommand implements Callable<Integer> {
     @Option(
             names = "--from",
             paramLabel = "INDEX",
-            description =
-                    "The first index, or end for new commands only (default: the cursor, or else the oldest command)."
-                            + " Ignored once the queue has a command. For a queue, end is the end at its first start.")
+            description = "The first index, a checkpoint from the JSON output, or end for new commands only"
+                    + " (default: the cursor, or else the oldest command)."
+                    + " Ignored once the queue has a command. For a queue, end is the end at its first start.")
     private @Nullable String from;
 
     @Option(
@@ -96,8 +97,6 @@ final class TailCommand implements Callable<Integer> {
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean isStopping;
     private @Nullable FeedQueue queue;
-    /** The queue's last command, until the feed has shown that this cluster has the same one. */
-    private FeedQueue.@Nullable Mark unconfirmed;
 
     private long endIndex = Long.MAX_VALUE;
     /** Of the last command that was written or printed; 0 for none. */
@@ -108,29 +107,29 @@ final class TailCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, Failure {
-        long firstIndex = firstIndex();
+        Checkpoint given = givenStart();
         if (skipsGaps && snapshot != null) {
             throw new UserError("give --skip-gaps or --snapshot, not both");
+        }
+        if (snapshot != null && Files.exists(snapshot) && !Files.isRegularFile(snapshot)) {
+            throw new UserError("--snapshot replaces a regular file, which " + snapshot + " is not");
         }
         BalsaConfig config = cluster.config();
         try (FeedQueue opened = openQueue(config)) {
             queue = opened;
-            unconfirmed = opened == null ? null : opened.last();
-            cluster.run(config, client -> tail(client, firstIndex));
+            cluster.run(config, client -> tail(client, given));
         } finally {
             ended.countDown();
         }
         return ExitCode.OK;
     }
 
-    private long firstIndex() {
-        if (from == null || from.equals("end")) {
-            return from == null ? NOT_GIVEN : CommandFeed.END;
+    private @Nullable Checkpoint givenStart() {
+        try {
+            return from == null || from.equals(END) ? null : Checkpoint.parse(from);
+        } catch (IllegalArgumentException e) {
+            throw new UserError("--from is an index from 1 on, a checkpoint, or end, not " + from, e);
         }
-        if (!from.matches("[1-9][0-9]{0,17}")) {
-            throw new UserError("--from is an index from 1 on, or end, not " + from);
-        }
-        return Long.parseLong(from);
     }
 
     private @Nullable FeedQueue openQueue(BalsaConfig config) {
@@ -146,60 +145,107 @@ final class TailCommand implements Callable<Integer> {
         }
     }
 
-    private void tail(RaftClient client, long given) throws IOException, Failure {
+    private void tail(RaftClient client, @Nullable Checkpoint given) throws IOException, Failure {
         StopOnSignal.install(this::stop, STOP_LIMIT);
-        if (endsAtPresent) {
-            endIndex = findEnd(client.tail(CommandFeed.END));
-        }
-        long firstIndex = queue == null ? given : startOf(queue, client, given);
+        Checkpoint start = queue == null ? given : startOf(queue, client, given);
+        Checkpoint end = endsAtPresent ? findEnd(client.tail(CommandFeed.END)) : null;
         if (isStopping) {
             return;
         }
-        // Only a printout that nobody gave a beginning starts at whatever is oldest.
-        boolean takesOldest = firstIndex == NOT_GIVEN && cursor == null && queue == null;
-        try (CommandFeed feed = open(client, firstIndex)) {
+        if (end != null) {
+            endIndex = end.index();
+            // Nothing would be read from there, so the cluster would not check it.
+            if (start != null && isOutside(start, end)) {
+                throw new Failure("the checkpoint " + start
+                        + " is not in the cluster's log, which was restored, recovered or created anew");
+            }
+        }
+        // Only a printout without a given beginning starts at whatever is oldest.
+        boolean takesOldest = from == null && cursor == null && queue == null;
+        try (CommandFeed feed = open(client, start)) {
+            feed.leaderTimeout(cluster.timeout());
+            CommandFeed.Handler handler = command -> onCommand(command, feed);
             long commitAtNs = System.nanoTime();
             while (!isStopping && feed.position() < endIndex) {
                 try {
-                    feed.poll(this::onCommand, POLL);
+                    feed.poll(handler, POLL);
                 } catch (GapException gap) {
                     cross(feed, gap, takesOldest && lastIndex == 0);
                 }
-                if (spec.commandLine().getOut().checkError()) {
-                    // The reader of the output has gone, and may not have seen the last lines.
-                    return;
-                }
+                TailOutput.flush(spec.commandLine().getOut());
                 if (System.nanoTime() - commitAtNs >= 0) {
                     var unused = commit(feed).exceptionally(this::warn);
                     commitAtNs = System.nanoTime() + COMMIT_INTERVAL_NS;
                 }
             }
-            committedIndex = 0;
-            commit(feed).join();
+            finish(feed, start);
         }
     }
 
+    private void finish(CommandFeed feed, @Nullable Checkpoint start) throws IOException {
+        if (cursor != null && start != null && start.index() >= endIndex) {
+            // There was nothing to read. This waits until the cursor is set, and reports a refusal.
+            feed.commit(start.index()).join();
+        }
+        committedIndex = 0;
+        commit(feed).join();
+    }
+
+    /** Whether the end of the log shows that a checkpoint is from another log. */
+    private static boolean isOutside(Checkpoint start, Checkpoint end) {
+        if (start.term() == 0 || start.index() < end.index()) {
+            return false;
+        }
+        return start.index() > end.index() || differ(start.term(), end.term()) || differ(start.timeMs(), end.timeMs());
+    }
+
+    private static boolean differ(long one, long other) {
+        return one != 0 && other != 0 && one != other;
+    }
+
     /** An empty queue stores the end of the log before anything is read, because the log has grown by the time of a restart. */
-    private long startOf(FeedQueue filled, RaftClient client, long given) throws IOException {
-        if (unconfirmed != null) {
-            return unconfirmed.index();
+    private @Nullable Checkpoint startOf(FeedQueue filled, RaftClient client, @Nullable Checkpoint given)
+            throws IOException {
+        FeedQueue.Mark last = filled.last();
+        if (last != null) {
+            if (isOfOtherLog(last, client) && !isStopping) {
+                throw new UserError("the queue ends with a command at index " + last.index()
+                        + " that this cluster's log does not have: it was filled from another cluster, or before a"
+                        + " restore. Use an empty directory");
+            }
+            filled.syncExisting();
+            return new Checkpoint(last.index() + 1, last.term(), last.timeMs(), 0);
         }
-        if (given != NOT_GIVEN && given != CommandFeed.END) {
-            return given;
-        }
-        long stored = storedStart(filled);
-        if (stored != NOT_GIVEN || given == NOT_GIVEN) {
-            return stored;
-        }
-        long start = findEnd(open(client, CommandFeed.END));
-        // It is still unknown if a signal ended the search.
-        if (start != CommandFeed.END) {
-            filled.storeStart(start);
+        Checkpoint start = given != null ? given : storedStart(filled);
+        if (start == null && END.equals(from)) {
+            start = findEnd(open(client, null));
+            if (start != null) {
+                filled.storeStart(start);
+            }
         }
         return start;
     }
 
-    private static long storedStart(FeedQueue filled) throws IOException {
+    /** Looks for the queue's last command in the cluster, before the cursor is touched. */
+    private boolean isOfOtherLog(FeedQueue.Mark last, RaftClient client) {
+        Checkpoint end = findEnd(client.tail(CommandFeed.END));
+        if (end != null && end.index() <= last.index()) {
+            return true;
+        }
+        AtomicBoolean isFound = new AtomicBoolean();
+        try (CommandFeed feed = client.tail(last.index())) {
+            feed.leaderTimeout(cluster.timeout());
+            while (!isStopping && feed.position() <= last.index()) {
+                feed.poll(command -> isFound.compareAndSet(false, last.equals(FeedQueue.Mark.of(command))), POLL);
+            }
+            return !isFound.get();
+        } catch (GapException compacted) {
+            // The feed after that command meets the gap too, or has its term compared.
+            return false;
+        }
+    }
+
+    private static @Nullable Checkpoint storedStart(FeedQueue filled) throws IOException {
         try {
             return filled.start();
         } catch (IllegalArgumentException e) {
@@ -207,50 +253,45 @@ final class TailCommand implements Callable<Integer> {
         }
     }
 
-    private CommandFeed open(RaftClient client, long firstIndex) {
-        if (cursor == null) {
-            return client.tail(firstIndex == NOT_GIVEN ? 1 : firstIndex);
+    private CommandFeed open(RaftClient client, @Nullable Checkpoint start) {
+        if (start != null) {
+            return cursor == null ? client.tail(start) : client.tail(cursor, start);
         }
-        return firstIndex == NOT_GIVEN ? client.tail(cursor) : client.tail(cursor, firstIndex);
+        if (END.equals(from)) {
+            return cursor == null ? client.tail(CommandFeed.END) : client.tail(cursor, CommandFeed.END);
+        }
+        return cursor == null ? client.tail(1) : client.tail(cursor);
     }
 
-    /** Closes the feed, which was opened at the end. */
-    private long findEnd(CommandFeed end) {
+    /** Closes the feed, which was opened at the end. @return null if a signal ended the search */
+    private @Nullable Checkpoint findEnd(CommandFeed end) {
         try (end) {
+            end.leaderTimeout(cluster.timeout());
             while (!isStopping && end.position() == CommandFeed.END) {
                 end.poll(command -> {}, POLL);
             }
-            return end.position();
+            return end.position() == CommandFeed.END ? null : end.checkpoint();
         }
     }
 
-    private void onCommand(io.balsa.api.Command command) {
-        if (unconfirmed != null) {
-            if (!unconfirmed.equals(FeedQueue.Mark.of(command))) {
-                throw new UserError("the queue ends with a command at index " + unconfirmed.index()
-                        + " that this cluster's log does not have: it was filled from another cluster, or before a"
-                        + " restore. Use an empty directory");
-            }
-            unconfirmed = null;
-        } else if (command.index() >= endIndex) {
+    private void onCommand(io.balsa.api.Command command, CommandFeed feed) {
+        if (command.index() >= endIndex) {
             return;
-        } else if (queue != null) {
+        }
+        if (queue != null) {
             queue.append(command, isAfterGap);
         } else {
-            spec.commandLine().getOut().print(output == Output.JSON ? FeedText.json(command) : FeedText.text(command));
+            String line = output == Output.JSON ? FeedText.json(command, feed.checkpoint()) : FeedText.text(command);
+            spec.commandLine().getOut().print(line);
         }
         isAfterGap = false;
         lastIndex = command.index();
     }
 
     private void cross(CommandFeed feed, GapException gap, boolean isBeginning) throws IOException, Failure {
-        boolean lacksOnlyKnown = unconfirmed != null && gap.firstIndex() == unconfirmed.index() + 1;
-        if (lacksOnlyKnown) {
-            feed.seek(gap.firstIndex());
-        } else if (snapshot != null) {
+        if (snapshot != null) {
             Path file = snapshot;
-            long index = feed.restore(
-                    state -> Files.copy(state, file, StandardCopyOption.REPLACE_EXISTING), cluster.timeout());
+            long index = feed.restore(state -> TailOutput.save(state, file), cluster.timeout());
             note("commands are missing; saved the state at index " + index + " to " + file + ", and continuing there");
         } else if (skipsGaps || isBeginning) {
             note("skipping the compacted log from index " + feed.position() + " to " + (gap.firstIndex() - 1));
@@ -258,8 +299,7 @@ final class TailCommand implements Callable<Integer> {
         } else {
             throw new Failure(gap.getMessage() + " (--snapshot FILE or --skip-gaps)");
         }
-        isAfterGap |= !lacksOnlyKnown;
-        unconfirmed = null;
+        isAfterGap = true;
     }
 
     /** A queue's cursor stays on its last command, which the next start compares. */
@@ -270,6 +310,8 @@ final class TailCommand implements Callable<Integer> {
         committedIndex = lastIndex;
         if (queue != null) {
             queue.sync();
+        } else if (cursor != null) {
+            TailOutput.sync(spec.commandLine().getOut());
         }
         return cursor == null
                 ? CompletableFuture.completedFuture(null)

@@ -58,6 +58,7 @@ class TailCommandTest {
             NodeProcess node = cluster.awaitLeader(PATIENCE);
             String file = file(cluster, 1);
             call(node, "SET", "k", "value<1>");
+            assertFailsWithoutOutput(file, "c");
             assertThat(tail(file, "--cursor", "c")).contains("value<1>").doesNotContain("balsa: ");
             assertThat(tail(file, "--queue", directory.toString())).doesNotContain("balsa: ");
             call(node, "SET", "k", "value<2>");
@@ -84,6 +85,22 @@ class TailCommandTest {
             assertThat(tail(file, "--group", "g")).contains("leave out --group");
             assertThat(tail(file, "--queue", cluster.directory(node).toString()))
                     .contains("data directory");
+        }
+    }
+
+    /** In a process of its own, because {@code System.out} hides its errors from the writer around it. */
+    private static void assertFailsWithoutOutput(String file, String cursor) throws Exception {
+        List<String> arguments = List.of("tail", "--no-follow", "--config", file, "--cursor", cursor);
+        Process tail = new ProcessBuilder(
+                        JavaCommand.of(Main.class.getName(), List.of("-XX:TieredStopAtLevel=1"), arguments))
+                .start();
+        try {
+            tail.getInputStream().close();
+            assertThat(tail.waitFor(PATIENCE)).isTrue();
+            assertThat(tail.exitValue()).isEqualTo(1);
+            assertThat(tail.getErrorStream()).asString(ISO_8859_1).contains("cannot write to standard output");
+        } finally {
+            tail.destroyForcibly().waitFor();
         }
     }
 
@@ -116,6 +133,70 @@ class TailCommandTest {
                     .contains("holds no log index");
             assertThat(tail(file, "--queue", damaged.toString(), "--from", "1")).doesNotContain("balsa: ");
         }
+    }
+
+    /** The second run from the copy has the history id and the terms of the first. */
+    @Tag("thorough")
+    @Test
+    void nothingResumesAfterTheDataDirectoryWasSetBack() throws Exception {
+        try (LocalCluster cluster = LocalCluster.create("balsa-tail-copy", 1, "", TestNodes.FLAGS)) {
+            cluster.startAll();
+            NodeProcess node = cluster.awaitLeader(PATIENCE);
+            String file = file(cluster, 1);
+            String queue = directory.resolve("queue").toString();
+            Path data = cluster.directory(node);
+            Path copy = data.resolveSibling("copy");
+            call(node, "SET", "k", "value<1>");
+            String survived = lastCheckpoint(file);
+            node.terminate(PATIENCE);
+            assertThat(new ProcessBuilder("cp", "-a", data.toString(), copy.toString())
+                            .start()
+                            .waitFor())
+                    .isZero();
+            node.start();
+            call(cluster.awaitLeader(PATIENCE), "SET", "k", "value<2>");
+            String lost = lastCheckpoint(file);
+            assertThat(tail(file, "--queue", queue)).doesNotContain("balsa: ");
+            node.terminate(PATIENCE);
+            Files.move(data, data.resolveSibling("lost"));
+            Files.move(copy, data);
+            node.start();
+            cluster.awaitLeader(PATIENCE);
+
+            // The new log is shorter than the lost one, as long, and longer.
+            for (int value = 3; value <= 5; value++) {
+                assertThat(tail(file, "--from", lost))
+                        .contains("restored, recovered")
+                        .doesNotContain("value<");
+                assertThat(tail(file, "--queue", queue, "--cursor", "q")).contains("Use an empty directory");
+                call(node, "SET", "k", "value<" + value + ">");
+            }
+            assertThat(run("cursor", "list", "--config", file)).doesNotContain(" q\n");
+            assertThat(tail(file, "--from", survived)).contains("value<3>").doesNotContain("value<1>");
+        }
+    }
+
+    @Tag("thorough")
+    @Test
+    void endsWhenItsClusterIsGone() throws Exception {
+        try (LocalCluster cluster = LocalCluster.create("balsa-tail-gone", 1, "", TestNodes.FLAGS)) {
+            cluster.startAll();
+            NodeProcess node = cluster.awaitLeader(PATIENCE);
+            String file = file(cluster, 1);
+            var following = CompletableFuture.supplyAsync(
+                    () -> run("tail", "--config", file, "--cursor", "f", "--timeout", "10"),
+                    Thread.ofPlatform().daemon()::start);
+            cluster.await(
+                    "the cursor",
+                    PATIENCE,
+                    () -> run("cursor", "list", "--config", file).contains(" f\n"));
+            node.kill();
+            assertThat(following).succeedsWithin(PATIENCE).asString().contains("has reached no leader");
+        }
+    }
+
+    private static String lastCheckpoint(String file) {
+        return tail(file, "--output", "json").replaceFirst("(?s).*\"checkpoint\":\"([^\"]+).*", "$1");
     }
 
     @Tag("thorough")

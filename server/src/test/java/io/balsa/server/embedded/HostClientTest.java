@@ -7,6 +7,7 @@ import io.balsa.RaftClient;
 import io.balsa.RaftHost;
 import io.balsa.RaftHostClient;
 import io.balsa.api.Command;
+import io.balsa.api.CommandFeed;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.api.ResultWriter;
@@ -100,6 +101,34 @@ class HostClientTest {
             assertThat(client.group("g0").join().submit(ONE).join().asLong()).isEqualTo(5);
         }
         assertThat(groups.getLast().submit(ONE).join()).isEqualTo(new Outcome.NotAppended(Reason.CLOSED));
+    }
+
+    @Test
+    void theFeedsOfAGroupEndWhenTheirCursorIsTakenOrTheGroupIsDeleted() throws IOException {
+        addresses = List.of("127.0.0.1:" + FreePorts.udp(1).getFirst());
+        RaftHost host = start(1);
+        hosts.add(host);
+        host.createGroup("g", "counter").join();
+        try (RaftHostClient client = RaftHostClient.start(settings())) {
+            RaftClient group = client.group("g").join();
+            addToAll(List.of(group), 1);
+            CommandFeed first = group.tail("c");
+            assertThat(first.poll(command -> {}, PATIENCE)).isOne();
+            CommandFeed remote = group.tail(first.checkpoint());
+            CommandFeed local = host.node("g").join().tail("c", first.checkpoint());
+            assertThatThrownBy(() -> first.poll(command -> {}, PATIENCE))
+                    .isInstanceOf(CommandFeed.CursorLostException.class);
+
+            client.deleteGroup("g").join();
+
+            assertThatThrownBy(() -> remote.poll(command -> {}, PATIENCE)).hasMessageContaining("has been deleted");
+            assertThatThrownBy(() -> local.poll(command -> {}, PATIENCE)).hasMessageContaining("has stopped");
+            client.createGroup("g", "counter").join();
+            RaftClient successor = client.group("g").join();
+            addToAll(List.of(successor), 1);
+            assertThatThrownBy(() -> successor.tail(first.checkpoint()).poll(command -> {}, PATIENCE))
+                    .isInstanceOf(CommandFeed.LogChangedException.class);
+        }
     }
 
     @Test

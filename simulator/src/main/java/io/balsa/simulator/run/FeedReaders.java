@@ -1,8 +1,11 @@
 package io.balsa.simulator.run;
 
 import io.balsa.api.CommandFeed;
+import io.balsa.api.CommandFeed.Checkpoint;
+import io.balsa.api.CommandFeed.CursorLostException;
 import io.balsa.api.CommandFeed.FeedException;
 import io.balsa.api.CommandFeed.GapException;
+import io.balsa.api.CommandFeed.LogChangedException;
 import io.balsa.internal.client.FeedCalls;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.SimClient;
@@ -20,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The readers of plans with {@link Parameter#FEED}, which {@link FeedTruth} judges. They stall, crash, and move between the processes of nodes
- * and remote clients. One resumes from a named cursor. The other goes back to earlier indexes, and so reads from journals and through restarts.
+ * and remote clients. One resumes from a named cursor, after which its predecessor tries to commit. The other goes back to earlier indexes or
+ * to its checkpoint, and so reads from journals and through restarts.
  */
 final class FeedReaders {
     private static final String CURSOR = "reader";
@@ -41,6 +45,10 @@ final class FeedReaders {
 
     private boolean isOver;
     private long confirmed = 1;
+    /** The feed that last opened the cursor. */
+    private @Nullable CommandFeed owner;
+
+    private boolean hasFormerOwnerCommitted;
 
     /** Begins, if the plan has readers. After all remote clients were made. */
     FeedReaders(Simulation simulation, Parameters parameters, Jury jury, Chance chance) {
@@ -62,6 +70,7 @@ final class FeedReaders {
 
     private void tick() {
         abandoned.removeIf(feed -> !feed.completeCalls());
+        truth.require(!hasFormerOwnerCommitted, "commits a cursor that another reader has taken over");
         if (!isOver) {
             readers.forEach(Reader::act);
         }
@@ -107,6 +116,8 @@ final class FeedReaders {
 
         private long confirmedAtOpening;
         private long stalledUntilNs;
+        /** As the handler saw it at the first command of the last feed. */
+        private @Nullable Checkpoint stored;
 
         Reader(boolean hasCursor) {
             this.hasCursor = hasCursor;
@@ -131,6 +142,10 @@ final class FeedReaders {
                 position = CommandFeed.END;
                 confirmedAtOpening = confirmed;
                 open(simulation.nodes(), calls -> calls.tail(CURSOR));
+            } else if (stored != null && chance.below(3) == 0) {
+                Checkpoint from = stored;
+                position = from.index();
+                open(simulation.nodes(), calls -> calls.tail(from));
             } else {
                 position = chance.below(8) == 0 ? CommandFeed.END : chance.between(1, truth.lastCommand() + 1);
                 open(simulation.nodes(), calls -> calls.tail(position));
@@ -141,6 +156,11 @@ final class FeedReaders {
             open = !remote.isEmpty() && chance.below(2) == 0
                     ? SimFeed.open(remote.get(chance.below(remote.size())), opener)
                     : SimFeed.open(nodes.get(chance.below(nodes.size())), opener);
+            stored = null;
+            if (open != null) {
+                // Faults may last longer than the default.
+                open.feed().leaderTimeout(Duration.ofDays(1));
+            }
         }
 
         /** @param reachable members that a gap is checked against */
@@ -152,9 +172,10 @@ final class FeedReaders {
             CommandFeed feed = reading.feed();
             try {
                 reading.poll(command -> {
-                    onPosition(feed.position());
                     truth.onDelivered(position, command);
                     position = command.index() + 1;
+                    truth.require(feed.position() == position, "shows its handler another position than the next");
+                    stored = stored == null ? feed.checkpoint() : stored;
                 });
                 onPosition(feed.position());
             } catch (GapException gap) {
@@ -163,6 +184,9 @@ final class FeedReaders {
                 simulation.tell(() -> "a reader is told: " + gap.getMessage());
                 position = gap.firstIndex();
                 feed.seek(position);
+            } catch (LogChangedException | CursorLostException mistaken) {
+                truth.require(false, "fails: " + mistaken.getMessage());
+                close();
             } catch (FeedException refused) {
                 // The first cursor needs all members, and a node that was removed stops.
                 truth.require(
@@ -179,11 +203,19 @@ final class FeedReaders {
                 truth.onPassed(position, reached);
             } else if (hasCursor && reached != CommandFeed.END) {
                 truth.onResumed(reached, confirmedAtOpening);
+                commitAsFormerOwner();
                 if (parameters.get(Parameter.FEED) == UNLIMITED_LAG) {
                     truth.onCursorHolds();
                 }
             }
             position = reached;
+        }
+
+        private void commitAsFormerOwner() {
+            if (owner != null) {
+                var unused = owner.commit(owner.position()).thenRun(() -> hasFormerOwnerCommitted = true);
+            }
+            owner = open == null ? null : open.feed();
         }
 
         private void commitSometimes() {

@@ -1,0 +1,169 @@
+package io.balsa.internal.client;
+
+import io.balsa.api.CommandFeed.Checkpoint;
+import io.balsa.api.CommandFeed.FeedException;
+import io.balsa.api.CommandFeed.LogChangedException;
+import io.balsa.codec.CursorChange;
+import io.balsa.internal.client.FeedCalls.Opened;
+import io.balsa.internal.wire.CursorRequest;
+import io.balsa.internal.wire.CursorRequest.Claim;
+import io.balsa.internal.wire.CursorRequest.Verdict;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** One reader's ownership of a named cursor: takes the cursor over, and commits to it. The reader's thread, except for {@link #close}. */
+final class FeedCursor {
+    private static final long RETRY_NS = 50_000_000;
+    /** Attempts to open the first cursor, because a new leader takes a moment to hear all members. */
+    private static final int OPEN_ATTEMPTS = 100;
+
+    final String name;
+    final long owner;
+
+    private final FeedCalls calls;
+    private final long from;
+    private final @Nullable Checkpoint toCheck;
+    private final AtomicLong committed = new AtomicLong();
+
+    /** The attempt that is in flight or has succeeded; null between attempts. */
+    private @Nullable CompletableFuture<Opened> opening;
+
+    private long openAtNs;
+    private int refusedAttempts;
+    private boolean isOpen;
+    private boolean isUnconfirmed;
+    private long ownerSince;
+
+    private volatile boolean isOfOtherLog;
+    private volatile boolean isClosed;
+
+    /**
+     * @param from as {@link CursorRequest#index}
+     * @param toCheck for the leader to compare with its log; null for none
+     */
+    FeedCursor(FeedCalls calls, String name, long from, @Nullable Checkpoint toCheck) {
+        this.calls = calls;
+        this.name = CursorRequest.checkName(name);
+        this.from = from;
+        this.toCheck = toCheck;
+        owner = calls.newOwner();
+    }
+
+    /** @param wake runs when the answer has arrived */
+    void beginOpening(Runnable wake) {
+        opening = take(0);
+        var unused = opening.whenComplete((opened, failure) -> wake.run());
+    }
+
+    /** A request names the owner that it replaces, which it learns from a refusal. So a delayed one cannot take the cursor from a later reader. */
+    private CompletableFuture<Opened> take(long replaces) {
+        return calls.open(new CursorRequest(CursorChange.OPEN, name, from, new Claim(owner, replaces, toCheck)))
+                .thenCompose(opened -> opened.at() == null && !isClosed
+                        ? take(opened.ownerSince())
+                        : CompletableFuture.completedFuture(opened));
+    }
+
+    /** While the cursor {@link #isOpening}. @return where it is, once it is open; else null */
+    @Nullable
+    Checkpoint advanceOpening(Runnable wake) {
+        if (opening == null && calls.nowNs() - openAtNs >= 0) {
+            beginOpening(wake);
+        }
+        CompletableFuture<Opened> attempt = opening;
+        if (attempt == null || !attempt.isDone()) {
+            return null;
+        }
+        if (attempt.isCompletedExceptionally()) {
+            onOpeningFailed(attempt.exceptionNow());
+            return null;
+        }
+        Checkpoint at = attempt.resultNow().at();
+        if (at != null) {
+            isOpen = true;
+            ownerSince = attempt.resultNow().ownerSince();
+            committed.accumulateAndGet(at.index(), Math::max);
+        }
+        return at;
+    }
+
+    private void onOpeningFailed(Throwable cause) {
+        String message = String.valueOf(cause.getMessage());
+        if (cause instanceof LogChangedException) {
+            // The attempt is kept, so that each poll fails. Another one could succeed merely because the log has grown.
+            onOtherLog();
+            throw new LogChangedException(message);
+        }
+        opening = null;
+        openAtNs = calls.nowNs() + RETRY_NS;
+        if (cause instanceof FeedCalls.Refusal refusal) {
+            isUnconfirmed = refusal.verdict == Verdict.UNCONFIRMED;
+            boolean mayPass = refusal.verdict == Verdict.MEMBER_NOT_HEARD && ++refusedAttempts < OPEN_ATTEMPTS;
+            if (isUnconfirmed || refusal.isTransient || mayPass) {
+                return;
+            }
+        }
+        refusedAttempts = 0;
+        throw new FeedException(message);
+    }
+
+    boolean isOpening() {
+        return !isOpen && !isUnconfirmed;
+    }
+
+    boolean isAnswered() {
+        return isOpening() && opening != null && opening.isDone();
+    }
+
+    boolean isOpen() {
+        return isOpen;
+    }
+
+    /** Whether the leader could not check the position. The cursor is not open, and a fetch has to ask the other members. */
+    boolean isUnconfirmed() {
+        return isUnconfirmed;
+    }
+
+    void onOtherLog() {
+        isOfOtherLog = true;
+    }
+
+    /** Whether the cursor has to be opened again once the reader has a position in the present log. */
+    boolean needsPosition() {
+        return isUnconfirmed || isOfOtherLog;
+    }
+
+    /** As {@link FeedFetch#ownerSince}. */
+    long ownerSince() {
+        return ownerSince;
+    }
+
+    long committed() {
+        return committed.get();
+    }
+
+    /** @param reached the reader's position, which shows the leader in which log it has read */
+    CompletableFuture<Void> commit(long index, Checkpoint reached) {
+        if (isOfOtherLog) {
+            return CompletableFuture.failedFuture(new LogChangedException(FeedCalls.otherLog(reached.index())));
+        }
+        if (opening == null) {
+            return CompletableFuture.failedFuture(
+                    new FeedException("cannot commit the cursor " + name + ": it is not open yet; poll first"));
+        }
+        return opening.thenCompose(opened -> {
+                    Claim claim = new Claim(opened.ownerSince() == 0 ? 0 : owner, 0, reached);
+                    return calls.change(new CursorRequest(CursorChange.MOVE, name, index, claim));
+                })
+                .whenComplete((stored, failure) -> {
+                    if (failure != null && failure.getCause() instanceof LogChangedException) {
+                        onOtherLog();
+                    }
+                })
+                .thenAccept(stored -> committed.accumulateAndGet(stored, Math::max));
+    }
+
+    void close() {
+        isClosed = true;
+    }
+}

@@ -1,0 +1,75 @@
+package io.balsa.internal.request;
+
+import io.balsa.api.CommandFeed.Checkpoint;
+import io.balsa.core.Raft;
+import io.balsa.internal.membership.HistoryId;
+import io.balsa.internal.statemachine.Cursors.Cursor;
+import io.balsa.internal.wire.CursorRequest.Verdict;
+import io.balsa.spi.EntryFrame;
+import io.balsa.spi.RestoredTerms;
+import io.balsa.spi.TimeStamps;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the position of a feed reader with this node's log (Rule 43). A recovery reuses the indexes of the entries that it lost, and two
+ * restores of one backup begin at the same index with the same history id. Both raise the term by a million or more. Loop thread.
+ */
+public final class FeedPositions {
+    private FeedPositions() {}
+
+    /**
+     * Whether the log certainly lacks the committed entry that a reader has seen last. False where this node cannot know.
+     *
+     * @param term of that entry; 0 if it is not known, and likewise {@code history}
+     */
+    public static boolean isOfOtherLog(Raft raft, long appliedIndex, long index, long term, long history) {
+        long own = raft.envelope().history().id();
+        if (HistoryId.isCommitted(own) && HistoryId.isCommitted(history) && HistoryId.differ(own, history)) {
+            return true;
+        }
+        long known = Math.min(index, Math.min(appliedIndex, raft.lastIndex()));
+        if (term == 0 || known < raft.firstIndex() - 1) {
+            return false;
+        }
+        if (known == index) {
+            return raft.termAt(index) != term;
+        }
+        // Terms never fall along a log, and a leader has every entry of its own term.
+        boolean leadsThatTerm = raft.leaderId() == raft.envelope().nodeId() && raft.term() == term;
+        return raft.termAt(known) > term || (leadsThatTerm && index > raft.lastIndex());
+    }
+
+    /** On the leader: why a cursor must not be set to a checkpoint; null if it may be. */
+    static @Nullable Verdict checkCheckpoint(Raft raft, long appliedIndex, Checkpoint at) {
+        long previous = at.index() - 1;
+        if (isOfOtherLog(raft, appliedIndex, previous, at.term(), at.history())) {
+            return Verdict.OTHER_LOG;
+        }
+        if (previous < raft.firstIndex() - 1) {
+            return RestoredTerms.isJump(at.term(), termNear(raft, previous)) ? Verdict.UNCONFIRMED : null;
+        }
+        // If the entry is not in memory, the reader's first fetch compares the time.
+        EntryFrame entry = new EntryFrame();
+        boolean isComparable = at.timeMs() != 0 && previous <= appliedIndex && raft.entryAt(previous, entry);
+        return isComparable && TimeStamps.millis(entry.clusterTimeMs()) != at.timeMs() ? Verdict.OTHER_LOG : null;
+    }
+
+    /**
+     * On the leader: why a cursor must not be opened at a plain index; null if it may be. An index beyond a recovery or restore is taken for one
+     * of this log only if the cursor shows that its reader has been there.
+     */
+    static @Nullable Verdict checkIndex(Raft raft, long index, @Nullable Cursor cursor) {
+        long seenTerm = cursor == null ? 0 : cursor.usedInTerm();
+        if (cursor != null && (seenTerm == 0 || cursor.index() >= raft.firstIndex())) {
+            seenTerm = Math.max(seenTerm, termNear(raft, cursor.index() - 1));
+        }
+        if (index <= 1 || !RestoredTerms.isJump(seenTerm, termNear(raft, index - 1))) {
+            return null;
+        }
+        return index < raft.firstIndex() ? Verdict.UNCONFIRMED : Verdict.AMBIGUOUS;
+    }
+
+    private static long termNear(Raft raft, long index) {
+        return raft.termAt(Math.clamp(index, raft.firstIndex() - 1, raft.lastIndex()));
+    }
+}
