@@ -3,6 +3,7 @@ package io.balsa.server.cli;
 import io.balsa.api.Member;
 import io.balsa.server.cli.HostConnection.Failure;
 import io.balsa.server.host.RunningHost;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ final class HostCommand implements Callable<Integer> {
     private @Nullable Path file;
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws InterruptedException, IOException {
         if (file == null) {
             throw new UserError("to run a host, name its configuration: balsa host --config FILE");
         }

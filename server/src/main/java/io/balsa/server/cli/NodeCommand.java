@@ -6,6 +6,7 @@ import io.balsa.server.node.RunningNode;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.TransportException;
 import java.io.IOException;
+import java.net.BindException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ final class NodeCommand implements Callable<Integer> {
     private Path file = Path.of("");
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws InterruptedException, IOException {
         try (RunningNode node = open(file, RunningNode::start)) {
             StopOnSignal.install(node::close, node.closeLimit());
             return exitCode("node", node.awaitStop());
@@ -51,7 +52,8 @@ final class NodeCommand implements Callable<Integer> {
         return ExitCode.SOFTWARE;
     }
 
-    static <T> T open(Path file, Starter<T> starter) {
+    /** @throws IOException if a port is in use. That may pass, so the exit code must be one that a service manager restarts */
+    static <T> T open(Path file, Starter<T> starter) throws IOException {
         ChronicleJournal.preload();
         BalsaConfig config = NodeFile.loadOwn(file);
         try {
@@ -61,9 +63,23 @@ final class NodeCommand implements Callable<Integer> {
                 | IOException
                 | IllegalArgumentException
                 | IllegalStateException e) {
+            if (isPortInUse(e)) {
+                throw new IOException(e.getMessage(), e);
+            }
             // The last two are for settings that do not fit together, and for flags of the JVM that are missing.
             throw new UserError(e.getMessage(), e);
         }
+    }
+
+    /** Only the message tells the errors of {@code bind} apart. In another language all count, which at worst costs a few restarts. */
+    private static boolean isPortInUse(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof BindException) {
+                String reason = String.valueOf(cause.getMessage());
+                return !reason.contains("assign requested address") && !reason.contains("Permission denied");
+            }
+        }
+        return false;
     }
 
     private static @Nullable String describe(Throwable cause) {

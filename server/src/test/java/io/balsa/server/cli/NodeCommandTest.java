@@ -1,12 +1,14 @@
 package io.balsa.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.journal.chronicle.DirectoryLock;
 import io.balsa.server.cluster.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.BindException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -125,7 +127,9 @@ class NodeCommandTest {
     void aRedisPortInUseIsNamed() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             int port = taken.getLocalPort();
-            fails(
+            exits(
+                    1,
+                    "node",
                     valid() + "balsa.server.port = " + port + "\n",
                     "cannot listen on 127.0.0.1:" + port,
                     "stop that one",
@@ -138,11 +142,38 @@ class NodeCommandTest {
 
     @Test
     void aPeerPortInUseIsNamed() throws IOException {
+        startWithPeerPortInUse("node");
+    }
+
+    @Test
+    void aHostsPeerPortInUseIsNamed() throws IOException {
+        startWithPeerPortInUse("host");
+    }
+
+    private void startWithPeerPortInUse(String command) throws IOException {
         try (DatagramSocket taken = new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
             String member =
                     "balsa.cluster.members = [{ id = 1, address = \"127.0.0.1:" + taken.getLocalPort() + "\" }]";
-            fails(valid() + member + "\n", Integer.toString(taken.getLocalPort()));
+            exits(1, command, valid() + member + "\n", Integer.toString(taken.getLocalPort()));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"node", "host"})
+    void anAdminPortInUseEndsWithACodeThatIsRestarted(String command) throws IOException {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            exits(1, command, valid() + "balsa.admin.port = " + taken.getLocalPort() + "\n", "balsa.admin.port");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Cannot assign requested address", "Permission denied"})
+    void anAddressThatCanNeverBeBoundIsAnErrorOfTheConfiguration(String reason) throws IOException {
+        Path file = write(valid());
+        assertThatThrownBy(() -> NodeCommand.open(file, config -> {
+                    throw new IOException("cannot listen", new BindException(reason));
+                }))
+                .isInstanceOf(UserError.class);
     }
 
     @Test
@@ -251,9 +282,13 @@ class NodeCommandTest {
     }
 
     private void fails(String text, String... words) throws IOException {
-        Outcome outcome = run("node", "--config", write(text).toString());
+        exits(2, "node", text, words);
+    }
+
+    private void exits(int code, String command, String text, String... words) throws IOException {
+        Outcome outcome = run(command, "--config", write(text).toString());
         assertThat(outcome.err).contains(words).doesNotContain("\tat ");
-        assertThat(outcome.exitCode).isEqualTo(2);
+        assertThat(outcome.exitCode).isEqualTo(code);
     }
 
     private Path write(String text) throws IOException {

@@ -13,6 +13,7 @@ import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportException;
 import io.balsa.spi.TransportHandler;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -175,9 +176,11 @@ public final class AeronTransport implements Transport {
                     .findFirst()
                     .orElse(null);
             if (failure != null) {
-                throw new TransportException("cannot listen at " + address + ": " + withoutStackFrame(failure)
-                        + ". Is another process using the port, or is the host not one of this machine's?"
-                        + " Change the member's address, or set balsa.transport.udp.bind-address");
+                throw new TransportException(
+                        "cannot listen at " + address + ": " + withoutStackFrame(failure)
+                                + ". Is another process using the port, or is the host not one of this machine's?"
+                                + " Change the member's address, or set balsa.transport.udp.bind-address",
+                        new BindException(failure));
             }
             if (System.nanoTime() - deadlineNs > 0) {
                 throw new TransportException("cannot listen at " + address + ": the media driver did not answer within"
