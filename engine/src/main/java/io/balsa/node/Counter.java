@@ -77,5 +77,7 @@ public enum Counter {
     /** Those of them that are repaired, or no longer needed. */
     JOURNAL_DAMAGE_REPAIRED,
     /** Gauge: entries that this node's journal has lost, and of which no member has an intact copy. */
-    JOURNAL_ENTRIES_LOST
+    JOURNAL_ENTRIES_LOST,
+    /** Gauge: entries of the log that could be purged if the feed had no cursors. */
+    CURSOR_HELD_ENTRIES
 }

@@ -24,6 +24,9 @@ public class Counters {
     private final AtomicReferenceArray<@Nullable LongAdder> refusals =
             new AtomicReferenceArray<>(Reason.values().length);
 
+    private volatile String diskShortage = "";
+    private volatile String holdingCursor = "";
+
     /** @hidden Internal, not part of the API. */
     public Counters() {}
 
@@ -45,6 +48,32 @@ public class Counters {
     public long get(Reason reason) {
         LongAdder count = refusals.get(reason.ordinal());
         return count == null ? 0 : count.sum();
+    }
+
+    /**
+     * What the full disk lacks; empty while it has room. Any thread.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public String diskShortage() {
+        return diskShortage;
+    }
+
+    /**
+     * The cursor that holds {@link Counter#CURSOR_HELD_ENTRIES}; empty for none. Any thread.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public String holdingCursor() {
+        return holdingCursor;
+    }
+
+    /** Loop thread, every turn, so it avoids the volatile stores. */
+    void setDiskCauses(String shortage, String cursor) {
+        if (!shortage.equals(diskShortage) || !cursor.equals(holdingCursor)) {
+            diskShortage = shortage;
+            holdingCursor = cursor;
+        }
     }
 
     /** Loop thread. */

@@ -20,6 +20,11 @@ public final class LoopCounters extends Counters {
     }
 
     @Override
+    public void setDiskCauses(String shortage, String cursor) {
+        super.setDiskCauses(shortage, cursor);
+    }
+
+    @Override
     public void raise(Counter counter, long value) {
         super.raise(counter, value);
     }

@@ -36,6 +36,7 @@ public final class MemoryJournal implements Journal {
     private boolean failWrites;
     private boolean failSync;
     private long spareBytes = UNLIMITED;
+    private boolean ignoresPurges;
     private boolean closed;
     private @Nullable String failure;
 
@@ -222,8 +223,16 @@ public final class MemoryJournal implements Journal {
         return disk.firstIndex();
     }
 
+    /** As a journal whose entries are all in the segment that it writes. */
+    public void ignorePurges(boolean ignores) {
+        ignoresPurges = ignores;
+    }
+
     @Override
     public void purgeBefore(long index) {
+        if (ignoresPurges) {
+            return;
+        }
         disk.write(new MemoryDisk.Purge(index), 1);
         flush();
     }

@@ -178,6 +178,19 @@ final class MetricList {
 
     private void disk() {
         gauge("balsa.disk.full", "", "1 while the disk of this node is full.", Counter.DISK_FULL);
+        for (String cause : List.of("space", "inodes", "quota")) {
+            int value = cause.equals(counters.diskShortage()) ? 1 : 0;
+            gauge("balsa.disk.full.cause", "", "1 for what the full disk lacks.", Map.of("cause", cause), value);
+        }
+        String cursor = counters.holdingCursor();
+        if (!cursor.isEmpty()) {
+            gauge(
+                    "balsa.cursor.held.entries",
+                    "",
+                    "Entries that the oldest cursor keeps from being purged; balsa cursor delete frees them.",
+                    Map.of("cursor", cursor),
+                    counters.get(Counter.CURSOR_HELD_ENTRIES));
+        }
         gauge("balsa.read.only", "", "1 on a leader that refuses commands because disks are full.", Counter.READ_ONLY);
         count(
                 "balsa.queries.forwarded",

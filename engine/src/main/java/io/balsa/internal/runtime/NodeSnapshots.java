@@ -58,6 +58,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
     private final SnapshotOffers offers;
     private final SnapshotFetch fetch;
     private final CursorRetention cursors;
+    private final DiskReport disk;
     final FeedSnapshots readers;
     // One object for all turns, so that a turn allocates nothing.
     private final Supplier<SnapshotHead> position = this::position;
@@ -91,6 +92,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
                 (member, isPending) -> context.raft().onSnapshotRead(member, isPending));
         offers = new SnapshotOffers(store, tasks, context.links(), source, usable, heartbeatNs, setup.config());
         cursors = new CursorRetention(context.raft(), service, setup.config());
+        disk = new DiskReport(context, store, context.pool() != BufferPool.NONE);
         readers = new FeedSnapshots(store, tasks, usable::onFailure);
         fetch = new SnapshotFetch(
                 store,
@@ -215,6 +217,10 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
         context.counters().set(Counter.SNAPSHOTS, taker.writtenCount());
         context.counters().set(Counter.SNAPSHOT_FAILURES, taker.failedCount());
         purge();
+        disk.update(
+                service.feed(),
+                whileFull != null && taker.isSupported() ? applier.appliedIndex() + 1 : taker.neededFrom(),
+                nowNs);
         return work;
     }
 
@@ -262,8 +268,13 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
     private void purge() {
         long neededFrom = Math.min(taker.neededFrom(), source.neededFrom());
         neededFrom = Math.min(neededFrom, Math.min(cursors.neededFrom(), cursors.limit(readers.neededFrom())));
+        boolean isRepeated = whileFull != null
+                && neededFrom == purgedBefore
+                && neededFrom > context.raft().firstIndex()
+                && whileFull.repeatsPurge(context.clock().nowNs());
         // Snapshots that were fetched, and that the state machine does not have yet, may reach further than the log.
-        if (neededFrom > purgedBefore && neededFrom <= context.raft().commitIndex() + 1) {
+        if ((neededFrom > purgedBefore || isRepeated)
+                && neededFrom <= context.raft().commitIndex() + 1) {
             purgedBefore = neededFrom;
             purgeBefore(neededFrom);
         }

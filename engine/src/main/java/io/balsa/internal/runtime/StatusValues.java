@@ -46,16 +46,31 @@ public final class StatusValues {
         return values;
     }
 
-    /** Adds whether the disk is full, and what damage was found and repaired. */
+    /** Adds whether the disk is full and why, and what damage was found and repaired. */
     public static void addStorage(Map<String, Object> values, Counters counters) {
         values.put("disk_full", counters.get(Counter.DISK_FULL) == 0 ? "no" : "yes");
         values.put("read_only", counters.get(Counter.READ_ONLY) == 0 ? "no" : "yes");
+        String shortage = counters.diskShortage();
+        if (!shortage.isEmpty()) {
+            values.put("disk_full_cause", shortage);
+        }
+        String cursor = counters.holdingCursor();
+        if (!cursor.isEmpty()) {
+            values.put("holding_cursor", cursor);
+            values.put("cursor_held_entries", counters.get(Counter.CURSOR_HELD_ENTRIES));
+        }
         values.put("journal_damaged", counters.get(Counter.JOURNAL_DAMAGE_FOUND));
         values.put("journal_repaired", counters.get(Counter.JOURNAL_DAMAGE_REPAIRED));
         values.put("journal_entries_lost", counters.get(Counter.JOURNAL_ENTRIES_LOST));
         values.put("snapshots_damaged", counters.get(Counter.SNAPSHOTS_DAMAGED));
         values.put("snapshots_repaired", counters.get(Counter.SNAPSHOTS_REPAIRED));
         values.put("missing_state_index", counters.get(Counter.MISSING_STATE_INDEX));
+    }
+
+    /** Names a cursor that holds the log, and ends with the command that deletes it. */
+    public static String describeCursor(String name, long entries) {
+        return "the cursor " + name + " holds " + entries + " entries of the log: let its reader catch up, or run"
+                + " balsa cursor delete " + name + " --config FILE";
     }
 
     /** Adds who speaks plain text with a node that has TLS. */

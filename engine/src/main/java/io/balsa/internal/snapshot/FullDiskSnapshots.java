@@ -20,10 +20,23 @@ public final class FullDiskSnapshots {
     private long asked;
     private long beganAtNs;
     private long endedAtNs;
+    private long repeatsPurgeAtNs = Long.MIN_VALUE;
 
     public FullDiskSnapshots(SnapshotStore store, SnapshotTaker taker) {
         this.store = store;
         this.taker = taker;
+    }
+
+    /**
+     * Whether to repeat a purge that left entries behind. The journal ends its current segment for a purge only if the disk is full and the
+     * next file is ready, and no further snapshot would cause another attempt.
+     */
+    public boolean repeatsPurge(long nowNs) {
+        if (nowNs < repeatsPurgeAtNs) {
+            return false;
+        }
+        repeatsPurgeAtNs = nowNs + MIN_PAUSE_NS;
+        return true;
     }
 
     /** Once a turn while the disk is full, before the taker is polled. */

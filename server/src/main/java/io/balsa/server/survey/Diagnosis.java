@@ -1,5 +1,7 @@
 package io.balsa.server.survey;
 
+import io.balsa.internal.runtime.StatusValues;
+import io.balsa.journal.errors.DiskShortage;
 import io.balsa.server.cluster.NodeInfo;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -221,6 +223,7 @@ final class Diagnosis {
                                 StorageReport.of(own).note(),
                                 note(member, own),
                                 fullDisk(own),
+                                holdingCursor(own),
                                 ClockNotes.of(own, leader),
                                 DivergenceNotes.of(own))
                         .filter(text -> !text.isEmpty())
@@ -312,7 +315,7 @@ final class Diagnosis {
     private static String fullDisk(NodeInfo own) {
         if (own.text("disk_full").equals("yes")) {
             return "its disk is full" + (own.text("read_only").equals("yes") ? ", and the cluster is read-only" : "")
-                    + ": make room there, and it recovers without a restart";
+                    + ": " + remedy(own.text("disk_full_cause")) + ", and it recovers without a restart";
         }
         return hasFullDisk(own)
                 ? "its disk has " + own.number("disk_free") / MIB
@@ -320,7 +323,23 @@ final class Diagnosis {
                 : "";
     }
 
-    /** The same of a member that has ended since. */
+    private static String remedy(String cause) {
+        return switch (cause) {
+            case "inodes" -> DiskShortage.INODES.advice();
+            case "quota" -> DiskShortage.QUOTA.advice();
+            default -> "make room there";
+        };
+    }
+
+    /** A cursor is a problem only while the disk is short of room. */
+    private static String holdingCursor(NodeInfo own) {
+        String cursor = own.text("holding_cursor");
+        return cursor.isEmpty() || fullDisk(own).isEmpty()
+                ? ""
+                : StatusValues.describeCursor(cursor, own.number("cursor_held_entries"));
+    }
+
+    /** How little room a member had that has ended since. */
     static String lastShortage(NodeInfo last) {
         return hasFullDisk(last)
                 ? "its disk had " + last.number("disk_free") / MIB + " MiB left when it last answered"

@@ -101,6 +101,8 @@ class AdminServerTest {
         Set<String> exported = names(FAMILY, get("/metrics"));
         // Only a leader of several knows it, and Micrometer adds the longest time of each histogram.
         exported.add("balsa_member_round_trip_seconds");
+        // Only while a cursor holds the log.
+        exported.add("balsa_cursor_held_entries");
         exported.removeIf(name -> name.endsWith("_seconds_max"));
         assertThat(documented).isEqualTo(exported);
     }

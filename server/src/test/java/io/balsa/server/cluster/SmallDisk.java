@@ -6,8 +6,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Assumptions;
 
-/** A disk in memory, which only processes see that are started on it. It is gone when they have ended and this was closed. */
+/** A disk in memory or in an image, which only processes see that are started on it. It is gone when they have ended and this was closed. */
 public final class SmallDisk implements AutoCloseable {
     private final Process holder;
 
@@ -17,7 +18,23 @@ public final class SmallDisk implements AutoCloseable {
 
     /** @throws IOException when this user may mount nothing */
     public static SmallDisk mount(Path folder, int mib) throws IOException {
-        String script = "mount -t tmpfs -o size=" + mib + "m tmpfs \"$0\" && echo mounted && exec cat";
+        return mount(folder, "mount -t tmpfs -o size=" + mib + "m tmpfs \"$0\"");
+    }
+
+    /** Mounts a loop image that a {@code mkfs} command makes beside the folder. */
+    static SmallDisk mountImageOrSkip(Path folder, int mib, String format) {
+        try {
+            return mount(
+                    folder,
+                    "truncate -s " + mib + "M \"$0.img\" && " + format
+                            + " \"$0.img\" && mount -o loop \"$0.img\" \"$0\"");
+        } catch (IOException e) {
+            return Assumptions.abort("this user cannot mount a loop image, or cannot run " + format);
+        }
+    }
+
+    private static SmallDisk mount(Path folder, String command) throws IOException {
+        String script = command + " && echo mounted && exec cat";
         Process holder = new ProcessBuilder("unshare", "-m", "sh", "-c", script, folder.toString())
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
