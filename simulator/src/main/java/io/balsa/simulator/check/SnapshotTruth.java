@@ -25,7 +25,7 @@ final class SnapshotTruth extends Checker {
     private final Long2LongHashMap holesPurged = new Long2LongHashMap(UNKNOWN);
 
     /** By node: the part before its log that a snapshot covered when a damaged journal was recovered. */
-    private final Long2LongHashMap coveredAtStart = new Long2LongHashMap(0);
+    private final Long2LongHashMap coveredAtStart = new Long2LongHashMap(UNKNOWN);
 
     SnapshotTruth(ClusterView cluster) {
         super(cluster);
