@@ -181,6 +181,29 @@ class FeedResumeTest {
     }
 
     @Test
+    void aCursorIsOpenedAtAPositionThatTheLeaderHasPurgedOnlyIfAnotherMemberConfirmsIt() throws IOException {
+        add(1, 1);
+        restore(snapshotAll());
+        Node leader = cluster.leader();
+        long first = leader.loop.raft().firstIndex();
+        long term = leader.loop.raft().termAt(first - 1);
+        for (int number = 2; number <= 4; number++) {
+            add(number, number);
+            leader.loop.wantSnapshot();
+            cluster.turns(30);
+        }
+        assertThat(leader.loop.raft().firstIndex()).isGreaterThan(first + 1);
+
+        assertLogChanged(local().tail("x", first + 1));
+        assertLogChanged(local().tail("x", new Checkpoint(first, term - 1, 0, 0)));
+
+        assertThat(cursors()).isEmpty();
+        CommandFeed feed = local().tail("x", new Checkpoint(first, term, 0, 0));
+        assertThat(read(feed, 3)).isEqualTo(numbers(2, 4));
+        secured.await(feed.commit());
+    }
+
+    @Test
     void aCheckpointIsReadFromItsTextOrFromAnIndex() {
         assertThat(Checkpoint.parse("7-2-1700000000000-7fff0000000000ab"))
                 .isEqualTo(new Checkpoint(7, 2, 1_700_000_000_000L, 0x7fff0000000000abL));

@@ -6,6 +6,7 @@ import io.balsa.api.Identity;
 import io.balsa.spi.JournalException;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -16,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import net.openhft.chronicle.queue.ExcerptAppender;
 import net.openhft.chronicle.queue.ExcerptTailer;
 import net.openhft.chronicle.queue.RollCycle;
@@ -40,6 +42,9 @@ public final class FeedQueue implements AutoCloseable {
 
     private static final int EXCERPT_OVERHEAD = 4096;
 
+    /** Free space is checked after so many bytes. As many stay free, for Chronicle's indexes. */
+    private static final long SPACE_STEP_BYTES = 1 << 20;
+
     /** Holds the checkpoint at which the queue begins, which counts until there is an excerpt. In 0.2.0 it held a plain index. */
     private static final String START_FILE = "first-index";
 
@@ -51,6 +56,8 @@ public final class FeedQueue implements AutoCloseable {
     private final List<File> unsynced = new ArrayList<>();
     private byte[] bytes = {};
     private int cycle = -1;
+    private final LongSupplier freeBytes;
+    private long checkedBytes;
 
     /** Identifies a command in the log of one cluster. */
     public record Mark(long index, long term, long timeMs) {
@@ -59,8 +66,9 @@ public final class FeedQueue implements AutoCloseable {
         }
     }
 
-    private FeedQueue(Path directory, DirectoryLock lock, SingleChronicleQueue queue) {
+    private FeedQueue(Path directory, DirectoryLock lock, SingleChronicleQueue queue, LongSupplier freeBytes) {
         this.directory = directory;
+        this.freeBytes = freeBytes;
         this.lock = lock;
         this.queue = queue;
         this.last = findLast();
@@ -74,6 +82,13 @@ public final class FeedQueue implements AutoCloseable {
      * @throws IllegalArgumentException if the directory cannot be used; the message says why
      */
     public static FeedQueue open(Path directory, String rollCycle, int maxCommandLength) {
+        File folder = directory.toFile();
+        // Some file systems report no size.
+        LongSupplier freeBytes = () -> folder.getTotalSpace() == 0 ? Long.MAX_VALUE : folder.getUsableSpace();
+        return open(directory, rollCycle, maxCommandLength, freeBytes);
+    }
+
+    static FeedQueue open(Path directory, String rollCycle, int maxCommandLength, LongSupplier freeBytes) {
         ChronicleQueues.load();
         SingleChronicleQueueBuilder builder =
                 SingleChronicleQueueBuilder.binary(directory).rollCycle(rollCycle(rollCycle));
@@ -84,7 +99,7 @@ public final class FeedQueue implements AutoCloseable {
         try {
             queue = builder.build();
             releaseWriteLock(queue);
-            return new FeedQueue(directory, lock, queue);
+            return new FeedQueue(directory, lock, queue, freeBytes);
         } catch (RuntimeException e) {
             if (queue != null) {
                 queue.close();
@@ -202,8 +217,12 @@ public final class FeedQueue implements AutoCloseable {
         force(directory);
     }
 
-    /** @param isAfterGap whether commands before this one are missing */
+    /**
+     * @param isAfterGap whether commands before this one are missing
+     * @throws UncheckedIOException if the disk is full
+     */
     public void append(Command command, boolean isAfterGap) {
+        requireSpace((long) command.length() + EXCERPT_OVERHEAD);
         if (bytes.length != command.length()) {
             bytes = new byte[command.length()];
         }
@@ -229,6 +248,18 @@ public final class FeedQueue implements AutoCloseable {
             cycle = appender.cycle();
             unsynced.add(appender.currentFile());
         }
+    }
+
+    /** On a full disk a write to the mapping is lost, and the JVM may report that only after the excerpt was completed. */
+    private void requireSpace(long length) {
+        if (checkedBytes < length) {
+            if (freeBytes.getAsLong() < length + 2 * SPACE_STEP_BYTES) {
+                throw new UncheckedIOException(new IOException(
+                        "the disk of the queue " + directory + " is full; free space, and start again"));
+            }
+            checkedBytes = length + SPACE_STEP_BYTES;
+        }
+        checkedBytes -= length;
     }
 
     /** Before the first append: makes durable what an earlier writer appended before it was killed. */

@@ -1,6 +1,7 @@
 package io.balsa.journal.chronicle;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.api.Command;
 import java.io.IOException;
@@ -36,6 +37,16 @@ class FeedQueueTest {
 
     private static FeedQueue open(Path directory) {
         return FeedQueue.open(directory, "FAST_DAILY", 1024);
+    }
+
+    @Test
+    void writesNothingToAFullDisk(@TempDir Path directory) {
+        try (FeedQueue queue = FeedQueue.open(directory, "FAST_DAILY", 1024, () -> 4096)) {
+            assertThatThrownBy(() -> queue.append(new Sample(1), false)).hasMessageContaining("is full");
+        }
+        try (FeedQueue queue = open(directory)) {
+            assertThat(queue.last()).isNull();
+        }
     }
 
     /** In a container every start has the same process id, so Chronicle takes the killed holder of its write lock for alive. */

@@ -11,6 +11,7 @@ import io.balsa.journal.chronicle.FeedQueue;
 import io.balsa.server.cli.HostConnection.Failure;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,6 +119,8 @@ final class TailCommand implements Callable<Integer> {
         try (FeedQueue opened = openQueue(config)) {
             queue = opened;
             cluster.run(config, client -> tail(client, given));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         } finally {
             ended.countDown();
         }
