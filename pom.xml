@@ -359,6 +359,27 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- Copies under names that do not collide in an application's shaded jar. ModuleFiles reads them. -->
+      <resource>
+        <directory>src/main/resources</directory>
+        <targetPath>META-INF/${project.artifactId}</targetPath>
+        <includes>
+          <include>reference.conf</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>src/main/resources/META-INF/services</directory>
+        <targetPath>META-INF/${project.artifactId}</targetPath>
+        <includes>
+          <include>io.balsa.config.ConfigSection</include>
+        </includes>
+      </resource>
+    </resources>
+
     <pluginManagement>
       <plugins>
         <plugin>

@@ -130,7 +130,8 @@ public final class BalsaConfig {
         Record section = sections.get(type);
         if (section == null) {
             throw new IllegalArgumentException("no configuration section of type " + type.getName()
-                    + " is on the class path; check META-INF/services/" + ConfigSection.class.getName());
+                    + " is on the class path; check META-INF/services/" + ConfigSection.class.getName()
+                    + ", which a shaded jar must merge (ServicesResourceTransformer)");
         }
         return type.cast(section);
     }

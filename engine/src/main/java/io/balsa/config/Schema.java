@@ -3,15 +3,8 @@ package io.balsa.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.net.URL;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.ServiceLoader;
 
 /**
  * The sections on a class path, with their keys and defaults from every {@code reference.conf} that mentions one of them.
@@ -32,10 +25,7 @@ record Schema(
     static final Schema CLASS_PATH = of(Schema.class.getClassLoader());
 
     static Schema of(ClassLoader loader) {
-        List<ConfigSection<?>> sections = new ArrayList<>(EngineSection.ALL);
-        for (ConfigSection<?> section : ServiceLoader.load(ConfigSection.class, loader)) {
-            sections.add(section);
-        }
+        List<ConfigSection<?>> sections = ModuleFiles.sections(loader);
         List<String> paths = new ArrayList<>(List.of(ROOT));
         for (ConfigSection<?> section : sections) {
             if (!rootOf(section.path()).equals(ROOT) && !paths.contains(section.path())) {
@@ -81,28 +71,14 @@ record Schema(
         return kept;
     }
 
-    /**
-     * The first on the class path wins. Not {@code ConfigFactory.parseResources}: that also asks for the type and date of each file,
-     * which costs a new JVM about 12 ms of CPU time.
-     */
+    /** The first on the class path wins. */
     private static Config read(ClassLoader loader, List<String> paths) {
         Config defaults = ConfigFactory.empty();
-        try {
-            for (URL file : Collections.list(loader.getResources(Origins.REFERENCE))) {
-                String text = text(file);
-                if (paths.stream().anyMatch(path -> text.contains(rootOf(path)))) {
-                    defaults = defaults.withFallback(ConfigFactory.parseString(text, OPTIONS));
-                }
+        for (String text : ModuleFiles.references(loader)) {
+            if (paths.stream().anyMatch(path -> text.contains(rootOf(path)))) {
+                defaults = defaults.withFallback(ConfigFactory.parseString(text, OPTIONS));
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(Origins.REFERENCE + " cannot be read from the class path", e);
         }
         return defaults;
-    }
-
-    private static String text(URL file) throws IOException {
-        try (InputStream in = file.openStream()) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        }
     }
 }
