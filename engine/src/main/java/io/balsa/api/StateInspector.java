@@ -1,5 +1,7 @@
 package io.balsa.api;
 
+import java.util.function.BooleanSupplier;
+
 /**
  * Access to a state whose structure is known, as in the typed layer. Called by the event loop and by the simulator.
  *
@@ -13,18 +15,26 @@ public interface StateInspector {
      */
     long hashFormat();
 
-    /** Hashes the mutable parts of the state, and may leave large immutable parts for another thread. */
-    PendingHash beginHash();
+    /**
+     * Hashes the mutable parts of the state, and may leave large immutable parts for another thread.
+     *
+     * @param isOutOfTime asked now and then; true abandons the hash
+     */
+    PendingHash beginHash(BooleanSupplier isOutOfTime);
 
     /** From now on, mistakes that a node would tolerate or detect later throw an {@link AssertionError}. For the simulator. */
     void enableTestChecks();
 
-    /** The hash of the state at one moment. Later commands do not change it. */
+    /**
+     * The hash of the state at one moment. Later commands do not change it.
+     *
+     * @hidden Internal, not part of the API.
+     */
     interface PendingHash {
         /** Whether {@link #finish} has nothing left to compute. */
         boolean isDone();
 
-        /** Returns the hash, which is never 0. Any thread. */
+        /** Returns the hash; 0 only if it was abandoned. Any thread. */
         long finish();
     }
 }

@@ -10,6 +10,9 @@ final class EchoedEffects {
     private final Simulation simulation;
     private final Effects real;
     private final Deque<Boolean> answers = new ArrayDeque<>();
+    // Hashes of all that each instance has done.
+    private long ofFirst;
+    private long ofSecond;
 
     EchoedEffects(Simulation simulation, Effects real) {
         this.simulation = simulation;
@@ -21,23 +24,43 @@ final class EchoedEffects {
         return new Effects() {
             @Override
             public void schedule(long timer, long atMs) {
+                ofFirst = fold(ofFirst, timer, atMs);
                 real.schedule(timer, atMs);
             }
 
             @Override
             public boolean cancel(long timer) {
+                ofFirst = fold(ofFirst, timer, -1);
                 return told(real.cancel(timer));
             }
 
             @Override
             public boolean send(long session, DirectBuffer message, int offset, int length) {
                 boolean isSent = real.send(session, message, offset, length);
+                ofFirst = fold(ofFirst, session, hashOf(message, offset, length));
                 if (isSent) {
                     simulation.hearing.onSend(session, message, offset);
                 }
                 return told(isSent);
             }
         };
+    }
+
+    /** Whether both instances have set the same timers and sent the same messages. */
+    boolean agree() {
+        return ofFirst == ofSecond;
+    }
+
+    private static long fold(long hash, long subject, long detail) {
+        return (hash * 31 + subject + 1) * 0x9E3779B97F4A7C15L + detail;
+    }
+
+    private static int hashOf(DirectBuffer message, int offset, int length) {
+        int hash = length;
+        for (int i = 0; i < length; i++) {
+            hash = hash * 257 + message.getByte(offset + i);
+        }
+        return hash;
     }
 
     private boolean told(boolean answer) {
@@ -49,16 +72,20 @@ final class EchoedEffects {
     Effects second() {
         return new Effects() {
             @Override
-            public void schedule(long timer, long atMs) {}
+            public void schedule(long timer, long atMs) {
+                ofSecond = fold(ofSecond, timer, atMs);
+            }
 
             @Override
             public boolean cancel(long timer) {
-                return answers.remove();
+                ofSecond = fold(ofSecond, timer, -1);
+                return !answers.isEmpty() && answers.remove();
             }
 
             @Override
             public boolean send(long session, DirectBuffer message, int offset, int length) {
-                return answers.remove();
+                ofSecond = fold(ofSecond, session, hashOf(message, offset, length));
+                return !answers.isEmpty() && answers.remove();
             }
         };
     }

@@ -4,6 +4,7 @@ import io.balsa.api.Command;
 import io.balsa.api.Effects;
 import io.balsa.api.Identity;
 import io.balsa.api.ResultWriter;
+import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import io.balsa.api.TimeReset;
@@ -24,10 +25,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node's state machine as a simulation runs it: two instances are given the same commands and queries, one after the other.
  * Results and state hashes must be equal, and equal to those of every node at the same index. In a test of the state machine the second
- * instance also restores its own snapshot whenever the node takes one, so what a snapshot loses shows without a crash.
+ * instance is replaced whenever the node takes a snapshot, by a new one that restores it, so what a snapshot loses shows without a crash.
  */
 final class Replica implements StateMachine {
     private static final int EXPECTED_LENGTH = 3 * Long.BYTES;
+    private static final long FORMAT_BITS = -1L << 40;
     /** An injected fault is kept in the upper bits of a snapshot's index. */
     private static final int FAULT_SHIFT = 40;
 
@@ -37,7 +39,12 @@ final class Replica implements StateMachine {
     private final Simulation simulation;
     private final Node node;
     private final StateMachine first;
-    private final StateMachine second;
+    private final Supplier<StateMachine> maker;
+    /** Identifies the types and the code version of a typed state, and is the upper part of its hashes; 0 for {@code stateHash()}. */
+    private final long format;
+
+    private StateMachine second;
+    private @Nullable EchoedEffects echoed;
     private final Tee result = new Tee();
     private final Tee repeated = new Tee();
     private final Coverage coverage;
@@ -53,16 +60,45 @@ final class Replica implements StateMachine {
         this.node = node;
         this.coverage = simulation.coverage();
         this.isUnderTest = simulation.options().testsStateMachine();
-        this.first = maker.get();
-        this.second = maker.get();
+        this.maker = maker;
+        this.first = create();
+        this.second = create();
         if (first == second) {
             throw new IllegalArgumentException("the maker of state machines must make a new one each time");
         }
+        this.format = formatOf(first);
+    }
+
+    private static long formatOf(StateMachine machine) {
+        StateInspector inspector = machine.stateInspector();
+        long hashFormat = inspector == null ? 0 : inspector.hashFormat();
+        long versioned = hashFormat + machine.codeVersion() * 0x9E3779B97F4A7C15L;
+        return hashFormat == 0 ? 0 : (versioned & FORMAT_BITS) | Long.MIN_VALUE;
+    }
+
+    private StateMachine create() {
+        StateMachine machine = maker.get();
+        StateInspector inspector = machine.stateInspector();
+        if (inspector != null) {
+            inspector.enableTestChecks();
+        }
+        return machine;
+    }
+
+    private long hashOf(StateMachine machine) {
+        if (format == 0) {
+            return machine.stateHash();
+        }
+        return format
+                | (Objects.requireNonNull(machine.stateInspector())
+                                .beginHash(() -> false)
+                                .finish()
+                        & ~FORMAT_BITS);
     }
 
     @Override
     public void attach(Effects effects) {
-        EchoedEffects echoed = new EchoedEffects(simulation, effects);
+        echoed = new EchoedEffects(simulation, effects);
         first.attach(echoed.first());
         second.attach(echoed.second());
     }
@@ -74,8 +110,9 @@ final class Replica implements StateMachine {
         coverage.exercised(Coverage.Feature.TIMER);
         first.onTimer(timer, index, clusterTimeMs);
         second.onTimer(timer, index, clusterTimeMs);
-        appliedStateHash = first.stateHash();
-        require(second.stateHash() == appliedStateHash, "two states after the timer at", index);
+        appliedStateHash = hashOf(first);
+        require(hashOf(second) == appliedStateHash, "two states after the timer at", index);
+        requireSameEffects(index);
         // The next command shows whether all nodes have this state.
         lastCommand = 0;
     }
@@ -84,8 +121,8 @@ final class Replica implements StateMachine {
     public void onTimeReset(TimeReset reset) {
         first.onTimeReset(reset);
         second.onTimeReset(reset);
-        appliedStateHash = first.stateHash();
-        require(second.stateHash() == appliedStateHash, "two states after the reset of the time at", reset.index());
+        appliedStateHash = hashOf(first);
+        require(hashOf(second) == appliedStateHash, "two states after the reset of the time at", reset.index());
         lastCommand = 0;
     }
 
@@ -103,11 +140,12 @@ final class Replica implements StateMachine {
 
     private void onSessionEvent(long index, Consumer<StateMachine> event) {
         requireState("a session event");
-        long before = first.stateHash();
+        long before = hashOf(first);
         event.accept(first);
         event.accept(second);
-        long hash = first.stateHash();
-        require(second.stateHash() == hash, "two states after the session event at", index);
+        long hash = hashOf(first);
+        require(hashOf(second) == hash, "two states after the session event at", index);
+        requireSameEffects(index);
         if (hash != before) {
             appliedStateHash = hash;
             lastCommand = 0;
@@ -124,13 +162,14 @@ final class Replica implements StateMachine {
             writer.putByte((byte) 1);
         }
         long index = command.index();
-        long hash = first.stateHash();
+        long hash = hashOf(first);
         lastCommand = index;
         appliedStateHash = hash;
         require(result.holdsTheSameAs(repeated), "two results of the command at", index);
-        require(second.stateHash() == hash, "two states after the command at", index);
+        require(hashOf(second) == hash, "two states after the command at", index);
+        requireSameEffects(index);
         require(
-                simulation.stateHashes().agree(index, hash),
+                simulation.stateHashes().of(format).agree(index, hash),
                 "a state unlike another node's after the command at",
                 index);
         if (isUnderTest) {
@@ -155,13 +194,13 @@ final class Replica implements StateMachine {
     public void query(@Nullable Identity caller, DirectBuffer query, int offset, int length, ResultWriter writer) {
         requireState("a query");
         coverage.exercised(Coverage.Feature.QUERY);
-        long before = first.stateHash();
+        long before = hashOf(first);
         first.query(caller, query, offset, length, result.over(writer));
         second.query(caller, query, offset, length, repeated.over(null));
         long index = node.appliedIndex();
         try {
             require(result.holdsTheSameAs(repeated), "two answers to a query at", index);
-            require(first.stateHash() == before, "another state after a query at", index);
+            require(hashOf(first) == before, "another state after a query at", index);
         } catch (NondeterminismError e) {
             failure = e;
         }
@@ -181,7 +220,7 @@ final class Replica implements StateMachine {
 
     @Override
     public long stateHash() {
-        long hash = isDiscarded ? appliedStateHash : first.stateHash();
+        long hash = isDiscarded ? appliedStateHash : hashOf(first);
         return symptom == Divergences.Symptom.STATE ? ~hash : hash;
     }
 
@@ -207,7 +246,7 @@ final class Replica implements StateMachine {
         byte[] expected = ByteBuffer.allocate(EXPECTED_LENGTH)
                 .putLong(node.appliedIndex() | fault() << FAULT_SHIFT)
                 .putLong(lastCommand)
-                .putLong(first.stateHash())
+                .putLong(hashOf(first))
                 .array();
         return new StateSnapshot() {
             @Override
@@ -244,10 +283,14 @@ final class Replica implements StateMachine {
     private static ByteArrayOutputStream written(StateSnapshot state) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         state.writeTo(bytes);
+        StateSnapshot.Verifier verifier = state.verifier();
+        if (verifier != null) {
+            verifier.verify(new ByteArrayInputStream(bytes.toByteArray()));
+        }
         return bytes;
     }
 
-    /** The second instance goes on from its own snapshot, and must stay equal to the first. */
+    /** A new instance goes on from the snapshot of the second, as after a restart, and must stay equal to the first. */
     private void restoreSecond() {
         failingTheTest("write and restore its snapshot", () -> {
             byte[] bytes;
@@ -255,17 +298,31 @@ final class Replica implements StateMachine {
                     Objects.requireNonNull(second.snapshot(), "only one of two instances has a snapshot")) {
                 bytes = written(state).toByteArray();
             }
-            if (!second.canRestoreBeside(bytes.length)) {
-                second.discardState();
+            StateMachine fresh = create();
+            // In a test of an upgrade, the maker may already return the next release.
+            if (fresh.getClass() == first.getClass()
+                    && fresh.codeVersion() == first.codeVersion()
+                    && formatOf(fresh) == format) {
+                second = fresh;
+                second.attach(Objects.requireNonNull(echoed).second());
             }
-            second.restore(new ByteArrayInputStream(bytes)).run();
-            isSecondRestored = true;
-            require(
-                    second.stateHash() == first.stateHash(),
-                    "another state than was written into the snapshot of",
-                    node.appliedIndex());
+            restoreSecondFrom(bytes);
+            // Again, as when a snapshot is installed: it must replace the state, not add to it.
+            restoreSecondFrom(bytes);
             return bytes;
         });
+    }
+
+    private void restoreSecondFrom(byte[] bytes) throws IOException {
+        if (!second.canRestoreBeside(bytes.length)) {
+            second.discardState();
+        }
+        second.restore(new ByteArrayInputStream(bytes)).run();
+        isSecondRestored = true;
+        require(
+                hashOf(second) == hashOf(first),
+                "another state than was written into the snapshot of",
+                node.appliedIndex());
     }
 
     /** A step of the state machine's own, which no simulated fault reaches. */
@@ -297,7 +354,7 @@ final class Replica implements StateMachine {
         long faultAndIndex = expected.getLong();
         long index = faultAndIndex & ((1L << FAULT_SHIFT) - 1);
         long command = expected.getLong();
-        long hash = expected.getLong();
+        long written = expected.getLong();
         Runnable ofFirst = failingTheTest("restore a snapshot", () -> first.restore(stateIn(bytes)));
         Runnable ofSecond = failingTheTest("restore a snapshot", () -> second.restore(stateIn(bytes)));
         return () -> {
@@ -307,11 +364,14 @@ final class Replica implements StateMachine {
             symptom = node.isUp() ? null : symptomOf(faultAndIndex >>> FAULT_SHIFT);
             isDiscarded = false;
             isSecondRestored = isUnderTest;
+            // Another release of a typed state machine has other hashes.
+            long hash = format == 0 || (written & FORMAT_BITS) == format ? written : hashOf(first);
             lastCommand = command;
             appliedStateHash = hash;
-            require(first.stateHash() == hash, "another state than was written into the snapshot of", index);
-            require(second.stateHash() == hash, "two states out of the snapshot of", index);
-            boolean isKnown = command == 0 || simulation.stateHashes().agree(command, hash);
+            require(hashOf(first) == hash, "another state than was written into the snapshot of", index);
+            require(hashOf(second) == hash, "two states out of the snapshot of", index);
+            boolean isKnown =
+                    command == 0 || simulation.stateHashes().of(format).agree(command, hash);
             require(isKnown, "a state unlike another node's in the snapshot of", index);
             coverage.exercised(node.isUp() ? Coverage.Feature.INSTALL : Coverage.Feature.RESTORE);
             simulation.observers().onRestore(node, index);
@@ -350,10 +410,15 @@ final class Replica implements StateMachine {
         return appliedStateHash;
     }
 
+    private void requireSameEffects(long index) {
+        require(echoed == null || echoed.agree(), "two sets of messages or timers at", index);
+    }
+
     private void require(boolean isTrue, String what, long index) {
         if (!isTrue) {
             String hint = isSecondRestored
-                    ? "; it was restored from a snapshot before, so check snapshot() and restore() too"
+                    ? "; it was restored from a snapshot before, so check snapshot() and restore() too,"
+                            + " and look for a field that the snapshot leaves out"
                     : "";
             throw new NondeterminismError("the state machine of " + node + " had " + what + " index " + index + hint
                     + "; " + simulation.where());

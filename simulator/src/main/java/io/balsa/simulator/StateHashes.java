@@ -1,13 +1,35 @@
 package io.balsa.simulator;
 
 import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** The hash of the state after each command, as the first node to apply it had it. */
 final class StateHashes {
     private long[] hashes = new long[256];
     private boolean[] isKnown = new boolean[256];
 
+    private final Map<Long, StateHashes> otherFormats = new TreeMap<>();
     private boolean isIgnored;
+
+    /** The hashes of the replicas whose states have that format; 0 stands for {@code stateHash()}. */
+    StateHashes of(long format) {
+        return format == 0 || isIgnored ? this : otherFormats.computeIfAbsent(format, _ -> new StateHashes());
+    }
+
+    /** Above every index that was given to {@link #agree}. */
+    int capacity() {
+        return otherFormats.values().stream().mapToInt(StateHashes::capacity).reduce(hashes.length, Math::max);
+    }
+
+    /** Combines the hashes of all formats at an index; 0 for none. */
+    long at(int index) {
+        long own = index < hashes.length ? hashes[index] : 0;
+        return own
+                + otherFormats.values().stream()
+                        .mapToLong(other -> other.at(index))
+                        .sum();
+    }
 
     /** From now on an index names no state: there may be several clusters. */
     void ignore() {

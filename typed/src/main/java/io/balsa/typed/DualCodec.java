@@ -1,10 +1,12 @@
 package io.balsa.typed;
 
 import io.balsa.typed.internal.binary.BinaryCodec;
+import io.balsa.typed.internal.binary.BinaryPartReader;
 import io.balsa.typed.internal.binary.BinaryValidator;
 import io.balsa.typed.internal.binary.Purpose;
 import io.balsa.typed.internal.schema.Limits;
 import io.balsa.typed.internal.schema.Schema;
+import io.balsa.typed.internal.state.PartReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -47,6 +49,16 @@ final class DualCodec<T> implements Codec<T> {
         } catch (IllegalArgumentException unsupported) {
             return null;
         }
+    }
+
+    /** False for an application's own codec, whose types may be any. */
+    boolean isBuiltIn() {
+        return other == null || other instanceof ValidatingCodec;
+    }
+
+    /** Reads what {@link #write} wrote, piece by piece. Only for a built-in codec. */
+    PartReader partReader(InputStream in) {
+        return writesBinary ? new BinaryPartReader(in) : ((ValidatingCodec<T>) other()).partReader(in);
     }
 
     boolean hasBinary() {

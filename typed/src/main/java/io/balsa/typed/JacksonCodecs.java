@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.balsa.typed.internal.json.DefaultComponents;
+import io.balsa.typed.internal.json.JsonPartReader;
 import io.balsa.typed.internal.json.JsonValidator;
 import io.balsa.typed.internal.json.PersistentCollections;
 import io.balsa.typed.internal.json.SealedInterfaces;
@@ -12,6 +13,7 @@ import io.balsa.typed.internal.json.Surrogates;
 import io.balsa.typed.internal.model.DeclaredType;
 import io.balsa.typed.internal.model.DeclaredTypes;
 import io.balsa.typed.internal.schema.Schema;
+import io.balsa.typed.internal.state.PartReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -143,6 +145,11 @@ public final class JacksonCodecs implements Codec.Factory {
         @Override
         public String format() {
             return reader.parserFactory().getFormatName().toLowerCase(Locale.ROOT);
+        }
+
+        @Override
+        public PartReader partReader(InputStream in) {
+            return new JsonPartReader(reader, in, type -> toJackson(type, reader.typeFactory()));
         }
 
         @Override

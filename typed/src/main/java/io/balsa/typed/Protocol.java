@@ -42,7 +42,7 @@ public final class Protocol<C, Q, R> {
     /** Null for a binary protocol without Jackson. */
     private final Codec.@Nullable Factory codecs;
 
-    private final DualCodec<C> commands;
+    final DualCodec<C> commands;
     private final DualCodec<Q> queries;
     private final DualCodec<R> replies;
     private final Limits limits;

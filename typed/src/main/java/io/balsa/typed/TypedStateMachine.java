@@ -4,6 +4,7 @@ import io.balsa.api.Command;
 import io.balsa.api.Effects;
 import io.balsa.api.Identity;
 import io.balsa.api.ResultWriter;
+import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import java.io.IOException;
@@ -35,7 +36,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     final CommandGate<C> commandGate;
 
     private final Protocol<C, Q, R> protocol;
-    private final Codec<S> stateCodec;
+    private final DualCodec<S> stateCodec;
     private final StateKeeper<S> keeper;
     private @Nullable Effects effects;
     private boolean hashesState;
@@ -43,14 +44,23 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     /**
      * Creates a state machine in its initial state.
      *
-     * @throws IllegalArgumentException if the protocol's codecs do not support the state's type, or cannot encode the initial state
+     * @throws IllegalArgumentException if the protocol's codecs do not support the state's type, or a snapshot cannot hold the initial state
      */
+    @SuppressWarnings("this-escape") // the keeper reads only the field state
     protected TypedStateMachine(Protocol<C, Q, R> protocol, Class<S> stateType, S initialState) {
         this.protocol = protocol;
         this.commandGate = protocol.newGate(stateType);
         this.stateCodec = protocol.stateCodec(stateType);
         this.state = initialState;
-        this.keeper = new StateKeeper<>(stateCodec, initialState);
+        this.keeper = new StateKeeper<>(stateCodec, () -> state, overridesStateHash());
+    }
+
+    private boolean overridesStateHash() {
+        try {
+            return getClass().getMethod("stateHash").getDeclaringClass() != TypedStateMachine.class;
+        } catch (NoSuchMethodException e) {
+            throw new LinkageError("stateHash", e);
+        }
     }
 
     /**
@@ -89,10 +99,10 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     }
 
     /**
-     * A copy of the state that later commands do not change, so that another thread can encode the snapshot. For an immutable state,
-     * return {@link #state} itself.
+     * A copy of the state that later commands do not change, so that another thread can encode the snapshot. A copy that shares a
+     * mutable part with the state is refused. An immutable state, such as one of persistent collections, needs no copy.
      *
-     * @return null (the default) to encode {@link #state} on the event loop, which suits a state of up to a few megabytes
+     * @return null (the default) to encode a mutable state on the event loop, which suits a state of up to a few megabytes
      */
     protected @Nullable S copyForSnapshot() {
         return null;
@@ -113,8 +123,8 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     }
 
     /**
-     * Makes {@link #stateHash} hash the encoded state, so that the simulator compares the states of the replicas. Each hash encodes the
-     * whole state, and differs between releases whose state types differ.
+     * Makes {@link #stateHash} hash the encoded state, so that replicas compare their states although the protocol has a codec of your
+     * own. Each hash encodes the whole state. With the binary codec and with Jackson, replicas compare their states without this call.
      *
      * @return this state machine
      */
@@ -123,10 +133,20 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
         return this;
     }
 
-    /** 0, unless {@link #withStateHash} was called. Override it with a hash that is cheap to maintain, if you have one. */
+    /**
+     * Override this with a hash that is cheap to maintain, if you have one. Replicas then compare it instead of the built-in hash.
+     *
+     * @return 0, unless {@link #withStateHash} was called
+     */
     @Override
     public long stateHash() {
-        return hashesState ? keeper.checksum(state) : 0;
+        return hashesState ? keeper.checksum() : 0;
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public final StateInspector stateInspector() {
+        return keeper;
     }
 
     @Override
@@ -142,6 +162,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
             // Without the codec's message, which can differ between replicas and between releases.
             Protocol.writeRejection("", result);
         } else {
+            keeper.checkCommand(protocol.commands, command);
             protocol.writeResult(apply(command, entry), entry.buffer(), entry.offset(), entry.length(), result);
         }
     }
@@ -183,7 +204,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
 
     @Override
     public final StateSnapshot snapshot() {
-        return keeper.snapshot(state, copyForSnapshot(), stateCodec);
+        return keeper.snapshot(this::copyForSnapshot);
     }
 
     @Override

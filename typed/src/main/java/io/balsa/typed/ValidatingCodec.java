@@ -1,6 +1,8 @@
 package io.balsa.typed;
 
 import io.balsa.typed.internal.schema.Schema;
+import io.balsa.typed.internal.state.PartReader;
+import java.io.InputStream;
 
 /** A codec whose format follows the declared types, so that a schema describes its bytes. Keeps Jackson's classes from its callers. */
 interface ValidatingCodec<T> extends Codec<T> {
@@ -12,4 +14,7 @@ interface ValidatingCodec<T> extends Codec<T> {
 
     /** As {@link #decode}, without the checks that {@link #validate} has made. */
     T decodeValidated(byte[] bytes);
+
+    /** Reads a state that this codec wrote, piece by piece. */
+    PartReader partReader(InputStream in);
 }

@@ -176,7 +176,7 @@ class TypedStateMachineTest {
     }
 
     @Test
-    void theStateIsHashedOnlyOnRequest() {
+    void theEncodedStateIsHashedOnlyOnRequest() {
         Notes notes = new Notes();
         assertThat(notes.stateHash()).isZero();
 

@@ -109,9 +109,12 @@ final class StateHasher {
     /** The hash of the state, which is at that index; 0 if the state machine has none, or if it is reported later. */
     long hash(long index, @Nullable BackgroundTasks tasks) {
         long beganNs = nowNs();
+        long limitNs = context.raftConfig().electionTimeoutNs() / CALLS_PER_ELECTION_TIMEOUT;
         long hash;
         try {
-            hash = inspector == null ? machine.stateHash() : finish(inspector.beginHash(), index, beganNs, tasks);
+            hash = inspector == null
+                    ? machine.stateHash()
+                    : finish(inspector.beginHash(() -> nowNs() - beganNs > limitNs), index, beganNs, tasks);
         } catch (Throwable e) {
             onFailure(e);
             return 0;
@@ -124,7 +127,7 @@ final class StateHasher {
         if (!isRunning) {
             onReturned(beganNs, endedNs);
         }
-        if (onLoop.ns > context.raftConfig().electionTimeoutNs() / CALLS_PER_ELECTION_TIMEOUT) {
+        if (onLoop.ns > limitNs) {
             String advice = inspector == null ? "Update the hash in apply" : "Keep the state in persistent collections";
             disable(
                     "takes " + onLoop.ns / 1_000_000 + " ms. " + advice

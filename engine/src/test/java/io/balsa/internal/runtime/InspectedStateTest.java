@@ -9,6 +9,7 @@ import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.divergence.HashBudget;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -91,7 +92,7 @@ class InspectedStateTest {
         }
 
         @Override
-        public PendingHash beginHash() {
+        public PendingHash beginHash(BooleanSupplier isOutOfTime) {
             hashes[node.id]++;
             cluster.clock.advanceNs(hashCostNs);
             return new Deferred(hashCostNs > 0, node.adder.sum() + format);

@@ -71,6 +71,24 @@ public final class StoredNames {
 
     /** Whether a record, enum or interface has Jackson annotations whose effect a schema cannot describe. */
     public static boolean hasCustomJson(Class<?> type) {
+        return hasCustomJson(type, Set.of());
+    }
+
+    /** Whether the JSON of a record or interface may be anything but an object with the stored names and plain values. */
+    public static boolean hasCustomLayout(Class<?> type) {
+        return hasCustomJson(type, Set.of("JsonIgnore", "JsonIgnoreProperties", "JsonAlias"));
+    }
+
+    /** Whether Jackson leaves a component out. */
+    public static boolean isIgnored(RecordComponent component) {
+        Class<?> owner = component.getDeclaringRecord();
+        return Stream.<AnnotatedElement>of(fieldOf(owner, component.getName()), component.getAccessor())
+                        .anyMatch(element -> jacksonValue(element, "JsonIgnore") instanceof Boolean isOn && isOn)
+                || (jacksonValue(owner, "JsonIgnoreProperties") instanceof String[] names
+                        && List.of(names).contains(of(component)));
+    }
+
+    private static boolean hasCustomJson(Class<?> type, Set<String> harmless) {
         List<AnnotatedElement> elements = new ArrayList<>(List.of(type));
         Collections.addAll(elements, type.getDeclaredFields());
         Stream.<Executable>concat(
@@ -86,9 +104,11 @@ public final class StoredNames {
                 .toList();
         return elements.stream()
                         .flatMap(element -> Arrays.stream(element.getAnnotations()))
+                        .filter(annotation ->
+                                !harmless.contains(annotation.annotationType().getSimpleName()))
                         .anyMatch(annotation ->
                                 !names.contains(annotation) && changesStructure(annotation.annotationType()))
-                || Arrays.stream(type.getInterfaces()).anyMatch(StoredNames::hasCustomJson);
+                || Arrays.stream(type.getInterfaces()).anyMatch(parent -> hasCustomJson(parent, harmless));
     }
 
     /** Jackson marks its own annotations, and an application's bundles of them. */

@@ -1,0 +1,57 @@
+package io.balsa.typed.internal.binary;
+
+import io.balsa.typed.internal.schema.Definition;
+import io.balsa.typed.internal.state.Part;
+import io.balsa.typed.internal.state.PartReader;
+import java.io.InputStream;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a binary state piece by piece. */
+public final class BinaryPartReader implements PartReader {
+    private final Coders factory = new Coders();
+    private final Map<Part, Coder> coders = new HashMap<>();
+    private final Input in;
+
+    public BinaryPartReader(InputStream stream) {
+        in = new Input(stream);
+        in.expect(Tags.MARKER);
+    }
+
+    @Override
+    public @Nullable Object read(Part part) {
+        return coders.computeIfAbsent(part, unknown -> factory.of(unknown.type)).readNullable(in);
+    }
+
+    @Override
+    public boolean readItems(Part part, IntConsumer items) {
+        switch (part.kind) {
+            case RECORD -> {
+                in.expect(Tags.RECORD);
+                while (!in.take(Tags.END)) {
+                    items.accept(readMember(part));
+                }
+            }
+            case SEALED -> {
+                in.expect(Tags.VARIANT);
+                items.accept(readMember(part));
+            }
+            default -> IntStream.range(0, in.readLength(Tags.LIST)).forEach(items);
+        }
+        return true;
+    }
+
+    private int readMember(Part part) {
+        int position = part.names().stream().map(Definition::keyOf).toList().indexOf(in.readInt());
+        Input.require(position >= 0, "the bytes have an unknown component or type");
+        return position;
+    }
+
+    @Override
+    public void expectEnd() {
+        in.expectEnd();
+    }
+}

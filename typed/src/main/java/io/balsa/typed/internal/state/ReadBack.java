@@ -1,0 +1,151 @@
+package io.balsa.typed.internal.state;
+
+import io.balsa.typed.internal.model.DefaultValue;
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares what a snapshot restores with the state that it was taken of. A state that is too large to hold twice is decoded piece by piece,
+ * and the constructors of its large records are tried on the original components instead.
+ */
+public final class ReadBack {
+    private final Part root;
+    private final Set<String> unusual = new TreeSet<>();
+    private final Set<String> unusualRestored = new TreeSet<>();
+    private final StateHash written;
+    private final StateHash restored = new StateHash(unusualRestored, Long.MAX_VALUE);
+    private @Nullable StateHash original;
+
+    /** @param largeBytes the estimated heap size up to which a value is decoded whole */
+    public ReadBack(Part root, long largeBytes) {
+        this.root = root;
+        this.written = new StateHash(unusual, largeBytes);
+    }
+
+    /** Notes the state itself, if a copy of it is written. Event loop. */
+    public void expectCopyOf(Object state) {
+        original = new StateHash(unusual, Long.MAX_VALUE).addDeferring(root, state);
+    }
+
+    /** Notes the value that is about to be written, while it cannot change. */
+    public void expect(Object value) throws IOException {
+        written.add(root, value, StateHash.ROOT);
+        for (StateHash.Large large : written.large.values()) {
+            if (large.part().kind == Part.Kind.RECORD) {
+                tryConstructor(large.part(), large.value());
+            }
+        }
+    }
+
+    /** Whether the value to be written equals the state, if it is a copy. */
+    public boolean isFaithful() {
+        return original == null || original.finish() == written.finish();
+    }
+
+    public boolean isLarge() {
+        return !written.large.isEmpty();
+    }
+
+    /** Whether the state has a collection that comes back different unless a constructor rebuilds it. */
+    public boolean hasUnusualCollection() {
+        return !unusual.isEmpty();
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private void tryConstructor(Part part, Object record) throws IOException {
+        Object rebuilt = rebuild(part, record);
+        for (int i = 0; i < part.slots.size(); i++) {
+            Object before = part.component(record, i);
+            Object after = part.component(rebuilt, i);
+            if (before != after && !part.ignores(i)) {
+                requireEqual(StateHash.begin(part.child(i), before), StateHash.begin(part.child(i), after));
+                if (after != null) {
+                    restored.noteIfUnusual(part.child(i), after);
+                }
+            }
+        }
+    }
+
+    private static Object rebuild(Part part, Object record) throws IOException {
+        Class<?> type = part.type.raw();
+        List<@Nullable Object> components = new ArrayList<>();
+        part.items(record).forEachRemaining(components::add);
+        try {
+            Constructor<?> canonical = type.getDeclaredConstructor(Arrays.stream(type.getRecordComponents())
+                    .map(RecordComponent::getType)
+                    .toArray(Class<?>[]::new));
+            canonical.setAccessible(true);
+            return canonical.newInstance(components.toArray());
+        } catch (ReflectiveOperationException e) {
+            throw new IOException(
+                    "the constructor of " + type.getSimpleName() + " rejects the state: " + e.getCause(), e);
+        }
+    }
+
+    /** Compares a state that was decoded whole. */
+    public void compare(Object decoded) throws IOException {
+        restored.add(root, decoded, StateHash.ROOT);
+        requireSame();
+    }
+
+    /** Compares a large state. */
+    public void compareInPieces(PartReader reader) throws IOException {
+        read(reader, root, StateHash.ROOT);
+        reader.expectEnd();
+        requireSame();
+    }
+
+    private void read(PartReader reader, Part part, long place) {
+        if (!written.large.containsKey(place) || !readItems(reader, part, place)) {
+            restored.add(part, reader.read(part), place);
+        }
+    }
+
+    private boolean readItems(PartReader reader, Part part, long place) {
+        BitSet present = new BitSet();
+        boolean isRead = reader.readItems(part, position -> {
+            present.set(position);
+            if (part.ignores(position)) {
+                reader.read(part.child(position));
+            } else {
+                read(reader, part.child(position), StateHash.placeOf(place, position));
+            }
+        });
+        if (!isRead) {
+            return false;
+        }
+        restored.addPresence(part, place);
+        for (int i = 0; i < part.slots.size(); i++) {
+            if (!present.get(i) && !part.ignores(i)) {
+                DefaultValue absent = part.slots.get(i).absent();
+                restored.add(part.child(i), absent == null ? null : absent.create(), StateHash.placeOf(place, i));
+            }
+        }
+        return true;
+    }
+
+    private void requireSame() throws IOException {
+        unusual.removeAll(unusualRestored);
+        if (!unusual.isEmpty()) {
+            throw new IOException(String.join(", and ", unusual)
+                    + ", which would come back as a plain collection of the declared type, and behave differently."
+                    + " Use a plain collection and declare its class, or rebuild this one in the record's constructor");
+        }
+        requireEqual(written, restored);
+    }
+
+    private static void requireEqual(StateHash before, StateHash after) throws IOException {
+        if (before.finish() != after.finish()) {
+            throw new IOException("it decodes to a different state. Look for a record whose constructor or accessor"
+                    + " changes a component, and for an element that was changed while it was in a set");
+        }
+    }
+}
