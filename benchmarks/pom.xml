@@ -99,7 +99,6 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-typed</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>

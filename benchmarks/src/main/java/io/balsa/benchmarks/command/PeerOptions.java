@@ -21,8 +21,8 @@ public abstract class PeerOptions extends MeasureOptions {
             names = "--peer",
             defaultValue = "balsa",
             paramLabel = "PEER",
-            description = "balsa, aeron, floor, jraft, ratis or microraft; with a process for each node balsa or aeron"
-                    + " (default: balsa).")
+            description = "balsa, typed (Balsa's typed layer), aeron, floor, jraft, ratis or microraft;"
+                    + " with a process for each node balsa or aeron (default: balsa).")
     private String peer = "";
 
     @Option(

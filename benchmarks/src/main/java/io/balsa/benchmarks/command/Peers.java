@@ -4,11 +4,13 @@ import io.balsa.benchmarks.peer.Choice;
 import io.balsa.benchmarks.peer.Peer;
 import io.balsa.benchmarks.peer.aeron.AeronClusterPeer;
 import io.balsa.benchmarks.peer.balsa.BalsaPeer;
+import io.balsa.benchmarks.peer.balsa.TypedPeer;
 import io.balsa.benchmarks.peer.floor.FloorPeer;
 import io.balsa.benchmarks.peer.jraft.JRaftPeer;
 import io.balsa.benchmarks.peer.microraft.MicroRaftPeer;
 import io.balsa.benchmarks.peer.ratis.RatisPeer;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The systems that can be measured. */
 public final class Peers {
@@ -22,13 +24,15 @@ public final class Peers {
 
     private Peers() {}
 
-    /** All of them, this engine first. */
+    /** Those of a full comparison, this engine first. Its typed layer is measured only by name. */
     public static List<Peer> all() {
         return ALL;
     }
 
     /** @throws IllegalArgumentException when there is none of that name; the message says which there are */
     public static Peer of(String name) {
-        return Choice.of("peer", name, ALL, Peer::name);
+        List<Peer> known =
+                Stream.concat(ALL.stream(), Stream.of(new TypedPeer())).toList();
+        return Choice.of("peer", name, known, Peer::name);
     }
 }

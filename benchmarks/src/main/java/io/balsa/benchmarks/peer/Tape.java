@@ -19,15 +19,20 @@ public final class Tape {
     /** Applies the command that lies there. @return its token, which is the answer */
     public long apply(DirectBuffer buffer, int offset) {
         long token = buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN);
-        hash = (hash ^ token) * PRIME;
+        hash = fold(hash, token);
         applied.setRelease(applied.getPlain() + 1);
         return token;
+    }
+
+    /** The hash after one more token. */
+    public static long fold(long before, long token) {
+        return (before ^ token) * PRIME;
     }
 
     /** Goes on from where another one was. */
     public void rewind(long toApplied, long toHash) {
         hash = toHash;
-        applied.set(toApplied);
+        applied.setRelease(toApplied);
     }
 
     /** How many were applied. */

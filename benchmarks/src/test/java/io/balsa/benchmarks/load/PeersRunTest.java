@@ -37,6 +37,13 @@ class PeersRunTest {
         requireAnswers("balsa", "low-latency", "remote", "page-cache");
     }
 
+    @Tag("thorough")
+    @ParameterizedTest
+    @CsvSource({"remote", "embedded"})
+    void theTypedLayerAnswersEveryCommand(String place) throws Exception {
+        requireAnswers("typed", "balanced", place, "page-cache");
+    }
+
     /** The run fails unless every node applied every command in the same order. The window is more than a tail holds. */
     @Test
     void theFloorAnswersEveryCommand() {

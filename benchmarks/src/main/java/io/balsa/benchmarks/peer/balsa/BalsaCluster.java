@@ -58,18 +58,20 @@ final class BalsaCluster implements Cluster {
     private static final int CONNECTING_AT_ONCE = 10;
 
     private final Spec spec;
+    private final boolean isTyped;
     private final List<Integer> ports;
     private final List<RaftNode> nodes = new ArrayList<>();
     private final List<Tape> tapes = new ArrayList<>();
     private @Nullable EngineThreads threads;
 
-    private BalsaCluster(Spec spec, List<Integer> ports) {
+    private BalsaCluster(Spec spec, boolean isTyped, List<Integer> ports) {
         this.spec = spec;
+        this.isTyped = isTyped;
         this.ports = ports;
     }
 
-    static BalsaCluster start(Spec spec) throws Exception {
-        BalsaCluster cluster = new BalsaCluster(spec, FreePorts.udp(Spec.NODES));
+    static BalsaCluster start(Spec spec, boolean isTyped) throws Exception {
+        BalsaCluster cluster = new BalsaCluster(spec, isTyped, FreePorts.udp(Spec.NODES));
         try {
             for (int id = 1; id <= Spec.NODES; id++) {
                 cluster.add(id);
@@ -95,7 +97,7 @@ final class BalsaCluster implements Cluster {
         nodes.add(RaftNode.builder(settings.of(id, ports, spec.directory()))
                 .journal(ChronicleJournal::open)
                 .transport(AeronTransport::open)
-                .stateMachine(new TapeMachine(tape, true))
+                .stateMachine(isTyped ? new TypedTape(tape) : new TapeMachine(tape, true))
                 .start());
         tapes.add(tape);
     }
@@ -103,9 +105,16 @@ final class BalsaCluster implements Cluster {
     @Override
     public Session connect(Place place, Replies replies) {
         if (place == Place.EMBEDDED) {
-            return BalsaSession.embedded(leader(), profile(spec), replies);
+            return isTyped
+                    ? new TypedSession(TypedTape.PROTOCOL.client(leader()), () -> {}, replies)
+                    : BalsaSession.embedded(leader(), profile(spec), replies);
         }
-        return remote(spec, ports.stream().map(port -> "127.0.0.1:" + port).toList(), replies);
+        List<String> addresses = ports.stream().map(port -> "127.0.0.1:" + port).toList();
+        if (isTyped) {
+            RaftClient client = client(spec, addresses).profile(profile(spec)).start();
+            return new TypedSession(TypedTape.PROTOCOL.client(client), client::close, replies);
+        }
+        return remote(spec, addresses, replies);
     }
 
     @Override
@@ -181,7 +190,7 @@ final class BalsaCluster implements Cluster {
     /** Of the loops and the threads of the journals, in the mode that promises to allocate next to nothing. */
     @Override
     public OptionalLong allocatedBytes() {
-        return threads != null && spec.mode().equals("low-latency")
+        return threads != null && !isTyped && spec.mode().equals("low-latency")
                 ? OptionalLong.of(LongStream.of(threads.allocatedBytes()).sum())
                 : OptionalLong.empty();
     }

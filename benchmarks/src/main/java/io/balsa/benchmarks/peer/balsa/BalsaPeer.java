@@ -43,7 +43,7 @@ public final class BalsaPeer implements DistributedPeer {
 
     @Override
     public Cluster start(Spec spec) throws Exception {
-        return BalsaCluster.start(spec);
+        return BalsaCluster.start(spec, false);
     }
 
     @Override

@@ -1,0 +1,36 @@
+package io.balsa.benchmarks.peer.balsa;
+
+import io.balsa.api.Command;
+import io.balsa.benchmarks.peer.Tape;
+import io.balsa.typed.Protocol;
+import io.balsa.typed.TypedStateMachine;
+
+/** The benchmark's state machine in the typed layer, with the binary codec. It answers each command's token. */
+final class TypedTape extends TypedStateMachine<TypedTape.Append, String, Long, TypedTape.Progress> {
+    static final Protocol<Append, String, Long> PROTOCOL = Protocol.binary(Append.class, String.class, Long.class);
+
+    private final Tape tape;
+
+    @SuppressWarnings("ArrayRecordComponent")
+    record Append(long token, byte[] rest) {}
+
+    record Progress(long applied, long hash) {}
+
+    /** @param tape shows the state to other threads */
+    TypedTape(Tape tape) {
+        super(PROTOCOL, Progress.class, new Progress(0, 0));
+        this.tape = tape;
+    }
+
+    @Override
+    protected Long apply(Append append, Command entry) {
+        state = new Progress(state.applied + 1, Tape.fold(state.hash, append.token));
+        tape.rewind(state.applied, state.hash);
+        return append.token;
+    }
+
+    @Override
+    protected Long query(String query) {
+        return state.applied;
+    }
+}
