@@ -68,6 +68,7 @@
             <validValue name="ONCE_BATCH" description="Many of ONCE, with consecutive indexes and numbers, applied all or not at all; payload as for COMMAND_BATCH">8</validValue>
             <validValue name="CALLER" description="Defines its `callerId`, and ends all higher ones. Payload: one byte for the role (1 read, 2 write, 3 operate), then the name in UTF-8">9</validValue>
             <validValue name="CURSOR" description="Changes a named cursor of the feed; payload is the template `CursorEntry`">12</validValue>
+            <validValue name="SCHEMA" sinceVersion="10" description="A part of the schema of a typed state machine. Payload: one byte of flags (1 first part, 2 last part), then ASCII text">14</validValue>
         </enum>
         <enum name="RequestKind" encodingType="uint8">
             <validValue name="SUBMIT" description="Through the log">1</validValue>

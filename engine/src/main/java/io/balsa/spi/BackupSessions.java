@@ -25,6 +25,9 @@ public final class BackupSessions {
     /** As {@link #FEED}, and each cursor names its owner. */
     public static final long FEED_WITH_OWNERS = -13;
 
+    /** The schemas of a typed state machine follow, with their length as an {@code int} before them, and then all of the above. */
+    public static final long SCHEMAS = -14;
+
     private BackupSessions() {}
 
     public static void mark(ByteBuffer into, long mark) {
@@ -40,12 +43,39 @@ public final class BackupSessions {
         return Arrays.copyOfRange(sessions, MARK_LENGTH, sessions.length);
     }
 
+    public static byte[] withSchemas(byte[] schemas, byte[] sessions) {
+        ByteBuffer bytes = ByteBuffer.allocate(MARK_LENGTH + Integer.BYTES + schemas.length + sessions.length)
+                .order(ByteOrder.LITTLE_ENDIAN);
+        mark(bytes, SCHEMAS);
+        return bytes.putInt(schemas.length).put(schemas).put(sessions).array();
+    }
+
+    /** Empty if there are none. */
+    public static byte[] schemasIn(byte[] sessions) {
+        return hasMark(sessions, SCHEMAS)
+                ? Arrays.copyOfRange(sessions, MARK_LENGTH + Integer.BYTES, sectionEnd(sessions))
+                : new byte[0];
+    }
+
+    public static byte[] withoutSchemas(byte[] sessions) {
+        return hasMark(sessions, SCHEMAS)
+                ? Arrays.copyOfRange(sessions, sectionEnd(sessions), sessions.length)
+                : sessions;
+    }
+
+    private static int sectionEnd(byte[] sessions) {
+        return MARK_LENGTH
+                + Integer.BYTES
+                + ByteBuffer.wrap(sessions).order(ByteOrder.LITTLE_ENDIAN).getInt(MARK_LENGTH);
+    }
+
     /** What a restored cluster keeps of the sessions in a backup; empty for nothing. */
     public static byte[] afterRestore(byte[] sessions) {
+        if (hasMark(sessions, SCHEMAS)) {
+            return withSchemas(schemasIn(sessions), afterRestore(withoutSchemas(sessions)));
+        }
         if (hasMark(sessions, FEED) || hasMark(sessions, FEED_WITH_OWNERS)) {
-            int length =
-                    ByteBuffer.wrap(sessions).order(ByteOrder.LITTLE_ENDIAN).getInt(MARK_LENGTH);
-            return afterRestore(Arrays.copyOfRange(sessions, MARK_LENGTH + Integer.BYTES + length, sessions.length));
+            return afterRestore(Arrays.copyOfRange(sessions, sectionEnd(sessions), sessions.length));
         }
         if (!hasMark(sessions, EVENTS)) {
             return hasMark(sessions, EVICTED) ? sessions : new byte[0];

@@ -38,7 +38,7 @@ class ArchitectureTest {
         internal.client, api codec config spi internal.platform internal.eventloop internal.membership internal.wire
         node, api internal.platform internal.client
         internal.statemachine, api codec config spi node internal.platform internal.eventloop internal.wire \
-        internal.client
+        internal.membership internal.client
         internal.snapshot, api codec config spi core metrics internal.platform internal.eventloop internal.wire \
         internal.peer internal.statemachine
         internal.repair, api codec config spi core node internal.membership internal.wire internal.peer

@@ -1,9 +1,11 @@
 package io.balsa.simulator;
 
 import io.balsa.api.Effects;
+import io.balsa.api.StateMachineSchema;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Two instances of a state machine are given the same commands. What the first one does is done; the second one hears the same of it. */
 final class EchoedEffects {
@@ -21,7 +23,7 @@ final class EchoedEffects {
 
     /** For the instance that is called first. */
     Effects first() {
-        return new Effects() {
+        return new WithSchema() {
             @Override
             public void schedule(long timer, long atMs) {
                 ofFirst = fold(ofFirst, timer, atMs);
@@ -70,7 +72,7 @@ final class EchoedEffects {
 
     /** For the other one. */
     Effects second() {
-        return new Effects() {
+        return new WithSchema() {
             @Override
             public void schedule(long timer, long atMs) {
                 ofSecond = fold(ofSecond, timer, atMs);
@@ -88,5 +90,18 @@ final class EchoedEffects {
                 return !answers.isEmpty() && answers.remove();
             }
         };
+    }
+
+    /** Both instances have the same schema. */
+    private abstract class WithSchema implements Effects {
+        @Override
+        public boolean declareSchema(StateMachineSchema schema) {
+            return real.declareSchema(schema);
+        }
+
+        @Override
+        public @Nullable String schemaInForce() {
+            return real.schemaInForce();
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.typed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.api.Command;
 import io.balsa.api.Effects;
 import io.balsa.api.ResultWriter;
 import io.balsa.typed.internal.binary.BinaryCodec;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * replica, so every replica and every replay comes to the same result. A replica that cannot follow that decision stops. Loop thread.
  */
 final class CommandGate<C> {
+    private static final System.Logger LOG = System.getLogger("io.balsa.typed");
+
     private final DualCodec<C> codec;
     /** Null for an application's own codec. */
     private final @Nullable OwnSchema own;
@@ -26,6 +29,7 @@ final class CommandGate<C> {
 
     private @Nullable String inForceText;
     private OwnSchema.@Nullable Stored inForce;
+    private boolean hasWarned;
 
     CommandGate(DualCodec<C> codec, @Nullable OwnSchema own) {
         this.codec = codec;
@@ -48,7 +52,10 @@ final class CommandGate<C> {
      * @throws IllegalStateException if other replicas may apply it, and this one cannot
      */
     @Nullable
-    C decode(DirectBuffer bytes, int offset, int length) {
+    C decode(Command entry) {
+        DirectBuffer bytes = entry.buffer();
+        int offset = entry.offset();
+        int length = entry.length();
         OwnSchema.Stored stored = inForce();
         if (own != null && !admits(stored, own.schema(), bytes, offset, length)) {
             return null;
@@ -58,8 +65,22 @@ final class CommandGate<C> {
                     ? codec.decodeWithoutSchema(bytes, offset, length)
                     : codec.decode(stored.schema(), Schema.Root.COMMANDS, bytes, offset, length);
         } catch (RuntimeException malformed) {
+            if (own != null && stored == null && !hasWarned) {
+                hasWarned = true;
+                warnOfRejection(entry.index(), malformed);
+            }
             return null;
         }
+    }
+
+    /** Without a schema, a malformed command cannot be told from one whose type has changed. Logs off the event loop. */
+    private static void warnOfRejection(long index, RuntimeException cause) {
+        Thread.startVirtualThread(() -> LOG.log(
+                System.Logger.Level.WARNING,
+                "the command at index " + index
+                        + " precedes the first stored schema, cannot be decoded, and is rejected. If its type has"
+                        + " changed since it was applied, stop this node and restore that type: "
+                        + cause.getMessage()));
     }
 
     /** Answers the query with which {@code balsa tail} asks for the schema. Returns false for any other query. */

@@ -157,7 +157,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
 
     @Override
     public final void apply(Command entry, ResultWriter result) {
-        C command = commandGate.decode(entry.buffer(), entry.offset(), entry.length());
+        C command = commandGate.decode(entry);
         if (command == null || !accepts(command)) {
             // Without the codec's message, which can differ between replicas and between releases.
             Protocol.writeRejection("", result);

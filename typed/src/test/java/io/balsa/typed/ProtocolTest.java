@@ -59,7 +59,7 @@ class ProtocolTest {
     }
 
     @Test
-    void onlyTheDefaultCodecNeedsJackson() throws Exception {
+    void onlyJsonNeedsJackson() throws Exception {
         URL[] withoutJackson = Stream.of(Protocol.class, ProtocolTest.class, StateMachine.class, DirectBuffer.class)
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
                 .toArray(URL[]::new);
@@ -67,6 +67,10 @@ class ProtocolTest {
             Supplier<?> own = (Supplier<?>)
                     loader.loadClass(OwnCodecs.class.getName()).getConstructor().newInstance();
             assertThat(own.get()).isEqualTo("abc");
+            Supplier<?> binary = (Supplier<?>) loader.loadClass(BinaryOnly.class.getName())
+                    .getConstructor()
+                    .newInstance();
+            assertThat(binary.get()).isEqualTo(List.of("abc"));
 
             assertThatExceptionOfType(InvocationTargetException.class)
                     .isThrownBy(() -> loader.loadClass(Protocol.class.getName())
@@ -74,6 +78,19 @@ class ProtocolTest {
                             .invoke(null, Long.class, Long.class, Long.class))
                     .havingCause()
                     .withMessageContaining("add the dependency tools.jackson.core:jackson-databind");
+        }
+    }
+
+    /** A round trip that needs neither Jackson nor PCollections. */
+    public static final class BinaryOnly implements Supplier<List<String>> {
+        record Texts(List<String> texts) {}
+
+        @Override
+        public List<String> get() {
+            var protocol = Protocol.binary(Texts.class, Texts.class, Texts.class);
+            protocol.newGate(Texts.class);
+            return protocol.decodeMessage(protocol.encodeCommand(new Texts(List.of("abc"))))
+                    .texts();
         }
     }
 

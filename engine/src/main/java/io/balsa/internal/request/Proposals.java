@@ -53,6 +53,7 @@ public final class Proposals implements Sender.LocalLeader {
     private final SessionRequests sessions;
     private final StageTimes stages;
     private final CallerIds callerIds;
+    private final SchemaEntries schemas;
     private final CursorRequests cursors;
     private final SpaceGate space;
 
@@ -84,6 +85,7 @@ public final class Proposals implements Sender.LocalLeader {
         this.sessions = new SessionRequests(context, service, versions);
         this.stages = stages;
         this.callerIds = new CallerIds(context, service, versions);
+        this.schemas = new SchemaEntries(context, service, versions);
         this.cursors = new CursorRequests(context, service, versions, answers);
         this.space = new SpaceGate(context, service);
     }
@@ -179,7 +181,9 @@ public final class Proposals implements Sender.LocalLeader {
     private void submitRemote(
             RequestKind kind, long session, long sequence, DirectBuffer payload, int offset, int length) {
         int count = isBatch(kind) ? CommandBatch.count(payload, offset) : 1;
-        if (!raft.takesCommands() || (isBatch(kind) && raft.maxBatchLength() == 0)) {
+        if (!raft.takesCommands()
+                || schemas.beforeRequest() == Raft.NOT_LEADER
+                || (isBatch(kind) && raft.maxBatchLength() == 0)) {
             // The sender asks who leads, and hears the limit with the answer.
             answers.notAppended(from, Reason.NOT_LEADER);
         } else if (space.refuses(isBatch(kind), payload, offset, length)) {
@@ -259,6 +263,10 @@ public final class Proposals implements Sender.LocalLeader {
 
     /** Returns as {@link Raft#append} does. */
     private long append(EntryType type, long session, long sequence, DirectBuffer payload, int offset, int length) {
+        long refusal = schemas.beforeRequest();
+        if (refusal < 0) {
+            return refusal;
+        }
         Identity caller = context.authorizer().callerOf(from);
         long callerId = caller == null ? 0 : callerIds.idOf(caller);
         if (callerId < 0) {
@@ -358,6 +366,11 @@ public final class Proposals implements Sender.LocalLeader {
         if (!seenFrom.isEmpty()) {
             seenFrom.forEachInt((member, seen) -> seen.shrink(service::hasReleased));
         }
+    }
+
+    /** Appends the schema of a typed state machine, if it is due. */
+    public void proposeSchema() {
+        schemas.poll();
     }
 
     /** Counts what this turn appended. */

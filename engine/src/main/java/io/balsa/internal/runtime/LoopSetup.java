@@ -98,6 +98,12 @@ public record LoopSetup(
                 lender);
     }
 
+    /** @throws IllegalStateException if the types of the state machine cannot replay the journal */
+    Service checkedService() {
+        service.schemas().start(journal, restored(), limits.maxCommandLength());
+        return service;
+    }
+
     Raft newRaft(CoreEvents events, NameSource names) {
         FrameFit.check(transport.maxFrameLength(), limits);
         return new Raft(new Setup(

@@ -119,7 +119,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         limits = setup.limits();
         journal = setup.journal();
         transport = setup.transport();
-        service = setup.service();
+        service = setup.checkedService();
         failureDetector = new FailureDetector(
                 setup.listener(), introductions, setup.raft().electionTimeoutNs());
         catchUp = new CatchUp(setup.listener());
@@ -238,6 +238,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         int leader = raft.leaderId();
         session.poll(nowNs, leader == 0 ? 0 : admission.versions().of(leader, raft));
         messages.followSession();
+        proposals.proposeSchema();
         work += intake.take(nowNs);
         work += forwards.send();
         queries.ask();

@@ -5,6 +5,7 @@ import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.platform.ProcessErrors;
 import io.balsa.internal.statemachine.Service;
+import io.balsa.internal.statemachine.ServiceSnapshot;
 import io.balsa.metrics.FlightEvents;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
@@ -49,7 +50,7 @@ public final class SnapshotTaker {
 
     /** A snapshot that is written, but not yet verified and durable. */
     private record Draft(
-            Written written, Service.Snapshot state, SnapshotStore.Writing file, FlightEvents.Taking event) {}
+            Written written, ServiceSnapshot state, SnapshotStore.Writing file, FlightEvents.Taking event) {}
 
     public SnapshotTaker(
             SnapshotStore store,
@@ -122,7 +123,7 @@ public final class SnapshotTaker {
         if (head.index() < leastIndex) {
             return;
         }
-        Service.Snapshot state;
+        ServiceSnapshot state;
         try {
             state = service.snapshot();
         } catch (Throwable e) {
@@ -152,7 +153,7 @@ public final class SnapshotTaker {
         return newest == null ? 0 : newest.index();
     }
 
-    private void writeHere(SnapshotHead head, Service.Snapshot state, long nowNs) {
+    private void writeHere(SnapshotHead head, ServiceSnapshot state, long nowNs) {
         try {
             Draft draft = write(head, state);
             if (state.verifier() == null) {
@@ -166,7 +167,7 @@ public final class SnapshotTaker {
         }
     }
 
-    private Draft write(SnapshotHead head, Service.Snapshot state) throws IOException {
+    private Draft write(SnapshotHead head, ServiceSnapshot state) throws IOException {
         FlightEvents.Taking event = new FlightEvents.Taking(head.index());
         SnapshotStore.Writing file = null;
         try {
@@ -183,7 +184,7 @@ public final class SnapshotTaker {
     }
 
     private Written finish(Draft draft) throws IOException {
-        try (Service.Snapshot state = draft.state;
+        try (ServiceSnapshot state = draft.state;
                 SnapshotStore.Writing file = draft.file) {
             StateSnapshot.Verifier verifier = state.verifier();
             boolean isVerified = verifier != null && verify(verifier, file.readBack());

@@ -6,18 +6,19 @@ import io.balsa.api.Identity;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateMachine.SessionEnd;
+import io.balsa.api.StateMachineSchema;
 import io.balsa.api.StateSnapshot;
 import io.balsa.api.TimeReset;
 import io.balsa.codec.EntryType;
 import io.balsa.config.SessionConfig;
 import io.balsa.internal.client.SessionMessage;
 import io.balsa.internal.wire.CallerCodec;
+import io.balsa.spi.BackupSessions;
 import io.balsa.spi.CommandNumber;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotStore;
 import io.balsa.spi.TimeStamps;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -38,12 +39,15 @@ public final class Service implements Effects {
     private final Consumer<Session> onExpired = session -> reportEnded(session, SessionEnd.EXPIRED);
     private final boolean wantsSessionEvents;
     private final SessionMessage message = new SessionMessage();
+    private final StoredSchemas schemas = new StoredSchemas();
     private Timers timers = new Timers();
     private Sessions sessions = new Sessions();
     private FeedState feed = new FeedState();
 
     /** First index of the last entry that has begun. */
     private long reachedIndex;
+
+    private long reachedTerm;
 
     /** Highest time stamp of the entries that have begun. */
     private long reachedStamp;
@@ -184,6 +188,7 @@ public final class Service implements Effects {
         }
         nowMs = Math.max(nowMs, TimeStamps.millis(stamp));
         reachedIndex = entry.index();
+        reachedTerm = entry.term();
         if (stamp > reachedStamp) {
             // Not at the entry that opens a term, which still has the time of the term before.
             reachedStamp = stamp;
@@ -201,6 +206,26 @@ public final class Service implements Effects {
     /** First index of the last entry that has begun in this process; 0 for none. */
     public long reachedIndex() {
         return reachedIndex;
+    }
+
+    /** Term of that entry; 0 for none. */
+    public long reachedTerm() {
+        return reachedTerm;
+    }
+
+    public StoredSchemas schemas() {
+        return schemas;
+    }
+
+    @Override
+    public boolean declareSchema(StateMachineSchema schema) {
+        schemas.declare(schema);
+        return true;
+    }
+
+    @Override
+    public @Nullable String schemaInForce() {
+        return schemas.inForce();
     }
 
     /** The cursors, and the record of what was applied. A restore replaces it. */
@@ -283,6 +308,8 @@ public final class Service implements Effects {
             feed.define(entry.index(), entry.callerId(), CallerCodec.decode(entry));
         } else if (entry.typeRaw() == EntryType.CURSOR.value()) {
             feed.changeCursor(entry, result);
+        } else if (entry.typeRaw() == EntryType.SCHEMA.value()) {
+            schemas.apply(entry);
         } else if (entry.index() == 1) {
             begunWith = entry.sequence();
         }
@@ -494,9 +521,11 @@ public final class Service implements Effects {
     }
 
     /** All of it as it is now; null when the state machine has no snapshots. */
-    public @Nullable Snapshot snapshot() {
+    public @Nullable ServiceSnapshot snapshot() {
         StateSnapshot state = stateMachine.snapshot();
-        return state == null ? null : new Snapshot(state, feed.before(sessions.toBytes()), timers.toBytes());
+        return state == null
+                ? null
+                : new ServiceSnapshot(state, schemas.before(feed.before(sessions.toBytes())), timers.toBytes());
     }
 
     /** As {@link StateMachine#canRestoreBeside}. */
@@ -521,8 +550,9 @@ public final class Service implements Effects {
      * @return puts it in place; for the loop
      */
     public Runnable restore(SnapshotStore.Content content) throws IOException {
-        Runnable state = stateMachine.restore(content.state());
-        byte[] kept = content.sessions();
+        Runnable state = schemas.restoreState(stateMachine, content);
+        Runnable restoredSchemas = schemas.restore(content.sessions());
+        byte[] kept = BackupSessions.withoutSchemas(content.sessions());
         Sessions restoredSessions = Sessions.of(FeedState.sessionsIn(kept));
         FeedState restoredFeed = restoredSessions == null ? null : FeedState.of(kept, restoredSessions.callers);
         Timers restoredTimers = Timers.of(content.timers());
@@ -531,6 +561,7 @@ public final class Service implements Effects {
         }
         return () -> {
             state.run();
+            restoredSchemas.run();
             isDiscarded = false;
             remaining = 0;
             sessions = restoredSessions;
@@ -538,44 +569,5 @@ public final class Service implements Effects {
             timers = restoredTimers;
             outbox.onSessionsChanged();
         };
-    }
-
-    /** The whole state at one moment. Later commands do not change it. */
-    public static final class Snapshot implements AutoCloseable {
-        private final StateSnapshot state;
-        private final byte[] sessions;
-        private final byte[] timers;
-
-        private Snapshot(StateSnapshot state, byte[] sessions, byte[] timers) {
-            this.state = state;
-            this.sessions = sessions;
-            this.timers = timers;
-        }
-
-        /** As {@link StateSnapshot#isWrittenByLoop()}. */
-        public boolean isWrittenByLoop() {
-            return state.isWrittenByLoop();
-        }
-
-        public StateSnapshot.@Nullable Verifier verifier() {
-            return state.verifier();
-        }
-
-        /** Writes the state to {@code out}, which leads to that file, and the rest beside it. A thread that may wait. */
-        public void writeTo(OutputStream out, SnapshotStore.Writing file) throws IOException {
-            state.writeTo(out);
-            out.flush();
-            if (sessions.length > 0) {
-                file.keepSessions(sessions);
-            }
-            if (timers.length > 0) {
-                file.keepTimers(timers);
-            }
-        }
-
-        @Override
-        public void close() {
-            state.close();
-        }
     }
 }

@@ -19,7 +19,9 @@ public final class UnknownEntryException extends RuntimeException {
     /** @throws UnknownEntryException unless this release knows the type of that whole entry */
     public static void checkType(EntryFrame entry) {
         int type = entry.typeRaw();
-        if ((type < EntryType.NO_OP.value() || type > EntryType.CALLER.value()) && type != EntryType.CURSOR.value()) {
+        if ((type < EntryType.NO_OP.value() || type > EntryType.CALLER.value())
+                && type != EntryType.CURSOR.value()
+                && type != EntryType.SCHEMA.value()) {
             throw new UnknownEntryException(entry.index(), type);
         }
     }

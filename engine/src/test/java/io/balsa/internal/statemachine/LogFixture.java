@@ -131,7 +131,7 @@ final class LogFixture {
     SnapshotStore.Content snapshot() throws IOException {
         MemorySnapshotStore store = new MemorySnapshotStore();
         SnapshotHead head = new SnapshotHead(nextIndex - 1, term, stamp, 0, new byte[0], 1);
-        try (Service.Snapshot snapshot = Objects.requireNonNull(service.snapshot());
+        try (ServiceSnapshot snapshot = Objects.requireNonNull(service.snapshot());
                 SnapshotStore.Writing file = store.write(head)) {
             snapshot.writeTo(file.state(), file);
             file.finish();

@@ -226,7 +226,7 @@ class ServiceTest {
         });
         MemorySnapshotStore store = new MemorySnapshotStore();
         SnapshotHead head = new SnapshotHead(5, 1, FIRST, 0, new byte[0], 1);
-        try (Service.Snapshot snapshot = Objects.requireNonNull(service.snapshot());
+        try (ServiceSnapshot snapshot = Objects.requireNonNull(service.snapshot());
                 SnapshotStore.Writing file = store.write(head)) {
             service.reach(6, 300);
             snapshot.writeTo(file.state(), file);

@@ -1,0 +1,46 @@
+package io.balsa.internal.statemachine;
+
+import io.balsa.api.StateSnapshot;
+import io.balsa.spi.SnapshotStore;
+import java.io.IOException;
+import java.io.OutputStream;
+import org.jspecify.annotations.Nullable;
+
+/** The whole state of a {@link Service} at one moment. Later commands do not change it. */
+public final class ServiceSnapshot implements AutoCloseable {
+    private final StateSnapshot state;
+    private final byte[] sessions;
+    private final byte[] timers;
+
+    ServiceSnapshot(StateSnapshot state, byte[] sessions, byte[] timers) {
+        this.state = state;
+        this.sessions = sessions;
+        this.timers = timers;
+    }
+
+    /** As {@link StateSnapshot#isWrittenByLoop()}. */
+    public boolean isWrittenByLoop() {
+        return state.isWrittenByLoop();
+    }
+
+    public StateSnapshot.@Nullable Verifier verifier() {
+        return state.verifier();
+    }
+
+    /** Writes the state to {@code out}, which leads to that file, and the rest beside it. A thread that may wait. */
+    public void writeTo(OutputStream out, SnapshotStore.Writing file) throws IOException {
+        state.writeTo(out);
+        out.flush();
+        if (sessions.length > 0) {
+            file.keepSessions(sessions);
+        }
+        if (timers.length > 0) {
+            file.keepTimers(timers);
+        }
+    }
+
+    @Override
+    public void close() {
+        state.close();
+    }
+}

@@ -1,0 +1,182 @@
+package io.balsa.internal.statemachine;
+
+import io.balsa.api.StateMachine;
+import io.balsa.api.StateMachineSchema;
+import io.balsa.internal.membership.Notes;
+import io.balsa.node.StateMachineException;
+import io.balsa.spi.BackupSessions;
+import io.balsa.spi.DamagedSnapshotException;
+import io.balsa.spi.EntryFrame;
+import io.balsa.spi.Journal;
+import io.balsa.spi.SnapshotHead;
+import io.balsa.spi.SnapshotStore;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The schemas of a typed state machine in the log and in snapshots (Rule 57). They are replicated state. A copy in a note of the journal
+ * lets a starting node check its types without reading the log. Loop thread, except for restoring.
+ */
+public final class StoredSchemas {
+    /** The first wire version with {@code SCHEMA} entries. */
+    public static final int KNOWN_FROM = 10;
+
+    /** Flags in the first byte of an entry. A schema that is longer than a command takes several entries. */
+    public static final int FIRST_PART = 1;
+
+    public static final int LAST_PART = 2;
+
+    /** A host stores a note in one record, which holds the longest command and never less than this. */
+    private static final int MIN_NOTE_LENGTH = 3072;
+
+    private static final String WRITER = "writer";
+    private static final String PARTS = "parts";
+
+    private @Nullable StateMachineSchema own;
+    private SchemaHistory history = SchemaHistory.EMPTY;
+    private @Nullable String inForce;
+    /** The start of a schema whose last part has not been applied. */
+    private String parts = "";
+
+    /** Ahead of {@link #history} while the log is replayed. */
+    private SchemaHistory noted = SchemaHistory.EMPTY;
+
+    private @Nullable Journal journal;
+    private int maxNoteLength;
+
+    void declare(StateMachineSchema schema) {
+        own = schema;
+    }
+
+    /** Null unless the state machine has a schema. */
+    public @Nullable StateMachineSchema own() {
+        return own;
+    }
+
+    /** The text of the last schema that was applied; null for none. */
+    public @Nullable String inForce() {
+        return inForce;
+    }
+
+    /** Whether a schema is known to be committed, even if it has not been replayed yet. */
+    public boolean hasAny() {
+        return noted.lastIndex() > 0;
+    }
+
+    /** As {@link #hasAny}, for the schema of this node. */
+    public boolean hasOwn() {
+        return own != null && noted.contains(own.text());
+    }
+
+    /**
+     * Checks the types of a starting node against the log after its snapshot.
+     *
+     * @param restored null if there is no snapshot
+     * @throws IllegalStateException if they cannot replay it
+     */
+    public void start(Journal opened, @Nullable SnapshotHead restored, int maxCommandLength) {
+        if (own == null) {
+            return;
+        }
+        noted = SchemaHistory.ofNote(opened.note(SchemaHistory.NOTE));
+        SchemaHistory newest = history.lastIndex() >= noted.lastIndex() ? history : noted;
+        // Without its own schema among them, an older release cannot be told from one that has lost a command.
+        boolean mayBeNewer = newest.contains(own.text());
+        for (SchemaHistory.Version version : newest.after(restored == null ? 0 : restored.index())) {
+            own.checkLog(version.text(), mayBeNewer);
+        }
+        journal = opened;
+        maxNoteLength = Math.max(maxCommandLength, MIN_NOTE_LENGTH);
+        advanceTo(history);
+    }
+
+    /** @throws StateMachineException if the entry completes a schema that conflicts with this node's types */
+    void apply(EntryFrame entry) {
+        int flags = entry.buffer().getByte(entry.offset());
+        String part = entry.buffer().getStringWithoutLengthAscii(entry.offset() + 1, entry.length() - 1);
+        parts = (flags & FIRST_PART) != 0 ? part : parts + part;
+        if ((flags & LAST_PART) == 0) {
+            return;
+        }
+        String text = parts.intern();
+        parts = "";
+        if (text.equals(inForce)) {
+            return;
+        }
+        advanceTo(history.with(entry.index(), text));
+        try {
+            if (own != null) {
+                own.checkLog(text, true);
+            }
+        } catch (RuntimeException e) {
+            throw new StateMachineException(entry.index(), entry.term(), e);
+        }
+    }
+
+    private void advanceTo(SchemaHistory next) {
+        history = next;
+        inForce = next.versions().isEmpty() ? null : next.versions().getLast().text();
+        if (journal != null && next.lastIndex() > noted.lastIndex()) {
+            noted = next;
+            journal.keepNote(SchemaHistory.NOTE, next.toNote(maxNoteLength));
+        }
+    }
+
+    /** What a snapshot keeps in the place of these sessions. Unchanged until the log has a schema, so that earlier releases can read it. */
+    byte[] before(byte[] sessions) {
+        if (inForce == null && parts.isEmpty()) {
+            return sessions;
+        }
+        Map<String, String> lines = history.toLines();
+        lines.put(PARTS, SchemaHistory.toLine(parts));
+        if (own != null) {
+            // The state has the types of this node, which differ from those in force during an upgrade.
+            lines.put(WRITER, SchemaHistory.toLine(own.text()));
+        }
+        return BackupSessions.withSchemas(Notes.write(lines), sessions);
+    }
+
+    /** Reads the state. The schemas follow it in the file; if it cannot be decoded, they name the change that is the cause. */
+    Runnable restoreState(StateMachine stateMachine, SnapshotStore.Content content) throws IOException {
+        try {
+            return stateMachine.restore(content.state());
+        } catch (IOException | RuntimeException e) {
+            if (own != null && !(e instanceof DamagedSnapshotException)) {
+                restore(content.sessions());
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Reads what {@link #before} returned, and checks the types against it. A thread that may wait.
+     *
+     * @return puts the schemas in place; for the loop
+     * @throws IOException if this node's types cannot restore the snapshot
+     */
+    Runnable restore(byte[] content) throws IOException {
+        byte[] section = BackupSessions.schemasIn(content);
+        Map<String, String> lines =
+                section.length == 0 ? new LinkedHashMap<>() : Notes.read(SchemaHistory.NOTE, section);
+        String writer = lines.remove(WRITER);
+        String restoredParts = SchemaHistory.fromLine(Objects.requireNonNullElse(lines.remove(PARTS), ""));
+        SchemaHistory restored = SchemaHistory.ofLines(lines);
+        try {
+            if (own != null && writer != null) {
+                own.checkSnapshot(SchemaHistory.fromLine(writer), restored.contains(own.text()));
+            }
+            if (own != null && restored.lastIndex() > 0) {
+                own.checkLog(restored.versions().getLast().text(), true);
+            }
+        } catch (RuntimeException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        return () -> {
+            parts = restoredParts;
+            advanceTo(restored);
+        };
+    }
+}
