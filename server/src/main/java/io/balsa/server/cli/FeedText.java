@@ -6,6 +6,7 @@ import io.balsa.api.Identity;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /** A command of the feed as one line, for people or for programs. */
 final class FeedText {
@@ -13,7 +14,8 @@ final class FeedText {
 
     private FeedText() {}
 
-    static String text(Command command) {
+    /** @param value the JSON of a binary typed command; null for any other command */
+    static String text(Command command, @Nullable String value) {
         StringBuilder line = new StringBuilder()
                 .append(command.index())
                 .append(' ')
@@ -24,7 +26,14 @@ final class FeedText {
         if (caller != null) {
             line.append(" caller=").append(quoted(caller.name()));
         }
-        line.append(' ');
+        return line.append(' ')
+                .append(value == null ? escaped(command) : value)
+                .append('\n')
+                .toString();
+    }
+
+    static String escaped(Command command) {
+        StringBuilder line = new StringBuilder();
         for (byte each : bytesOf(command)) {
             if (each >= ' ' && each <= '~' && each != '\\') {
                 line.append((char) each);
@@ -32,17 +41,18 @@ final class FeedText {
                 line.append("\\x").append(HEX.toHexDigits(each));
             }
         }
-        return line.append('\n').toString();
+        return line.toString();
     }
 
     /** @param after where to resume after this command */
-    static String json(Command command, Checkpoint after) {
+    static String json(Command command, Checkpoint after, @Nullable String value) {
         Identity caller = command.caller();
         return "{\"index\":" + command.index() + ",\"term\":" + command.term() + ",\"time\":" + command.clusterTimeMs()
                 + ",\"session\":" + command.session() + ",\"sequence\":" + command.sequence() + ",\"checkpoint\":\""
                 + after + "\",\"caller\":"
                 + (caller == null ? "null" : quoted(caller.name())) + ",\"command\":\""
-                + Base64.getEncoder().encodeToString(bytesOf(command)) + "\"}\n";
+                + Base64.getEncoder().encodeToString(bytesOf(command)) + "\""
+                + (value == null ? "" : ",\"value\":" + value) + "}\n";
     }
 
     private static byte[] bytesOf(Command command) {

@@ -28,7 +28,7 @@ final class JournalCommand {
     private CommandSpec spec = CommandSpec.create();
 
     @Command(
-            description = "Prints every file and record of a journal, then what it holds.",
+            description = "Prints every file and record of a journal, then what it holds, and its typed commands.",
             mixinStandardHelpOptions = true)
     int dump(
             @Parameters(paramLabel = "DIR", description = "balsa.journal.directory of the node.") Path directory,
@@ -47,7 +47,12 @@ final class JournalCommand {
     private int print(Path directory, boolean records) {
         PrintWriter out = spec.commandLine().getOut();
         try (StillBusy busy = new StillBusy(spec.commandLine().getErr(), "reading the journal")) {
-            return JournalDump.print(directory, records, out, new Groups()) ? ExitCode.OK : ExitCode.SOFTWARE;
+            Groups groups = new Groups();
+            boolean isSound = JournalDump.print(directory, records, out, groups);
+            if (records) {
+                TypedDump.print(directory, groups.replay, out);
+            }
+            return isSound ? ExitCode.OK : ExitCode.SOFTWARE;
         } catch (JournalException | UncheckedIOException e) {
             throw new UserError(e.getMessage(), e);
         } finally {

@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -97,6 +98,7 @@ final class TailCommand implements Callable<Integer> {
 
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean isStopping;
+    private @Nullable TypedFeed typed;
     private @Nullable FeedQueue queue;
 
     private long endIndex = Long.MAX_VALUE;
@@ -150,6 +152,7 @@ final class TailCommand implements Callable<Integer> {
 
     private void tail(RaftClient client, @Nullable Checkpoint given) throws IOException, Failure {
         StopOnSignal.install(this::stop, STOP_LIMIT);
+        typed = new TypedFeed(client, cluster.timeout(), this::note);
         Checkpoint start = queue == null ? given : startOf(queue, client, given);
         Checkpoint end = endsAtPresent ? findEnd(client.tail(CommandFeed.END)) : null;
         if (isStopping) {
@@ -284,7 +287,10 @@ final class TailCommand implements Callable<Integer> {
         if (queue != null) {
             queue.append(command, isAfterGap);
         } else {
-            String line = output == Output.JSON ? FeedText.json(command, feed.checkpoint()) : FeedText.text(command);
+            String value = Objects.requireNonNull(typed).print(command);
+            String line = output == Output.JSON
+                    ? FeedText.json(command, feed.checkpoint(), value)
+                    : FeedText.text(command, value);
             spec.commandLine().getOut().print(line);
         }
         isAfterGap = false;

@@ -3,6 +3,7 @@ package io.balsa.internal.host.journal;
 import io.balsa.spi.EntryFrame;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ObjIntConsumer;
 
 /** Replays the journal of a stopped host as its start would, without opening it. Throws what the start would throw. One thread, once. */
 public final class OfflineReplay {
@@ -23,5 +24,25 @@ public final class OfflineReplay {
                 .forEach(
                         (groupId, state) -> indexes.put(groupId, state.extents().firstIndex()));
         return indexes;
+    }
+
+    /** A note of a group, as of the last entry; empty if it has none. */
+    public byte[] note(int groupId, String name) {
+        GroupState state = replay.group(groupId);
+        return state == null ? new byte[0] : state.note(name);
+    }
+
+    /** Passes each entry in an entry of the underlying journal, with the id of its group. One that was copied forward comes again. */
+    public static void forEachEntry(EntryFrame block, ObjIntConsumer<EntryFrame> action) {
+        Records record = new Records();
+        EntryFrame entry = new EntryFrame();
+        record.wrap(block.buffer(), block.offset() - EntryFrame.HEADER_LENGTH, block.frameLength());
+        while (record.next()) {
+            if (record.type() == Records.ENTRIES || record.type() == Records.COPY) {
+                for (int at = 0; at < record.bodyLength(); at += entry.frameLength()) {
+                    action.accept(entry.wrap(record.buffer(), record.bodyOffset() + at), record.groupId());
+                }
+            }
+        }
     }
 }

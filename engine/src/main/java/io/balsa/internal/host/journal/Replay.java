@@ -12,6 +12,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.IntHashSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rebuilds all groups from the underlying log, which may start at any block up to the last purge. A group's records count from its first
@@ -66,6 +67,11 @@ final class Replay implements JournalEvents {
         skipped.forEachInt(
                 groupId -> requireComplete(groupId, live.containsKey(groupId) || tombstones.contains(groupId)));
         return live;
+    }
+
+    @Nullable
+    GroupState group(int groupId) {
+        return groups.get(groupId);
     }
 
     private static void requireComplete(int groupId, boolean isComplete) {
