@@ -52,6 +52,9 @@ final class Host implements Caller {
 
     boolean wasMadeToDiverge;
 
+    /** Whether the power has failed since it last ran with durability page-cache. */
+    boolean hasLostPages;
+
     private final Node node;
     private final Simulation simulation;
     private final EventQueue time;
@@ -143,6 +146,7 @@ final class Host implements Caller {
             }
             hearMessages();
             restsOnPages = isPageCache;
+            hasLostPages = false;
             faults.keepsPages(isPageCache);
             observers.onStart(node, begun.recovered());
             pausedUntilNs = 0;
@@ -237,6 +241,7 @@ final class Host implements Caller {
             ended.kill();
             end();
         }
+        hasLostPages |= restsOnPages;
         store.losePower(fate);
         snapshots.losePower(fate);
     }

@@ -1,13 +1,14 @@
 package io.balsa.simulator.check;
 
 import io.balsa.simulator.Node;
+import io.balsa.simulator.RepairLimits;
 import io.balsa.simulator.Storage;
 import io.balsa.spi.JournalException;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
  * 18, 19: a node stops of its disk, or refuses to start from it, only when something went wrong with that disk: an operation that failed
- * in that life, no room, or bytes that are not what was written. Otherwise fail-stop would hide every other mistake.
+ * in that life, no room, or damage within the {@link RepairLimits}. Otherwise fail-stop would hide every other mistake.
  */
 final class StopsOnlyOnFaults extends Checker {
     StopsOnlyOnFaults(ClusterView cluster) {
@@ -35,10 +36,13 @@ final class StopsOnlyOnFaults extends Checker {
             return;
         }
         Storage storage = node.storage();
-        boolean hadFault = storage.isDamaged() || storage.faultsInjected() > Math.max(0, known.get(view.id()));
+        boolean hadFault = RepairLimits.isBeyondRepair(node)
+                || RepairLimits.hasStoppedAtHole(node)
+                || storage.faultsInjected() > Math.max(0, known.get(view.id()));
         known.put(view.id(), storage.faultsInjected());
         if (node.failure() instanceof JournalException failure && !hadFault) {
-            require(false, view, what + " although its disk is well: " + failure.getMessage());
+            String why = storage.isDamaged() ? " although it must repair its damage: " : " although its disk is well: ";
+            require(false, view, what + why + failure.getMessage());
         }
     }
 }

@@ -19,6 +19,7 @@ import io.balsa.internal.statemachine.Service;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.RecordJournal;
 import io.balsa.spi.JournalException;
+import io.balsa.spi.JournalRepair;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotStore;
@@ -146,6 +147,10 @@ public final class Process {
     /** What it found on its disk when it began. */
     public Recovered recovered() {
         return recovered;
+    }
+
+    public JournalRepair repair() {
+        return journal.repair();
     }
 
     /** One pass of the scrub, which takes no time. */

@@ -48,6 +48,7 @@ public final class SimStore implements RecordStore {
     private long boot = 1;
     private int lostMarks;
     private boolean isDamaged;
+    private boolean isMetadataChanged;
     private @Nullable StoredSegment current;
     private int claimed;
 
@@ -115,6 +116,7 @@ public final class SimStore implements RecordStore {
         lastMark = other.lastMark;
         voteCopy = other.voteCopy;
         storedVoteCopy = other.storedVoteCopy;
+        isMetadataChanged = true;
         isDamaged = true;
     }
 
@@ -125,6 +127,7 @@ public final class SimStore implements RecordStore {
         notes.clear();
         unsynced.sync();
         isDamaged = false;
+        isMetadataChanged = false;
         Arrays.fill(marks, 0);
         voteCopy = new byte[0];
         storedVoteCopy = voteCopy;
@@ -140,6 +143,7 @@ public final class SimStore implements RecordStore {
     /** Somebody deleted a note. */
     public void deleteNote(String name) {
         notes.remove(name);
+        isMetadataChanged = true;
     }
 
     /**
@@ -192,6 +196,11 @@ public final class SimStore implements RecordStore {
     /** Whether the disk ever broke its word: bits changed, or a sync that succeeded lost something. */
     public boolean isDamaged() {
         return isDamaged;
+    }
+
+    /** Whether the metadata files, including the copy of the vote, are all there as the node wrote them. */
+    public boolean hasIntactMetadata() {
+        return !isMetadataChanged && voteCopy.length > 0;
     }
 
     /** The same disk, healthy from now on, for somebody to try something, or to put it somewhere else. */

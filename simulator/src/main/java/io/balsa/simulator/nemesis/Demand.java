@@ -27,7 +27,7 @@ public enum Demand {
     EVERY_SESSION_ENDS,
     /** After a scrub, every node has only intact snapshots, and one of them reaches its log. */
     INTACT_SNAPSHOTS,
-    /** After a scrub, every running node has repaired the damage to its journal. */
+    /** Every running node has repaired the damage to its journal, and can read each entry of its log. */
     REPAIRED_JOURNALS,
     /** Of written plans: {@link DemandAction.ElectWithin}. */
     A_LEADER_ELECTED,

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Has the nodes compare their state machines in most plans, and in some makes one node diverge, now and then. Drawn last, from a stream of
- * its own.
+ * Has the nodes compare their state machines in most plans, and in some makes one node diverge, now and then. Drawn from a stream of its
+ * own.
  */
 final class DivergenceTrouble {
     private static final double CHECKED_SHARE = 0.9;

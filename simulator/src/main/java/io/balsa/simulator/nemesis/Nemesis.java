@@ -34,6 +34,7 @@ public final class Nemesis {
     private static final int CLIENT_RESTARTS = 1 << 22;
     private static final int DIVERGENCES = 48 << 20;
     private static final int FULL_DISKS = 46 << 20;
+    private static final int REPAIRS = 50 << 20;
     private static final long MIN_GAP_MS = 100;
     private static final long MAX_GAP_MS = 6_000;
     /** Of the plans with a minority, those in which something stays wrong before all is healed. */
@@ -66,7 +67,8 @@ public final class Nemesis {
 
     /** The plan of a seed for a cluster of that many nodes, at first. */
     public static Plan draw(long seed, int nodes) {
-        return DivergenceTrouble.draw(new Chance(seed).branch(DIVERGENCES), drawUnchecked(seed, nodes));
+        Plan plan = DivergenceTrouble.draw(new Chance(seed).branch(DIVERGENCES), drawUnchecked(seed, nodes));
+        return plan.and(new RepairTrouble(new Chance(seed).branch(REPAIRS), plan).draw());
     }
 
     private static Plan drawUnchecked(long seed, int nodes) {

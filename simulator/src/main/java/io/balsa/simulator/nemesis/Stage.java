@@ -4,6 +4,7 @@ import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Network;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Range;
+import io.balsa.simulator.RepairLimits;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.Timing;
@@ -226,7 +227,12 @@ public final class Stage {
         });
     }
 
-    /** Whether nothing may be left of it, or it may refuse to start for good. */
+    /** Whether it has lost its data, or may refuse to start for good. */
+    private boolean isLost(Node node) {
+        return wiped.contains(node.id()) || RepairLimits.isBeyondRepair(node);
+    }
+
+    /** Whether its disk was ever damaged or wiped. */
     public boolean isDamaged(Node node) {
         return node.storage().isDamaged() || wiped.contains(node.id());
     }
@@ -358,9 +364,8 @@ public final class Stage {
     // The end of all evil.
 
     /**
-     * Nothing is wrong from now on. Held messages arrive late; nodes that are down start, but for those that were wiped; one whose
-     * disk was damaged starts once more, so that recovery judges what is on it, and may stay down for good; so does one that keeps no
-     * more snapshots in this life.
+     * Nothing is wrong from now on. Held messages arrive late; nodes that are down start, but for those that were wiped; one that
+     * keeps no more snapshots in this life starts once more. A node with a damaged disk keeps running, and must finish its repair.
      */
     public void heal() {
         operator.leave();
@@ -376,7 +381,7 @@ public final class Stage {
             node.storage().readDelay(usual().read());
             node.driftClock(0);
             node.resume();
-            if (isDamaged(node) || node.storage().needsRestart()) {
+            if (wiped.contains(node.id()) || node.storage().needsRestart()) {
                 node.crash();
             }
         }
@@ -386,12 +391,12 @@ public final class Stage {
     /** @throws LivenessException when a node is down whose disk is no reason for that */
     public void requireAllUp() {
         for (Node node : simulation.nodes()) {
-            boolean mayBeDown = isDamaged(node) || node.storage().isInTrouble() || node.isRemoved();
+            boolean mayBeDown = isLost(node) || node.storage().isInTrouble() || node.isRemoved();
             if (!node.isUp() && !mayBeDown) {
                 RuntimeException failure = node.failure();
                 throw new LivenessException(
                         Demand.EVERY_NODE_UP,
-                        node + " is down although its disk was never damaged: "
+                        node + " is down although its disk allows it to run: "
                                 + (failure == null ? "nobody knows why" : failure.getMessage()));
             }
         }
@@ -400,7 +405,7 @@ public final class Stage {
     /** Nodes that lost their data, or cannot start from what is left of it. */
     public List<Node> lost() {
         return simulation.nodes().stream()
-                .filter(node -> !node.isUp() && isDamaged(node))
+                .filter(node -> !node.isUp() && isLost(node))
                 .toList();
     }
 

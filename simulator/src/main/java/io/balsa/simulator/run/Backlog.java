@@ -90,6 +90,11 @@ final class Backlog {
         return 2 * (SNAPSHOT_PAUSE_NS + installNs);
     }
 
+    /** A damaged node fetches that many entries, or a snapshot. */
+    long refetchNs(long entries) {
+        return installNs + (entries / entriesOfMessage + 1) * (roundTripNs + readNs);
+    }
+
     /** The log that the newest snapshot stands for may be purged as soon as there is another one. */
     private static boolean mayNeedSnapshot(Node leader, Node follower) {
         long last = follower.lastIndex();

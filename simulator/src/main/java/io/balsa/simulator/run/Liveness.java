@@ -48,7 +48,7 @@ final class Liveness {
     /** In intervals of the checks: two that all nodes apply whole, and the wait of a node that has diverged several times. */
     static final int REPAIRED_WITHIN = 16;
     /** A node pauses 10 s after a snapshot that failed, and 10 s between two replacements; the rest is for a slow disk. */
-    private static final long REPLACED_WITHIN_NS = Duration.ofSeconds(25).toNanos();
+    static final long REPLACED_WITHIN_NS = Duration.ofSeconds(25).toNanos();
 
     private static final int OWN_KEY = 0;
 
@@ -62,7 +62,7 @@ final class Liveness {
     private final long electionNs;
     private final long submitNs;
     private final boolean isCancelling;
-    private final boolean hasFeed;
+    private final JournalRepairs repairs;
     private final long checkNs;
 
     Liveness(Stage stage, Load load, Judge judge, Parameters parameters) {
@@ -74,21 +74,39 @@ final class Liveness {
         this.electorate = new Electorate(stage);
         this.keys = parameters.get(Parameter.KEYS);
         this.electionNs = parameters.ns(Parameter.ELECTION_MS);
-        this.hasFeed = parameters.get(Parameter.FEED) != 0;
+        this.repairs = new JournalRepairs(stage, parameters);
         this.checkNs = parameters.ns(Parameter.CHECK_MS);
         this.submitNs = parameters.ns(Parameter.SUBMIT_MS);
         this.isCancelling = parameters.get(Parameter.CANCEL_PERCENT) > 0;
     }
 
-    /** Begins right after healing. */
-    void check() {
+    /** Begins right after healing. Returns false if the cluster is damaged beyond repair, so that nothing more can be demanded. */
+    boolean check() {
         stage.requireAllUp();
         within(
                 () -> CHANGES_WITHIN * electionNs + stage.changesNs() + patienceWithLogsNs(stage.leading()),
                 () -> stage.hasMistypedMember() ? Demand.NO_CHANGE_UNDER_WAY : null);
+        if (!repairs.finish()) {
+            return false;
+        }
         repairDiverged();
         becomeEqual();
         endChanges();
+        completeCalls();
+        becomeEqual();
+        replaceSnapshots();
+        for (Node node : repairs.damaged()) {
+            if (!repairs.restart(node)) {
+                return false;
+            }
+            becomeEqual();
+        }
+        stage.requireAllUp();
+        bringBackLost();
+        return true;
+    }
+
+    private void completeCalls() {
         // Before others: a call that a lost message keeps open holds its node's place until the patience ends, and
         // others are refused.
         long patientUntilNs = simulation.nowNs() + submitNs;
@@ -111,11 +129,6 @@ final class Liveness {
             }
         }
         recoverLostCalls();
-        becomeEqual();
-        replaceSnapshots();
-        repairJournals();
-        stage.requireAllUp();
-        bringBackLost();
     }
 
     /** Wrong results show only while there are commands, so another node writes until the diverged one is repaired. */
@@ -149,24 +162,6 @@ final class Liveness {
             up().forEach(Node::scrub);
             within(REPLACED_WITHIN_NS, Demand.INTACT_SNAPSHOTS, () -> isEverywhere(Liveness::hasIntactSnapshots));
         }
-    }
-
-    /** A cursor may keep a node from purging a hole, so runs with a feed are left out. */
-    private void repairJournals() {
-        List<Node> damaged =
-                up().stream().filter(node -> node.storage().isJournalDamaged()).toList();
-        if (damaged.isEmpty() || hasFeed) {
-            return;
-        }
-        damaged.forEach(Node::scrub);
-        passUntil(simulation.nowNs() + electionNs);
-        within(
-                () -> REPLACED_WITHIN_NS + patienceWithLogsNs(leader()),
-                () -> isEverywhere(Liveness::hasRepairedJournal) ? null : Demand.REPAIRED_JOURNALS);
-    }
-
-    private static boolean hasRepairedJournal(Node node) {
-        return node.count(Counter.JOURNAL_DAMAGE_FOUND) == node.count(Counter.JOURNAL_DAMAGE_REPAIRED);
     }
 
     private static boolean hasIntactSnapshots(Node node) {

@@ -145,10 +145,13 @@ public final class Run {
         readers.end();
         simulation.tell(() -> "--- everything is healed");
         stage.heal();
-        new Liveness(stage, load, judge, stage.slowest()).check();
-        readers.check(stage);
-        churn.awaitEndOfSessions();
-        new FullDiskDrill(stage, judge).checkAfter(plan);
+        if (new Liveness(stage, load, judge, stage.slowest()).check()) {
+            readers.check(stage);
+            churn.awaitEndOfSessions();
+            new FullDiskDrill(stage, judge).checkAfter(plan);
+        } else {
+            tally.onBeyondRepair();
+        }
         if (!judge.atEnd()) {
             tally.notDecided();
         }

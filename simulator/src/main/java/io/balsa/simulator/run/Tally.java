@@ -10,6 +10,9 @@ import java.util.TreeMap;
 
 /** What there was in a run, or in many: calls of clients, messages, and faults by their word, repairs not among them. One thread. */
 public final class Tally implements StepObserver {
+    /** Among the faults: runs in which a majority lost so much that only safety was checked. */
+    static final String BEYOND_REPAIR = "damage beyond repair";
+
     private static final String LOST_MESSAGES = "lost messages";
 
     private final Map<String, Long> faults = new TreeMap<>();
@@ -55,6 +58,10 @@ public final class Tally implements StepObserver {
             faults.merge(Wording.kind(action), 1L, Long::sum);
             families.merge(Wording.family(action), 1L, Long::sum);
         }
+    }
+
+    void onBeyondRepair() {
+        faults.merge(BEYOND_REPAIR, 1L, Long::sum);
     }
 
     void notDecided() {

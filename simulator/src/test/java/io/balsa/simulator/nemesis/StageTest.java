@@ -72,7 +72,7 @@ class StageTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"lose-sector node=1", "misdirect-sector node=1", "corrupt node=1"})
-    void aNodeWhoseDiskBrokeItsWordDropsATornTailOrStaysDown(String damage) {
+    void aNodeWhoseDiskBrokeItsWordDropsATornTailOrRepairsIt(String damage) {
         for (int seed = 1; seed <= 10; seed++) {
             play("seed=" + seed + " safety-ms=9000 think-ms=50; 2.000s " + damage
                     + "; 4.000s power-cut node=1 fate=torn; 5.000s start node=1");
@@ -80,9 +80,14 @@ class StageTest {
     }
 
     @Test
-    void noPlanDamagesMoreThanAMinority() {
+    void noPlanThatWipesANodeOrLeavesAFaultDamagesMoreThanAMinority() {
         for (long seed = 1; seed <= 300; seed++) {
             Plan plan = Nemesis.draw(seed);
+            if (plan.actions().stream()
+                    .map(Plan.Timed::action)
+                    .noneMatch(action -> action instanceof LifeAction.Wipe || action instanceof DemandAction.Stand)) {
+                continue;
+            }
             long damaged = plan.actions().stream()
                     .map(timed -> switch (timed.action()) {
                         case LifeAction.Wipe wipe -> wipe.node();

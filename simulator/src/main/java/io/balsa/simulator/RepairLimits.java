@@ -1,0 +1,108 @@
+package io.balsa.simulator;
+
+import io.balsa.core.Raft;
+import io.balsa.spi.JournalException;
+import io.balsa.spi.JournalRepair;
+import io.balsa.spi.JournalRepair.Range;
+import io.balsa.spi.JournalRepair.TermStart;
+import io.balsa.spi.LogEnd;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cases in which {@code docs/repair.md} lets a damaged node stop, refuse to start or stay unrepaired. Damage excuses nothing else. The
+ * decisions use the disks and journals of all nodes, and not what the repair protocol has concluded.
+ *
+ * @hidden Internal, not part of the API.
+ */
+public final class RepairLimits {
+    private RepairLimits() {}
+
+    /** Whether a damaged node may stay down: it may have lost a vote or a metadata file, or it is the only member. */
+    public static boolean isBeyondRepair(Node node) {
+        Host host = node.host();
+        return node.storage().isDamaged()
+                && (!host.store.hasIntactMetadata()
+                        || host.hasLostPages
+                        || node.membership().all().size() == 1);
+    }
+
+    /** Whether a node has stopped because of a hole that it has not applied. A restart must bring it back. */
+    public static boolean hasStoppedAtHole(Node node) {
+        return node.failure() instanceof JournalException
+                && node.repairProblem() != null
+                && holes(node).stream().anyMatch(hole -> hole.last() > node.appliedIndex());
+    }
+
+    /** Whether a node has holes, and no running member has a copy of any entry in them. */
+    public static boolean hasOnlyHolesWithoutCopy(Node node, List<Node> members) {
+        List<Range> holes = holes(node);
+        return !holes.isEmpty()
+                && holes.stream()
+                        .allMatch(hole -> LongStream.rangeClosed(hole.first(), hole.last())
+                                .noneMatch(index -> hasCopy(index, hole.term(), members)));
+    }
+
+    /** Whether some voter can rebuild its log from the intact copies, and then get the votes of a majority. All voters are running. */
+    public static boolean canElectLeader(List<Node> voters) {
+        for (Node candidate : voters) {
+            LogEnd end = promisedEnd(candidate);
+            long votes = voters.stream()
+                    .filter(voter -> promisedEnd(voter).compareTo(end) <= 0)
+                    .count();
+            if (2 * votes > voters.size() && canReach(candidate, end, voters)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static LogEnd promisedEnd(Node node) {
+        LogEnd floor = raft(node).repair().floor();
+        return floor == null ? new LogEnd(node.lastTerm(), node.lastIndex()) : floor;
+    }
+
+    /** Goes back entry by entry until it meets the node's log. */
+    private static boolean canReach(Node node, LogEnd end, List<Node> members) {
+        long term = end.term();
+        for (long index = end.index(); index >= node.firstIndex() - 1; index--) {
+            if (index <= node.lastIndex() && node.termAt(index) == term) {
+                return true;
+            }
+            TermStart start = startOf(term, members);
+            if (start == null || !hasCopy(index, term, members)) {
+                return false;
+            }
+            term = start.index() == index ? start.termBefore() : term;
+        }
+        return false;
+    }
+
+    private static @Nullable TermStart startOf(long term, List<Node> members) {
+        TermStart start = null;
+        for (Node member : members) {
+            start = TermStart.best(start, journal(member).startOf(term));
+        }
+        return start;
+    }
+
+    private static boolean hasCopy(long index, long term, List<Node> members) {
+        return members.stream()
+                .anyMatch(member -> member.isUp() && journal(member).has(index, term));
+    }
+
+    private static List<Range> holes(Node node) {
+        return journal(node).holes();
+    }
+
+    /** The journal of a node that is running, or that stopped after it had started. */
+    public static JournalRepair journal(Node node) {
+        return Objects.requireNonNull(node.host().process()).repair();
+    }
+
+    private static Raft raft(Node node) {
+        return Objects.requireNonNull(node.raft());
+    }
+}
