@@ -134,9 +134,13 @@ final class NodeView {
         return whole;
     }
 
-    /** 0 unless a full disk can explain entries that the journal has not taken. */
+    /** 0 unless the journal has a reason not to take entries: its disk is full, or the first ones wait until their history is stored. */
     private long lastInMemory() {
-        return node != null && node.isUp() && node.storage().reserve().wasEverFull() ? node.lastIndex() : 0;
+        if (node == null || !node.isUp()) {
+            return 0;
+        }
+        boolean mayWait = node.storage().reserve().wasEverFull() || journal.written().log().last() == 0;
+        return mayWait ? node.lastIndex() : 0;
     }
 
     /** The most up-to-date log that it had stored and then lost to damage; empty for none. */

@@ -1,5 +1,6 @@
 package io.balsa.simulator.run;
 
+import java.util.stream.LongStream;
 import io.balsa.node.Counter;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.RepairLimits;
@@ -24,6 +25,9 @@ final class JournalRepairs {
     private static final int REPAIRED_WITHIN = 20 + 2 * Liveness.LEADER_WITHIN;
     /** Election timeouts for which a limit must hold before the run ends, and after which every member has answered a repair. */
     private static final int SETTLED_AFTER = 10;
+
+    /** A read or scan that began before the healing has ended by then. */
+    private static final Duration SLOWEST_READ = Duration.ofSeconds(1);
 
     private final Stage stage;
     private final Simulation simulation;
@@ -56,8 +60,9 @@ final class JournalRepairs {
         if (simulation.nodes().stream().noneMatch(node -> node.storage().isJournalDamaged())) {
             return true;
         }
-        // A scan that began before the healing would swallow the scrub's report.
-        simulation.advance(Duration.ofSeconds(1));
+        // The scrub waits, because it would restart a repair that has ended too early.
+        simulation.advance(SLOWEST_READ.plusNanos(electionNs));
+        damaged().forEach(this::requireNoForgottenHole);
         simulation.nodes().stream()
                 .filter(node -> node.storage().isJournalDamaged())
                 .forEach(Node::scrub);
@@ -169,6 +174,24 @@ final class JournalRepairs {
         }
         // Only a snapshot could replace entries that are gone.
         return !hasSnapshots && hasAppliedHolesWithoutCopy(leader);
+    }
+
+    /** Looks twice, because the entries of a segment are unavailable while it is scanned. */
+    private void requireNoForgottenHole(Node node) {
+        long index = forgottenHole(node);
+        if (index != 0) {
+            simulation.advance(SLOWEST_READ);
+            require(forgottenHole(node) != index, node, "reports a repair, and has no copy of entry " + index);
+        }
+    }
+
+    /** The first entry that a node without a repair under way knows to be missing; 0 for none. */
+    private static long forgottenHole(Node node) {
+        long last = node.isUp() && isRepaired(node) ? node.durableIndex() : 0;
+        return LongStream.rangeClosed(node.firstIndex(), last)
+                .filter(index -> !RepairLimits.journal(node).has(index, node.termAt(index)))
+                .findFirst()
+                .orElse(0);
     }
 
     /** Reads from the disk, so that the node's own account of its holes is not taken on trust. */
