@@ -36,6 +36,8 @@ final class DamageSurvey implements SegmentScan.Visitor {
     private long highestPosition;
     private long durable;
     private long incarnation;
+    /** The last that wrote more than the first record of a segment. */
+    private long writingIncarnation;
     /** The last that completed an open of these segments. */
     private long lastIncarnation;
 
@@ -95,7 +97,8 @@ final class DamageSurvey implements SegmentScan.Visitor {
     @Nullable
     Result run() {
         VoteCopy copy = scan(store.segments(), null);
-        if (copy != null && copy.incarnation() < Math.max(incarnation, identity.incarnation())) {
+        // A start that failed may have left a segment, but it has not voted.
+        if (copy != null && copy.incarnation() < Math.max(writingIncarnation, identity.incarnation())) {
             copy = null;
         }
         State last = lastState();
@@ -221,6 +224,7 @@ final class DamageSurvey implements SegmentScan.Visitor {
             onStart(record);
             return;
         }
+        writingIncarnation = incarnation;
         if (record.position() < state.position() && hasStart) {
             // A write that the disk misdirected has brought a later record before this one.
             return;

@@ -2,8 +2,10 @@ package io.balsa.journal;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.spi.EntryBatch;
+import io.balsa.spi.JournalException;
 import io.balsa.spi.JournalRepair;
 import io.balsa.spi.JournalRepair.Range;
 import io.balsa.spi.JournalRepair.TermStart;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,6 +125,46 @@ class RepairsTest {
         sync();
 
         assertThat(restart()).extracting(Recovered::term, Recovered::votedFor).containsExactly(term, 3);
+    }
+
+    /** Puts bytes after the last record that may have been a vote. */
+    private void damageTheEnd() {
+        byte[] content = store.content(store.segments().getLast());
+        int end = content.length;
+        while (content[end - 1] == 0) {
+            end--;
+        }
+        Arrays.fill(content, end + 3 & -Integer.BYTES, content.length, (byte) 7);
+    }
+
+    @Test
+    void aStartThatFailedLeavesTheCopyOfTheVoteValid() {
+        journal.storeVote(5, 2);
+        append(1, 2, 5);
+        damage(1);
+        store = store.afterKill();
+        store.syncsFail(true);
+        assertThatThrownBy(() -> open(true)).isInstanceOf(JournalException.class);
+        store.syncsFail(false);
+        damageTheEnd();
+
+        assertThat(restart()).extracting(Recovered::term, Recovered::votedFor).containsExactly(5L, 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStartThatKeptNoCopyOfTheVoteMakesTheOldCopyInvalid(boolean isOlderIdentityPutBack) throws IOException {
+        journal.storeVote(5, 2);
+        append(1, 2, 5);
+        byte[] identity = store.note(IdentityNote.NAME);
+        restart(false);
+        if (isOlderIdentityPutBack) {
+            append(3, 3, 5);
+            store.note(IdentityNote.NAME, Objects.requireNonNull(identity));
+        }
+        damageTheEnd();
+
+        assertThatThrownBy(this::restart).hasMessageContaining("forgotten its votes");
     }
 
     @Test
