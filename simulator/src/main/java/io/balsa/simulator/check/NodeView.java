@@ -139,7 +139,8 @@ final class NodeView {
         if (node == null || !node.isUp()) {
             return 0;
         }
-        boolean mayWait = node.storage().reserve().wasEverFull() || journal.written().log().last() == 0;
+        boolean mayWait = node.storage().reserve().wasEverFull()
+                || journal.written().log().last() == 0;
         return mayWait ? node.lastIndex() : 0;
     }
 

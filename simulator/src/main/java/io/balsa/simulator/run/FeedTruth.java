@@ -13,6 +13,7 @@ import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,7 @@ final class FeedTruth implements NodeObserver, StepObserver {
     private final Checksum checksum = new Checksum();
     private final TreeMap<Long, Seen> applied = new TreeMap<>();
     private final Map<Integer, Log> logs = new TreeMap<>();
+    private final TreeSet<Long> restored = new TreeSet<>();
 
     /** A node that has applied this index knows the cursor. */
     private long cursorKnownAt = Long.MAX_VALUE;
@@ -47,6 +49,8 @@ final class FeedTruth implements NodeObserver, StepObserver {
         long appliedIndex;
         /** Of the last snapshot that its state came from. */
         long restoredIndex;
+        /** Of the newest snapshot from before the cursor that any node had restored by then. */
+        long inheritedIndex;
     }
 
     FeedTruth(Simulation simulation, Jury jury) {
@@ -132,6 +136,9 @@ final class FeedTruth implements NodeObserver, StepObserver {
     @Override
     public void onRestore(Node node, long index) {
         log(node).restoredIndex = index;
+        restored.add(index);
+        Long beforeCursor = restored.lower(cursorKnownAt);
+        log(node).inheritedIndex = beforeCursor == null ? 0 : beforeCursor;
     }
 
     @Override
@@ -158,7 +165,8 @@ final class FeedTruth implements NodeObserver, StepObserver {
         Log log = log(node);
         long firstIndex = node.firstIndex();
         // A snapshot from before the cursor does not record what was applied, so no feed can use the log before it.
-        long unservable = log.restoredIndex < cursorKnownAt ? log.restoredIndex : 0;
+        // A later snapshot inherits that from the node that took it.
+        long unservable = log.restoredIndex < cursorKnownAt ? log.restoredIndex : log.inheritedIndex;
         if (firstIndex > Math.max(log.firstIndex, Math.max(node.holesUpTo(), unservable) + 1)
                 && firstIndex > cursorAtMost
                 && log.appliedIndex >= cursorKnownAt) {

@@ -1,6 +1,5 @@
 package io.balsa.simulator.run;
 
-import java.util.stream.LongStream;
 import io.balsa.node.Counter;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.RepairLimits;
@@ -18,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 /** Demands that every damaged journal is repaired once all faults have ended, except within the {@link RepairLimits}. */
 final class JournalRepairs {
