@@ -394,6 +394,9 @@
         <field name="isReply" id="5" type="BooleanType" description="It answers a report with a differing check, and is not answered"/>
         <field name="history" id="40" type="int64" offset="32"/>
         <field name="stateHashFormat" id="20" type="hashFormat" sinceVersion="10" description="State hashes of different formats are not compared"/>
+        <field name="restoredIndex" id="21" type="int64" sinceVersion="10" description="Of the snapshot that the sender last restored; its earlier checks are void"/>
+        <field name="source" id="22" type="int32" sinceVersion="10" description="The member that the sender counts as: itself, or the author of a snapshot that it has copied; else no member's id"/>
+        <field name="isDisputed" id="23" type="BooleanType" sinceVersion="10" description="The sender differs from a member, and no majority has decided"/>
         <data name="checks" id="6" type="varDataEncoding" description="Oldest first, four int64 each: index, index after which the digest begins, digest, state hash or 0"/>
     </sbe:message>
 

@@ -8,7 +8,8 @@ package io.balsa.spi;
  * @param clusterTimeMs highest time of any entry up to there
  * @param configurationIndex index of the entry that holds the configuration; at most {@code index}
  * @param configuration payload of that entry
- * @param id random, chosen when the snapshot is written, because two nodes may write the same state as different bytes
+ * @param id random, chosen when the snapshot is written, because two nodes may write the same state as different bytes. It also
+ *     encodes which member computed the state, so a store must keep it unchanged
  */
 public record SnapshotHead(
         long index, long term, long clusterTimeMs, long configurationIndex, byte[] configuration, long id) {

@@ -22,6 +22,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
     private static final int KEPT = 2;
 
     private final List<Stored> newestFirst = new ArrayList<>();
+    private final List<SnapshotHead> evidence = new ArrayList<>();
     private @Nullable Written written;
     private @Nullable Received received;
     private volatile long freeBytes = Long.MAX_VALUE;
@@ -176,6 +177,17 @@ public final class MemorySnapshotStore implements SnapshotStore {
     @Override
     public synchronized void reject(SnapshotHead head) throws IOException {
         newestFirst.remove(find(head));
+    }
+
+    @Override
+    public synchronized void keepAsEvidence(SnapshotHead head) throws IOException {
+        reject(head);
+        evidence.add(head);
+    }
+
+    /** The snapshots that were set aside as evidence. */
+    public synchronized List<SnapshotHead> evidence() {
+        return List.copyOf(evidence);
     }
 
     @Override

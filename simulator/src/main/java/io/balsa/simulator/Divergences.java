@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Has the nodes compare their state machines, as they do in production, and makes one of them diverge.
  *
  * <p>The fault adds a byte to results, or changes the state hash. Clients read neither, so their history is judged as usual. It lasts in
- * the snapshots of its node, and does not spread to a node that installs one.
+ * the snapshots of its node. A wrong state hash also spreads to every node that installs one.
  *
  * @hidden Internal, not part of the API.
  */
@@ -59,6 +59,7 @@ public final class Divergences {
         simulation.note("the state machine of node %d diverges", node.id());
         node.host().wasMadeToDiverge = true;
         replica.symptom = symptom;
+        replica.isFaultInstalled = false;
         return true;
     }
 
@@ -68,7 +69,25 @@ public final class Divergences {
         return replica != null && replica.symptom != null;
     }
 
-    /** In any of its runs. */
+    /** Whether its state hash is wrong now. All nodes with that fault agree with each other. */
+    public static boolean hasWrongState(Node node) {
+        Replica replica = node.host().replica();
+        return replica != null && replica.symptom == Symptom.STATE;
+    }
+
+    /** Whether its fault came with a snapshot that it has installed in this run. */
+    public static boolean hasInstalledFault(Node node) {
+        Replica replica = node.host().replica();
+        return replica != null && replica.isFaultInstalled;
+    }
+
+    /** Whether it claims a vote of its own: its state is no copy, or is confirmed. */
+    public static boolean isIndependent(Node node) {
+        Process process = node.host().process();
+        return process != null && process.loop().divergence().isIndependent();
+    }
+
+    /** In any of its runs, also by a snapshot. */
     public static boolean wasMadeToDiverge(Node node) {
         return node.host().wasMadeToDiverge;
     }

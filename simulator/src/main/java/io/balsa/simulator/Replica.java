@@ -36,6 +36,9 @@ final class Replica implements StateMachine {
     /** The injected fault; null for none. */
     Divergences.@Nullable Symptom symptom;
 
+    /** Whether the fault came with a snapshot that this run has installed. */
+    boolean isFaultInstalled;
+
     private final Simulation simulation;
     private final Node node;
     private final StateMachine first;
@@ -273,11 +276,12 @@ final class Replica implements StateMachine {
         return symptom == null ? 0 : 2L * node.id() + (symptom == Divergences.Symptom.STATE ? 1 : 0);
     }
 
+    /** A wrong state spreads with its snapshots. Wrong results come back only with a node's own snapshot, at a start. */
     private Divergences.@Nullable Symptom symptomOf(long fault) {
-        if (fault / 2 != node.id()) {
-            return null;
+        if (fault % 2 == 1) {
+            return Divergences.Symptom.STATE;
         }
-        return fault % 2 == 1 ? Divergences.Symptom.STATE : Divergences.Symptom.RESULTS;
+        return fault / 2 == node.id() && !node.isUp() ? Divergences.Symptom.RESULTS : null;
     }
 
     private static ByteArrayOutputStream written(StateSnapshot state) throws IOException {
@@ -360,8 +364,11 @@ final class Replica implements StateMachine {
         return () -> {
             ofFirst.run();
             ofSecond.run();
-            // Only its own snapshot at a start brings the fault back.
-            symptom = node.isUp() ? null : symptomOf(faultAndIndex >>> FAULT_SHIFT);
+            symptom = symptomOf(faultAndIndex >>> FAULT_SHIFT);
+            isFaultInstalled = symptom != null && node.isUp();
+            if (symptom != null) {
+                node.host().wasMadeToDiverge = true;
+            }
             isDiscarded = false;
             isSecondRestored = isUnderTest;
             // Another release of a typed state machine has other hashes.

@@ -26,6 +26,8 @@ final class Checks {
 
     private final UnsafeBuffer bytes = BufferPool.emptyBuffer();
     private int count;
+    /** One bit for each check, the newest in the lowest: whether its digest covers a command. Not sent. */
+    private long withCommands;
 
     static long index(DirectBuffer checks, int offset) {
         return checks.getLong(offset + INDEX, LITTLE_ENDIAN);
@@ -70,8 +72,13 @@ final class Checks {
         return position >= 0 && index(bytes, position * LENGTH) == index ? position : -1;
     }
 
+    boolean coversCommands(int position) {
+        return (withCommands >>> (count - 1 - position) & 1) != 0;
+    }
+
     /** Adds the newest check, without a state hash. */
-    void add(long from, long index, long digest) {
+    void add(long from, long index, long digest, boolean coversCommands) {
+        withCommands = withCommands << 1 | (coversCommands ? 1 : 0);
         keepNewest(MAX_COUNT - 1);
         if (bytes.capacity() == count * LENGTH) {
             resize(Math.clamp(2L * count, KEPT_ASLEEP + 1, MAX_COUNT));

@@ -3,6 +3,7 @@ package io.balsa.internal.divergence;
 import io.balsa.api.NodeStatus.Divergence;
 import io.balsa.internal.wire.Envelope;
 import java.lang.System.Logger.Level;
+import org.jspecify.annotations.Nullable;
 
 /** Logs what has become of a replica, and what to do. The groups of a host have no listener that could do it. */
 final class DivergenceLog {
@@ -10,10 +11,17 @@ final class DivergenceLog {
 
     private DivergenceLog() {}
 
-    static void log(Envelope self, Divergence divergence) {
+    static void log(Envelope self, Divergence divergence, @Nullable Dispute dispute, Lineage lineage) {
         boolean isWrong =
                 divergence.state() == Divergence.State.FENCED || divergence.state() == Divergence.State.DISPUTED;
-        log(self, isWrong ? Level.ERROR : Level.INFO, text(divergence));
+        log(self, isWrong ? Level.ERROR : Level.INFO, text(divergence, dispute == null ? "" : sides(dispute, lineage)));
+    }
+
+    private static String sides(Dispute dispute, Lineage lineage) {
+        return " The other side is [" + dispute.opponents() + "]."
+                + (lineage.isIndependent()
+                        ? ""
+                        : " This state may be a copy of another member's, and has no vote of its own.");
     }
 
     static void logWithheld(Envelope self, int member) {
@@ -21,9 +29,18 @@ final class DivergenceLog {
                 self,
                 Level.ERROR,
                 "gives no snapshot to node " + member
-                        + ", which has lost its state, while it differs from another member: the copy would decide the"
-                        + " dispute by chance. Find out which state is wrong, stop that node, delete its snapshots and"
-                        + " start it again: see docs/divergence.md");
+                        + ", which has lost its state, while it differs from another member. Find out which state is"
+                        + " right, stop all other nodes, delete their snapshots and start them again:"
+                        + " see docs/disputes.md");
+    }
+
+    static void logReplaced(Envelope self, long index) {
+        log(
+                self,
+                Level.ERROR,
+                "fell behind during a dispute, and has installed the leader's snapshot at index " + index
+                        + ". Its own state, which may be the right one, is kept in the folder snapshots, as *.diverged:"
+                        + " see docs/disputes.md");
     }
 
     /** A logger may wait for a disk, and the loop must not. */
@@ -33,7 +50,7 @@ final class DivergenceLog {
         Thread.startVirtualThread(() -> LOG.log(level, message));
     }
 
-    private static String text(Divergence divergence) {
+    private static String text(Divergence divergence, String sides) {
         String range = "between index " + divergence.fromIndex() + " and " + divergence.toIndex();
         return switch (divergence.state()) {
             case FENCED ->
@@ -42,8 +59,9 @@ final class DivergenceLog {
                         + " machine that is not deterministic: see docs/divergence.md";
             case DISPUTED ->
                 "differs from another member " + range + ", and no majority agrees on either state. Nothing is fenced"
-                        + " or overwritten. Start the members that are down, and look for code in the state machine"
-                        + " that is not deterministic: see docs/divergence.md";
+                        + " or overwritten." + sides + " Start the members that are down. If the dispute stays, choose"
+                        + " the right state as docs/disputes.md describes, and look for code in the state machine"
+                        + " that is not deterministic";
             case REPAIRED ->
                 "has the leader's state and serves again. The state that diverged " + range
                         + " is kept in the folder snapshots, as *.diverged";

@@ -23,7 +23,7 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares this replica with the other members, and fences it when a majority agrees on something else (Rule 48).
+ * Compares this replica with the other members, and fences it when a majority agrees on something else (Rules 48 and 53).
  *
  * <p>The log itself says where replicas check: before the first entry of each interval of cluster time, and at its end once it stands
  * still. A check names the indexes that its digest covers, and only checks of the same indexes are compared. So a replica that starts in
@@ -53,6 +53,8 @@ public final class DivergenceMonitor {
     private final Journal journal;
     private final RaftListener listener;
     private final MemberVersions versions;
+    private final Note disputeNote;
+    private final Lineage lineage;
     private final Votes votes;
     private @Nullable Snapshots snapshots;
     /** Null while checks are off. */
@@ -72,23 +74,23 @@ public final class DivergenceMonitor {
     private long beganAtNs;
     private boolean isRestored;
     private boolean isHashOwed;
-    // The newest checks at which another member had the same digest and the same state hash.
-    private long digestAgreedAt;
-    private long stateAgreedAt;
 
     private int unsentChecks;
     private boolean hasNews;
     private boolean isAsleep;
     private boolean awaitsVotes;
-    private boolean hasLoggedWithholding;
+    /** A member that is a copy or in a dispute needs the next check, even if this replica falls asleep. */
+    private boolean owesChecks;
+
     private long appliedAtNs;
     private long sentAtNs;
     private long lookedAtNs;
 
     private State state = State.NONE;
     private Fence.@Nullable Range range;
+    private @Nullable Dispute dispute;
 
-    private record Parts(long intervalNs, StateHasher hasher, Reports reports, Fence fence) {}
+    private record Parts(long intervalNs, StateHasher hasher, Reports reports, Comparison comparison, Fence fence) {}
 
     public DivergenceMonitor(
             LoopContext context,
@@ -102,7 +104,9 @@ public final class DivergenceMonitor {
         this.journal = journal;
         this.listener = listener;
         this.versions = versions;
-        this.votes = new Votes(context.raft());
+        this.disputeNote = new Note(journal, Dispute.NOTE);
+        this.lineage = new Lineage(journal, context.raft().envelope().nodeId());
+        this.votes = new Votes(context.raft(), lineage);
     }
 
     /** Without them, a fenced replica stays so until it restarts. Before the first turn. */
@@ -122,6 +126,11 @@ public final class DivergenceMonitor {
 
     /** As {@link #start(DivergenceConfig)}, with the budget that the groups of a host share. */
     public void start(DivergenceConfig config, @Nullable HashBudget budget) {
+        lineage.readNote();
+        dispute = Dispute.read(disputeNote, appliedIndex, votes.otherVoters());
+        if (!isRestored || config.checkIntervalNs() == 0) {
+            closeDispute();
+        }
         if (config.checkIntervalNs() == 0) {
             Fence lifted = new Fence(journal, 0);
             if (lifted.readNote(appliedIndex) != null) {
@@ -131,22 +140,33 @@ public final class DivergenceMonitor {
         }
         machine.keepDigest(config.comparesResults());
         StateHasher hasher = new StateHasher(context, machine, config, budget, this::onHashFinished);
+        Reports reports = new Reports(
+                context, versions, checks, lineage, machine.codeVersion(), config.comparesResults(), hasher.format);
         Parts on = new Parts(
                 config.checkIntervalNs(),
                 hasher,
-                new Reports(context, versions, checks, machine.codeVersion(), config.comparesResults(), hasher.format),
+                reports,
+                new Comparison(checks, votes, hasher, reports.digestFormat),
                 new Fence(journal, config.repairBackoffNs()));
         parts = on;
         if (context.pool() == BufferPool.NONE) {
             checks.reserve();
         }
         beginInterval(on, appliedIndex, stamp);
+        resume(on);
+    }
+
+    /** Goes on with the fence or the dispute of the last run. */
+    private void resume(Parts on) {
         Fence.Range noted = on.fence.readNote(appliedIndex);
         if (noted != null && isRestored) {
             fence(on, noted);
         } else if (noted != null) {
             // The whole log is applied again.
             on.fence.clearNote();
+        } else if (dispute != null) {
+            on.reports.isDisputed = true;
+            reportDispute(dispute);
         }
     }
 
@@ -155,22 +175,26 @@ public final class DivergenceMonitor {
         appliedIndex = head.index();
         stamp = head.clusterTimeMs();
         isRestored = true;
+        lineage.onRestored(head);
         Parts on = parts;
         if (on != null) {
             on.hasher.cancel();
-            forgetChecks();
+            hasNews |= on.reports.isDisputed;
+            on.comparison.reset();
             beginInterval(on, appliedIndex, stamp);
             if (service.isFenced()) {
                 on.fence.onInstalled(head);
+            } else if (dispute != null && snapshots != null) {
+                DivergenceLog.logReplaced(context.raft().envelope(), head.index());
+                snapshots.setAsideBefore(head, () -> {});
+                closeDispute();
             }
         }
     }
 
-    private void forgetChecks() {
-        checks.clear();
-        votes.forgetBefore(Long.MAX_VALUE);
-        digestAgreedAt = 0;
-        stateAgreedAt = 0;
+    /** The id for a snapshot of the present state, which is at that index. It names the snapshot's author. */
+    public long newSnapshotId(long index, long random) {
+        return lineage.newSnapshotId(index, random);
     }
 
     /** The next entry is about to be applied, or to fire its timers. May be called again for the same entry. */
@@ -224,7 +248,7 @@ public final class DivergenceMonitor {
             return;
         }
         if (index > checks.newestIndex()) {
-            checks.add(from, index, machine.digest());
+            checks.add(from, index, machine.digest(), machine.digestCoversCommands());
             votes.forgetBefore(checks.oldestIndex());
             unsentChecks = Math.min(unsentChecks + 1, Checks.MAX_COUNT);
             isHashOwed = true;
@@ -286,10 +310,10 @@ public final class DivergenceMonitor {
         }
         if (service.isFenced() && on.fence.mayResume() && votes.isLastOfAllFenced(on.reports.divergedAt)) {
             // No member could give its state to the others. This one was right for longest.
-            forgetChecks();
+            on.comparison.reset();
             lift(on, State.DISPUTED);
         } else if (!service.isFenced()) {
-            watchDisputes(on);
+            countVotes(on);
         }
         boolean isRepeatDue = !isAsleep && checks.count() > 0 && hasPassed(on.intervalNs, sentAtNs);
         if (hasNews || unsentChecks > 0 || isRepeatDue || service.isFenced()) {
@@ -304,23 +328,45 @@ public final class DivergenceMonitor {
         hasNews = false;
     }
 
-    private void watchDisputes(Parts on) {
+    /** Confirms a copied state, and opens or ends a dispute. */
+    private void countVotes(Parts on) {
+        if (!lineage.isIndependent() && votes.confirmsCopy()) {
+            lineage.confirm();
+            hasNews |= votes.hasDissent();
+        }
         Dissent dissent = votes.undecided();
-        boolean isDisputed = dissent != null && hasPassed(DISPUTE_INTERVALS * on.intervalNs, dissent.seenAtNs());
-        awaitsVotes = dissent != null && !isDisputed;
-        hasLoggedWithholding &= dissent != null;
-        if (dissent != null && isDisputed && state != State.DISPUTED) {
-            range = rangeOf(dissent);
-            report(State.DISPUTED);
-        } else if (dissent == null && state == State.DISPUTED) {
+        if (dispute == null && dissent != null && hasPassed(DISPUTE_INTERVALS * on.intervalNs, dissent.seenAtNs())) {
+            dispute = new Dispute(disputeNote, rangeOf(dissent));
+        }
+        if (dispute != null) {
+            dispute.update(votes);
+            dispute = dispute.isOpen() ? dispute : null;
+        }
+        awaitsVotes = dissent != null && dispute == null;
+        on.reports.isDisputed = dissent != null || dispute != null;
+        if (dispute != null && state != State.DISPUTED) {
+            reportDispute(dispute);
+        } else if (!on.reports.isDisputed && state == State.DISPUTED) {
             range = null;
             report(State.NONE);
         }
     }
 
+    private void reportDispute(Dispute open) {
+        range = open.range;
+        report(State.DISPUTED);
+    }
+
+    private void closeDispute() {
+        if (dispute != null) {
+            dispute.close();
+            dispute = null;
+        }
+    }
+
     /**
      * The replica of a host falls asleep, between two turns. That may happen after every command, so a follower reports only to the leader,
-     * which has fallen asleep before. A difference wakes the others.
+     * which has fallen asleep before. A difference wakes the others. To confirm a copy or to end a dispute takes the checks of all members.
      */
     public void beforeSleep() {
         Parts on = parts;
@@ -329,7 +375,10 @@ public final class DivergenceMonitor {
         }
         isAsleep = true;
         checkEndOfLog(on);
-        if (unsentChecks > 0 && context.leaderId() != 0) {
+        if (checks.count() > 0 && (owesChecks || dispute != null || !lineage.isIndependent())) {
+            owesChecks = false;
+            on.reports.sendToAll(unsentChecks);
+        } else if (unsentChecks > 0 && context.leaderId() != 0) {
             on.reports.send(context.leaderId(), unsentChecks, false);
         }
         onSent();
@@ -372,70 +421,49 @@ public final class DivergenceMonitor {
             return;
         }
         if (report.divergedAt() == 0) {
-            compareAll(on, peer, frame);
-        } else if (report.wantedIndex() > 0 && snapshots != null && context.isLeader() && !isUndecided()) {
+            compare(on, peer, received.version() >= CheckReportDecoder.sourceSinceVersion());
+            return;
+        }
+        countVotes(on);
+        if (report.wantedIndex() > 0 && snapshots != null && context.isLeader() && !isUndecided()) {
             snapshots.offerRepair(member, report.wantedIndex());
         }
     }
 
-    private void compareAll(Parts on, Peer peer, DirectBuffer frame) {
-        int offset = report.limit() + CheckReportDecoder.checksHeaderLength();
-        int end = offset + Math.min(report.checksLength(), Checks.MAX_COUNT * Checks.LENGTH);
-        boolean hasSameFormat = report.digestFormat() == on.reports.digestFormat;
-        int firstDiffering = checks.count();
-        for (; end - offset >= Checks.LENGTH && !service.isFenced(); offset += Checks.LENGTH) {
-            int own = checks.find(Checks.index(frame, offset));
-            if (own >= 0 && differs(peer, own * Checks.LENGTH, frame, offset, hasSameFormat)) {
-                firstDiffering = Math.min(firstDiffering, own);
-            }
-        }
-        if (firstDiffering < checks.count() && report.isReplyRaw() != BooleanType.TRUE.value()) {
-            on.reports.send(peer.id, checks.count() - firstDiffering, true);
-        }
-    }
-
-    /** The state comes first: if it differs, it may have begun to before the results did. */
-    private boolean differs(Peer peer, int ownAt, DirectBuffer frame, int theirsAt, boolean hasSameFormat) {
-        DirectBuffer own = checks.bytes();
-        long index = Checks.index(own, ownAt);
-        boolean isComparable = parts != null && report.stateHashFormat() == parts.hasher.format;
-        long hash = isComparable ? Checks.stateHash(frame, theirsAt) : 0;
-        long digest = Checks.digest(frame, theirsAt);
-        boolean haveHashes = hash != 0 && Checks.stateHash(own, ownAt) != 0;
-        boolean haveDigests = hasSameFormat && Checks.from(frame, theirsAt) == Checks.from(own, ownAt);
-        boolean statesDiffer = haveHashes && hash != Checks.stateHash(own, ownAt);
-        boolean digestsDiffer = haveDigests && digest != Checks.digest(own, ownAt);
-        long nowNs = context.clock().nowNs();
-        if (statesDiffer) {
-            onDissent(new Dissent(peer.id, index, true, hash, stateAgreedAt < index ? stateAgreedAt : 0, nowNs));
-        } else if (haveHashes) {
-            votes.onAgreement(peer.id, index, true);
-            stateAgreedAt = votes.hasDissent() ? stateAgreedAt : Math.max(stateAgreedAt, index);
-        }
-        if (digestsDiffer) {
-            long agreedAt = Math.max(Checks.from(own, ownAt), digestAgreedAt < index ? digestAgreedAt : 0);
-            onDissent(new Dissent(peer.id, index, false, digest, Math.min(agreedAt, index - 1), nowNs));
-        } else if (haveDigests) {
-            votes.onAgreement(peer.id, index, false);
-            digestAgreedAt = votes.hasDissent() ? digestAgreedAt : Math.max(digestAgreedAt, index);
-        }
-        if ((haveHashes || haveDigests) && !statesDiffer && !digestsDiffer) {
-            peer.agreedAt = Math.max(peer.agreedAt, index);
-        }
-        return statesDiffer || digestsDiffer;
-    }
-
-    private void onDissent(Dissent dissent) {
-        Parts on = parts;
-        if (on == null || service.isFenced()) {
+    /** A member of release 0.2.0 does not know of sources. Its state may be a copy, so it counts as no member. */
+    private void compare(Parts on, Peer peer, boolean knowsSources) {
+        peer.source = knowsSources ? report.source() : Lineage.UNKNOWN;
+        peer.isDisputed = knowsSources && report.isDisputedRaw() == BooleanType.TRUE.value();
+        votes.onStateReplaced(peer.id, knowsSources ? report.restoredIndex() : 0);
+        boolean isFirst = !votes.hasDissent();
+        Dissent ofMajority = on.comparison.compare(peer, report, context.clock().nowNs());
+        // The others may have had no reason to send this check here.
+        hasNews |= on.comparison.hasNewDissent && (isFirst || isAsleep);
+        if (ofMajority != null) {
+            context.counters().add(Counter.DIVERGENCES, 1);
+            fence(on, rangeOf(ofMajority));
             return;
         }
-        boolean isFirst = !votes.hasDissent();
-        // The others may have had no reason to send this check here.
-        hasNews |= votes.add(dissent) && (isFirst || isAsleep);
-        if (votes.isOfMajority(dissent)) {
-            context.counters().add(Counter.DIVERGENCES, 1);
-            fence(on, rangeOf(dissent));
+        countVotes(on);
+        if (report.isReplyRaw() == BooleanType.TRUE.value()) {
+            return;
+        }
+        if (knowsSources) {
+            reply(on, peer);
+        } else if (!on.reports.isDisputed) {
+            // That member would count copies as votes, so it sees a differing check only once a majority backs it.
+            on.reports.replyWith(peer.id, on.comparison.firstDiffering);
+            on.reports.replyWith(peer.id, on.comparison.lastEqual);
+        }
+    }
+
+    private void reply(Parts on, Peer peer) {
+        boolean needsChecks = peer.source != peer.id || peer.isDisputed;
+        owesChecks |= needsChecks && !isAsleep;
+        if (on.comparison.firstDiffering != Comparison.NONE) {
+            on.reports.send(peer.id, checks.count() - on.comparison.firstDiffering, true);
+        } else if (needsChecks && isAsleep) {
+            on.reports.send(peer.id, 0, true);
         }
     }
 
@@ -446,6 +474,7 @@ public final class DivergenceMonitor {
     private void fence(Parts on, Fence.Range diverged) {
         range = diverged;
         on.fence.close(diverged, context.clock().nowNs());
+        closeDispute();
         on.reports.divergedAt = diverged.to();
         awaitsVotes = false;
         setFenced(true);
@@ -484,28 +513,49 @@ public final class DivergenceMonitor {
     private void report(State next) {
         state = next;
         Divergence divergence = status();
-        DivergenceLog.log(context.raft().envelope(), divergence);
+        DivergenceLog.log(context.raft().envelope(), divergence, dispute, lineage);
         listener.onDivergence(divergence);
     }
 
     /** Whether this replica differs from another, and no majority has sided with it. */
     public boolean isUndecided() {
-        return votes.undecided() != null;
+        return parts != null && parts.reports.isDisputed;
     }
 
-    /** Whether a member that has lost its state must not get this one: the two could then outvote a replica that is right. */
+    /** The lowest index to keep, so that the other side of a dispute needs no snapshot; {@link Long#MAX_VALUE} for none. */
+    public long neededFrom() {
+        return dispute == null ? Long.MAX_VALUE : dispute.neededFrom(votes);
+    }
+
+    /** A member has lost its state, and any difference with it. Returns whether it must not get this state, which may be the wrong one. */
     public boolean withholdsStateFrom(int member) {
-        boolean isUndecided = isUndecided();
-        if (isUndecided && state == State.DISPUTED && !hasLoggedWithholding) {
-            hasLoggedWithholding = true;
+        votes.onStateReplaced(member, Long.MAX_VALUE);
+        if (dispute != null) {
+            dispute.remove(member);
+        }
+        if (parts != null) {
+            countVotes(parts);
+        }
+        if (dispute != null && !dispute.hasLoggedWithholding) {
+            dispute.hasLoggedWithholding = true;
             DivergenceLog.logWithheld(context.raft().envelope(), member);
         }
-        return isUndecided;
+        return isUndecided();
     }
 
-    /** Whether a snapshot may be fetched now. Not before the evidence is kept, and not while earlier snapshots are set aside. */
+    /**
+     * Whether a snapshot may be fetched now. Not before a fenced or disputed state is kept as evidence, which this call may begin, and not
+     * while earlier snapshots are set aside.
+     */
     public boolean acceptsSnapshots() {
-        return !service.isFenced() || awaitsState();
+        if (dispute == null || snapshots == null || service.isDiscarded()) {
+            return !service.isFenced() || awaitsState();
+        }
+        if (!dispute.hasRequestedEvidence) {
+            dispute.hasRequestedEvidence = true;
+            snapshots.want();
+        }
+        return !snapshots.isTaking();
     }
 
     /** Whether the state is to be replaced, even by a snapshot of the same index. */
@@ -523,6 +573,11 @@ public final class DivergenceMonitor {
         return service.isBetweenEntries();
     }
 
+    /** Whether this replica has a vote of its own: its state is no copy, or is confirmed. */
+    public boolean isIndependent() {
+        return lineage.isIndependent();
+    }
+
     /** Without the cost of {@link #status}. */
     public State state() {
         return state;
@@ -532,7 +587,7 @@ public final class DivergenceMonitor {
         if (parts == null) {
             return Divergence.NONE;
         }
-        long checkedIndex = votes.checkedIndex(checks.newestIndex());
+        long checkedIndex = votes.checkedIndex(checks.newestIndex(), dispute == null);
         return new Divergence(state, range == null ? 0 : range.from(), range == null ? 0 : range.to(), checkedIndex);
     }
 }

@@ -32,18 +32,22 @@ final class Reports {
     long divergedAt;
     /** The least index of the snapshot that it asks the leader for; 0 for none. */
     long wantedIndex;
+    /** Whether it has a difference that no majority has decided. */
+    boolean isDisputed;
 
     private final UnsafeBuffer frame = BufferPool.emptyBuffer();
     private final CheckReportEncoder report = new CheckReportEncoder();
     private final LoopContext context;
     private final MemberVersions versions;
     private final Checks checks;
+    private final Lineage lineage;
     private final long stateHashFormat;
 
     Reports(
             LoopContext context,
             MemberVersions versions,
             Checks checks,
+            Lineage lineage,
             long codeVersion,
             boolean comparesResults,
             long stateHashFormat) {
@@ -51,6 +55,7 @@ final class Reports {
         this.context = context;
         this.versions = versions;
         this.checks = checks;
+        this.lineage = lineage;
         this.codeVersion = codeVersion;
         this.digestFormat = comparesResults ? WITH_RESULTS : WITHOUT_RESULTS;
     }
@@ -69,12 +74,24 @@ final class Reports {
         }
     }
 
-    /** Sends so many of the newest checks to one member, unless that is this one, or of an earlier release. */
+    /** Sends so many of the newest checks to one member. One that would count copies as votes gets none: see {@link #replyWith}. */
     void send(int member, int newest, boolean isReply) {
+        boolean knowsSources = versions.of(member, context.raft()) >= CheckReportEncoder.sourceSinceVersion();
+        int count = divergedAt == 0 && knowsSources ? Math.min(checks.count(), newest + REPEATED_CHECKS) : 0;
+        sendRange(member, checks.count() - count, count, isReply);
+    }
+
+    /** Replies with the one check at that position, if there is one. */
+    void replyWith(int member, int position) {
+        if (position != Comparison.NONE) {
+            sendRange(member, position, 1, true);
+        }
+    }
+
+    private void sendRange(int member, int first, int count, boolean isReply) {
         if (member == context.raft().envelope().nodeId() || versions.of(member, context.raft()) < KNOWN_FROM) {
             return;
         }
-        int count = divergedAt == 0 ? Math.min(checks.count(), newest + REPEATED_CHECKS) : 0;
         context.pool().grow(frame, HEAD_LENGTH + count * Checks.LENGTH, 0);
         Link link = context.links().to(member);
         link.envelope(frame, CheckReportEncoder.TEMPLATE_ID, CheckReportEncoder.BLOCK_LENGTH);
@@ -84,8 +101,11 @@ final class Reports {
                 .wantedIndex(wantedIndex)
                 .digestFormat(digestFormat)
                 .stateHashFormat(stateHashFormat)
+                .restoredIndex(lineage.restoredIndex())
+                .source(lineage.source())
+                .isDisputed(isDisputed ? BooleanType.TRUE : BooleanType.FALSE)
                 .isReply(isReply ? BooleanType.TRUE : BooleanType.FALSE)
-                .putChecks(checks.bytes(), (checks.count() - count) * Checks.LENGTH, count * Checks.LENGTH);
+                .putChecks(checks.bytes(), first * Checks.LENGTH, count * Checks.LENGTH);
         if (stateHashFormat != 0
                 && versions.of(member, context.raft()) < CheckReportEncoder.stateHashFormatSinceVersion()) {
             // That release would compare them with its stateHash().

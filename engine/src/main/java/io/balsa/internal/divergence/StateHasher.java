@@ -37,6 +37,8 @@ final class StateHasher {
     private final Cost onLoop = new Cost();
     private final Cost total = new Cost();
     private boolean isDisabled;
+    private boolean hasReturnedHash;
+    private boolean hasReturnedZero;
     private boolean isRunning;
     private boolean isCancelled;
     /** Grows while the shared budget is scarce, so that the groups take turns. */
@@ -97,6 +99,11 @@ final class StateHasher {
                 && (shared == null || !shared.isExhausted(nowNs()));
     }
 
+    /** Whether no state hashes are to be expected, so that only results can be compared. */
+    boolean isAbsent() {
+        return isDisabled || (inspector == null && hasReturnedZero && !hasReturnedHash);
+    }
+
     private long restNs() {
         return isDisabled ? 0 : total.ns * PERCENT / config.stateHashPercent();
     }
@@ -119,6 +126,8 @@ final class StateHasher {
             onFailure(e);
             return 0;
         }
+        hasReturnedHash |= hash != 0;
+        hasReturnedZero |= hash == 0;
         long endedNs = nowNs();
         onLoop.add(endedNs - beganNs);
         if (shared != null) {

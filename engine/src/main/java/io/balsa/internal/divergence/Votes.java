@@ -5,26 +5,31 @@ import io.balsa.internal.membership.Quorum;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What the other members reported, compared with the checks of this replica. Of an agreement only the newest index is kept, so nothing is
- * allocated while all agree. Only voters count.
+ * allocated while all agree. Only voters count, and one whose state is a copy counts as its source (Rule 53).
  */
 final class Votes {
     private static final Peer[] NO_PEERS = new Peer[0];
 
     private final Raft raft;
+    private final Lineage lineage;
     private final List<Dissent> dissents = new ArrayList<>(0);
     private Peer[] peers = NO_PEERS;
 
     /**
      * A member has another value at a check.
      *
+     * @param source the member that it counts as
      * @param isOfState whether the value is the state hash, and not the digest
      * @param agreedAt the newest index before the check at which this replica is known to have been right
      */
-    record Dissent(int member, long index, boolean isOfState, long value, long agreedAt, long seenAtNs) {
+    record Dissent(int member, int source, long index, boolean isOfState, long value, long agreedAt, long seenAtNs) {
         private boolean isAbout(long otherIndex, boolean otherIsOfState) {
             return index == otherIndex && isOfState == otherIsOfState;
         }
@@ -33,8 +38,21 @@ final class Votes {
     /** Another member, as of its last report. */
     static final class Peer {
         final int id;
+        /** The member that it counts as. */
+        int source;
+
+        boolean isDisputed;
+        /** Its newest check. */
+        long reportedIndex;
+
         /** The newest check on which it agreed with this replica. */
-        long agreedAt;
+        private long agreedAt;
+        /** The same while it counted as itself. */
+        private long backedAt;
+        /** The newest check that showed its state to be equal to this replica's; 0 if one has differed since. */
+        private long matchedAt;
+        /** Its source at that check. */
+        private int matchedAs;
 
         private long incarnation;
         /** The check at which it was outvoted; 0 unless it is fenced. */
@@ -43,9 +61,25 @@ final class Votes {
         private Peer(int id) {
             this.id = id;
         }
+
+        void onEqualCheck(long index, boolean showsEqualStates) {
+            agreedAt = Math.max(agreedAt, index);
+            if (source == id) {
+                backedAt = Math.max(backedAt, index);
+            }
+            if (showsEqualStates && index >= matchedAt) {
+                matchedAt = index;
+                matchedAs = source;
+            }
+        }
+
+        void onDifferingCheck() {
+            matchedAt = 0;
+        }
     }
 
-    Votes(Raft raft) {
+    Votes(Raft raft, Lineage lineage) {
+        this.lineage = lineage;
         this.raft = raft;
     }
 
@@ -57,12 +91,19 @@ final class Votes {
             peers = Arrays.copyOf(peers, peers.length + 1);
             peers[peers.length - 1] = peer;
         }
-        if (hasDissent() && (peer.incarnation != incarnation || divergedAt != 0)) {
-            dissents.removeIf(dissent -> dissent.member == member);
+        if (peer.incarnation != incarnation || divergedAt != 0) {
+            onStateReplaced(member, Long.MAX_VALUE);
         }
         peer.incarnation = incarnation;
         peer.divergedAt = divergedAt;
         return peer;
+    }
+
+    /** The checks of a member before that index were of a state that it no longer has. */
+    void onStateReplaced(int member, long index) {
+        if (hasDissent()) {
+            dissents.removeIf(dissent -> dissent.member == member && dissent.index < index);
+        }
     }
 
     /** Whether a member has restarted since its last report. */
@@ -82,10 +123,14 @@ final class Votes {
 
     /** @return false if it was known */
     boolean add(Dissent dissent) {
-        if (valueOf(dissent.member, dissent) != null) {
-            return false;
+        Dissent known = valueOf(dissent.member, dissent);
+        if (known == null) {
+            return dissents.add(dissent);
         }
-        return dissents.add(dissent);
+        if (known.source != dissent.source) {
+            dissents.set(dissents.indexOf(known), dissent);
+        }
+        return false;
     }
 
     /** A member has the same value. It may have had another before it was repaired. */
@@ -97,12 +142,40 @@ final class Votes {
 
     /** Rule 48: whether a majority has the value of that dissent. Members that only differ from this replica are none. */
     boolean isOfMajority(Dissent dissent) {
-        return quorum().reached(id -> hasSameValue(id, dissent) ? 1 : 0) >= 1;
+        return isMajorityOfSources(voter -> sourceWithSameValue(voter, dissent));
     }
 
-    private boolean hasSameValue(int member, Dissent dissent) {
+    private int sourceWithSameValue(int member, Dissent dissent) {
         Dissent other = valueOf(member, dissent);
-        return other != null && other.value == dissent.value;
+        return other != null && other.value == dissent.value ? other.source : Lineage.UNKNOWN;
+    }
+
+    /** Whether the members that the voters count as are a majority. Several voters with one source count once. */
+    private boolean isMajorityOfSources(IntUnaryOperator sourceOfVoter) {
+        Quorum quorum = quorum();
+        int[] sources =
+                IntStream.of(quorum.voters()).map(sourceOfVoter).sorted().toArray();
+        return quorum.reached(id -> Arrays.binarySearch(sources, id) >= 0 ? 1 : 0) >= 1;
+    }
+
+    /**
+     * Rule 53: whether the copied state of this replica has matched those of a majority of sources, or of all voters. In the second case no
+     * voter is left whose state it could overwrite.
+     */
+    boolean confirmsCopy() {
+        int[] voters = quorum().voters();
+        return isMajorityOfSources(this::witnessedSource)
+                || (voters.length > 0 && IntStream.of(voters).allMatch(id -> id == self() || witness(id) != null));
+    }
+
+    private int witnessedSource(int voter) {
+        Peer peer = witness(voter);
+        return voter == self() ? lineage.source() : peer == null ? Lineage.UNKNOWN : peer.matchedAs;
+    }
+
+    private @Nullable Peer witness(int member) {
+        Peer peer = find(member);
+        return peer != null && peer.matchedAt > 0 && !peer.isDisputed && peer.divergedAt == 0 ? peer : null;
     }
 
     private @Nullable Dissent valueOf(int member, Dissent topic) {
@@ -120,23 +193,51 @@ final class Votes {
         if (!hasDissent()) {
             return null;
         }
-        Quorum quorum = quorum();
-        for (Dissent dissent : dissents) {
-            boolean isMember = raft.membership().find(dissent.member) != null;
-            if (isMember && quorum.reached(id -> sidesWithThis(id, dissent) ? 1 : 0) < 1) {
-                return dissent;
-            }
-        }
-        return null;
+        return dissents.stream().filter(this::isUndecided).findFirst().orElse(null);
     }
 
-    private boolean sidesWithThis(int member, Dissent dissent) {
-        return agreedAt(member, Long.MAX_VALUE) >= dissent.index && valueOf(member, dissent) == null;
+    /** The members of all such dissents. */
+    IntStream undecidedMembers() {
+        return dissents.stream().filter(this::isUndecided).mapToInt(Dissent::member);
+    }
+
+    private boolean isUndecided(Dissent dissent) {
+        return isMember(dissent.member) && !isBacked(dissent.index, id -> valueOf(id, dissent) != null);
+    }
+
+    /** Whether a majority of independent voters, none of them an opponent, has agreed with this replica at that check or a later one. */
+    boolean isBacked(long index, IntPredicate isOpponent) {
+        return quorum().reached(id -> isOpponent.test(id) ? 0 : backedAt(id, index)) >= index;
+    }
+
+    private long backedAt(int member, long ownIndex) {
+        Peer peer = find(member);
+        return member == self() && lineage.isIndependent() ? ownIndex : peer == null ? 0 : peer.backedAt;
+    }
+
+    /** Whether a member that differed at that index has since been removed or fenced, or has shown the same state. */
+    boolean isReconciled(int member, long index) {
+        Peer peer = find(member);
+        return !isMember(member) || (peer != null && (peer.divergedAt != 0 || peer.matchedAt >= index));
+    }
+
+    IntStream otherVoters() {
+        return IntStream.of(quorum().voters()).filter(id -> id != self());
+    }
+
+    private boolean isMember(int id) {
+        return raft.membership().find(id) != null;
+    }
+
+    /** The newest check of a member; 0 if it has reported none. */
+    long reportedIndex(int member) {
+        Peer peer = find(member);
+        return peer == null ? 0 : peer.reportedIndex;
     }
 
     /** The newest check on which a majority agreed with this replica, whose own newest is at {@code ownIndex}. */
-    long checkedIndex(long ownIndex) {
-        return Math.max(0, quorum().reached(id -> agreedAt(id, ownIndex)));
+    long checkedIndex(long ownIndex, boolean countsCopies) {
+        return Math.max(0, quorum().reached(id -> countsCopies ? agreedAt(id, ownIndex) : backedAt(id, ownIndex)));
     }
 
     private long agreedAt(int member, long ownIndex) {
@@ -156,6 +257,15 @@ final class Votes {
             }
         }
         return quorum.isVoter(self());
+    }
+
+    /** This replica has another state. */
+    void forgetAll() {
+        dissents.clear();
+        for (Peer peer : peers) {
+            peer.backedAt = 0;
+            peer.matchedAt = 0;
+        }
     }
 
     /** This replica no longer has its checks before that index. */

@@ -262,7 +262,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
     private SnapshotHead position() {
         Raft raft = context.raft();
         long index = applier.appliedIndex();
-        return raft.headAt(index, applier.clusterTimeMs(), ids.getAsLong());
+        return raft.headAt(index, applier.clusterTimeMs(), applier.divergence.newSnapshotId(index, ids.getAsLong()));
     }
 
     private void purge() {
@@ -272,6 +272,9 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
                 && neededFrom == purgedBefore
                 && neededFrom > context.raft().firstIndex()
                 && whileFull.repeatsPurge(context.clock().nowNs());
+        if (!context.raft().diskSpace().isFull()) {
+            neededFrom = Math.min(neededFrom, cursors.limit(applier.divergence.neededFrom()));
+        }
         // Snapshots that were fetched, and that the state machine does not have yet, may reach further than the log.
         if ((neededFrom > purgedBefore || isRepeated)
                 && neededFrom <= context.raft().commitIndex() + 1) {

@@ -49,6 +49,7 @@ public final class GuardedStateMachine {
     private @Nullable Identity caller;
     private boolean isRepeated;
     private boolean hasApplied;
+    private boolean digestCoversCommands;
 
     public GuardedStateMachine(
             Service service, int maxResultLength, LoopCounters counters, Interrupts interrupts, BufferPool pool) {
@@ -141,6 +142,7 @@ public final class GuardedStateMachine {
         } else if (entry.isOnce() || entry.isCommand()) {
             int count = apply(entry, done, most, budget);
             hasApplied = true;
+            digestCoversCommands = true;
             if (service.digest != null) {
                 service.digest.addResults(results);
             }
@@ -227,7 +229,13 @@ public final class GuardedStateMachine {
         return service.digest == null ? 0 : Digest.mix(service.digest.value(), service.timersHash());
     }
 
+    /** Whether a command was applied since {@link #resetDigest}. */
+    public boolean digestCoversCommands() {
+        return digestCoversCommands;
+    }
+
     public void resetDigest() {
+        digestCoversCommands = false;
         if (service.digest != null) {
             service.digest.reset();
         }

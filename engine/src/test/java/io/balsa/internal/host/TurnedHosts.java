@@ -9,6 +9,7 @@ import io.balsa.api.Outcome;
 import io.balsa.api.RaftListener;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
+import io.balsa.api.StateSnapshot;
 import io.balsa.config.BalsaConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.ClusterCalls;
@@ -18,6 +19,11 @@ import io.balsa.spi.Transport;
 import io.balsa.testing.MemoryDisk;
 import io.balsa.testing.MemoryJournal;
 import io.balsa.testing.MemoryNetwork;
+import io.balsa.testing.MemorySnapshotStore;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,6 +48,8 @@ final class TurnedHosts {
     final MemoryNetwork network = new MemoryNetwork();
     final Map<Integer, Host> up = new TreeMap<>();
     private final Map<Integer, MemoryDisk> disks = new HashMap<>();
+    private final Map<Integer, MemorySnapshotStore> stores = new HashMap<>();
+    private final boolean keepsSnapshots;
     private final SplittableRandom random = new SplittableRandom(1);
     private final int founders;
     private final String settings;
@@ -61,7 +69,8 @@ final class TurnedHosts {
 
         private Host(int id) {
             this.id = id;
-            journal = new MemoryJournal(disks.computeIfAbsent(id, unused -> new MemoryDisk()));
+            journal = new MemoryJournal(
+                    disks.computeIfAbsent(id, unused -> new MemoryDisk()), keepsSnapshots ? store(id) : null);
             transport = network.transport(id);
             shard = new Shard(new HostSetup(
                     config(id),
@@ -148,12 +157,29 @@ final class TurnedHosts {
         }
 
         @Override
+        public StateSnapshot snapshot() {
+            long valueThen = value;
+            return out -> new DataOutputStream(out).writeLong(valueThen);
+        }
+
+        @Override
+        public Runnable restore(InputStream state) throws IOException {
+            long valueThen = new DataInputStream(state).readLong();
+            return () -> value = valueThen;
+        }
+
+        @Override
         public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
             result.putLong(value);
         }
     }
 
     TurnedHosts(int founders, String settings) {
+        this(founders, settings, false);
+    }
+
+    TurnedHosts(int founders, String settings, boolean keepsSnapshots) {
+        this.keepsSnapshots = keepsSnapshots;
         this.founders = founders;
         this.settings = settings;
         for (int id = 1; id <= founders; id++) {
@@ -176,6 +202,10 @@ final class TurnedHosts {
 
     private static CompletableFuture<Outcome> call(CallForms calls, int kind, byte[] bytes) {
         return calls.call(kind, new UnsafeBuffer(bytes), 0, bytes.length);
+    }
+
+    MemorySnapshotStore store(int id) {
+        return stores.computeIfAbsent(id, unused -> new MemorySnapshotStore());
     }
 
     Host host(int id) {

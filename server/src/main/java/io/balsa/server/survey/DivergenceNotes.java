@@ -15,7 +15,7 @@ final class DivergenceNotes {
                         + ": it answers no reads until it has fetched the leader's snapshot";
             case "disputed" ->
                 "its data differs from another member's " + range
-                        + ", and no majority agrees: start the members that are down";
+                        + ", and no majority agrees: start the members that are down, then see docs/disputes.md";
             default -> "";
         };
     }

@@ -10,13 +10,17 @@ import org.agrona.collections.IntHashSet;
 
 /**
  * 39: no node raises an alarm unless one has diverged, and only that one is fenced. A fenced node begins no entry, passes on no
- * snapshot and takes no command, and its fence is lifted only when its state is right.
+ * snapshot and takes no command, and its fence is lifted only when its state was replaced. Copies of a wrong state never outvote a
+ * right one, unless the fault has reached every node.
  */
 final class DivergedFenced extends Checker {
     /** Nodes that were fenced between two entries at the end of their last turn. */
     private final IntHashSet stopped = new IntHashSet();
 
     private final IntHashSet fenced = new IntHashSet();
+
+    /** Nodes whose fence is from an earlier run. Their restored state may be right. */
+    private final IntHashSet fencedAtStart = new IntHashSet();
 
     DivergedFenced(ClusterView cluster) {
         super(cluster);
@@ -26,6 +30,11 @@ final class DivergedFenced extends Checker {
     void onStart(NodeView view, Recovered recovered) {
         stopped.remove(view.id());
         fenced.remove(view.id());
+        fencedAtStart.remove(view.id());
+        Node node = view.node();
+        if (node != null && Divergences.isFenced(node)) {
+            fencedAtStart.add(view.id());
+        }
     }
 
     @Override
@@ -62,17 +71,30 @@ final class DivergedFenced extends Checker {
             onFenced(view, node);
         } else if (fenced.remove(view.id())) {
             stopped.remove(view.id());
-            require(!Divergences.hasDiverged(node), view, "serves again with its diverged state");
+            boolean isReplaced = !Divergences.hasDiverged(node) || Divergences.hasInstalledFault(node);
+            require(isReplaced, view, "serves again with its diverged state");
         }
     }
 
     private void onFenced(NodeView view, Node node) {
         var raft = node.raft();
         require(raft == null || !raft.takesCommands(), view, "takes commands while it is fenced");
-        fenced.add(view.id());
+        if (fenced.add(view.id()) && !fencedAtStart.remove(view.id())) {
+            require(Divergences.hasDiverged(node) || wereAllFaulty(), view, "has the right state, and was outvoted");
+        }
         if (Divergences.isBetweenEntries(node)) {
             stopped.add(view.id());
         }
+    }
+
+    private boolean wereAllFaulty() {
+        for (NodeView view : cluster.nodes()) {
+            Node node = view.node();
+            if (node != null && !Divergences.wasMadeToDiverge(node)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private boolean isAnyFaulty() {

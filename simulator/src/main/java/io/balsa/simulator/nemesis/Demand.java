@@ -12,7 +12,7 @@ public enum Demand {
     EQUAL_COMMIT_INDEXES,
     EVERYTHING_APPLIED,
     EQUAL_STATES,
-    /** A node whose state machine has diverged is fenced, and gets the majority's state. */
+    /** A node whose state machine has diverged is fenced, and gets the majority's state. Disputes end, and copies are confirmed. */
     A_DIVERGED_NODE_REPAIRED,
     NO_CHANGE_UNDER_WAY,
     NO_REMOVED_NODE_RUNS,

@@ -146,9 +146,10 @@ final class Liveness {
                 + submitNs
                 + REPAIRED_WITHIN * checkNs
                 + backlog.repairNs();
-        within(patienceNs, () -> {
-            boolean isWell = isEverywhere(node -> !Divergences.hasDiverged(node) && !Divergences.isFenced(node));
-
+        Disputes disputes = new Disputes(simulation, 2 * electionNs + 4 * checkNs);
+        within(() -> (1 + disputes.interventions()) * patienceNs.getAsLong(), () -> {
+            disputes.interveneIfUndecidable();
+            boolean isWell = disputes.areSettled();
             if (!last[0].isOpen() && simulation.nowNs() - last[0].invokedNs() >= checkNs / 2) {
                 last[0] = judge.write(client, OWN_KEY);
             }

@@ -107,6 +107,26 @@ class ModelCheck {
         requireCaught("BalsaRepair", configuration);
     }
 
+    @ParameterizedTest
+    @MethodSource("copies")
+    void copiesOutvoteNoRightReplica(Path configuration) throws IOException, InterruptedException {
+        requireSafe("BalsaCopies", configuration);
+    }
+
+    @ParameterizedTest
+    @MethodSource("copyMutants")
+    void copyThatBreaksARuleIsCaught(Path configuration) throws IOException, InterruptedException {
+        requireCaught("BalsaCopies", configuration);
+    }
+
+    static List<Path> copies() throws IOException {
+        return configurations("copies");
+    }
+
+    static List<Path> copyMutants() throws IOException {
+        return configurations("copy-mutants");
+    }
+
     static List<Path> repairs() throws IOException {
         return configurations("repairs");
     }

@@ -1,0 +1,36 @@
+package io.balsa.internal.divergence;
+
+import io.balsa.internal.membership.Notes;
+import io.balsa.spi.Journal;
+import io.balsa.spi.JournalException;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** One note of a journal that may not store notes. It is read once, at the start, before it is written. */
+final class Note {
+    private final Journal journal;
+    private final String name;
+    private boolean isStored;
+
+    Note(Journal journal, String name) {
+        this.journal = journal;
+        this.name = name;
+    }
+
+    /**
+     * Its lines; none if it was never written.
+     *
+     * @throws JournalException when it is damaged
+     */
+    Map<String, String> read() {
+        byte[] note = journal.note(name);
+        isStored = note != null;
+        return note == null || note.length == 0 ? Map.of() : Notes.read(name, note);
+    }
+
+    void write(Map<String, String> lines) {
+        if (isStored) {
+            journal.keepNote(name, Notes.write(new TreeMap<>(lines)));
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.balsa.simulator.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.simulator.Divergences;
+import io.balsa.simulator.Node;
+import io.balsa.simulator.StepObserver;
+import io.balsa.simulator.nemesis.Plan;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** Rule 53: the leader diverges while a minority is down. That minority copies its state, and then nodes restart at random. */
+class CopiedStateSeedsTest {
+    private static final int SEEDS = 4 * Integer.getInteger("test.effort", 1);
+
+    @Test
+    void noRightReplicaIsOutvotedAndEveryDisputeCanBeEnded() {
+        List<String> failures = new ArrayList<>();
+        Set<Long> spread = new HashSet<>();
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            Plan plan = plan(seed);
+            Result result = Run.watched(
+                    plan,
+                    simulation -> simulation.observe((StepObserver) (watched, step) -> {
+                        Node turned = step.turned();
+                        if (turned != null && Divergences.hasInstalledFault(turned)) {
+                            spread.add(plan.seed());
+                        }
+                    }));
+            if (result.failure() != null) {
+                failures.add(plan + ": " + result.failure().text());
+            }
+        }
+
+        assertThat(failures).isEmpty();
+        assertThat(spread).as("seeds in which the fault was copied").hasSizeGreaterThan(SEEDS / 2);
+    }
+
+    private static Plan plan(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        int nodes = seed % 2 == 0 ? 5 : 3;
+        StringBuilder plan = new StringBuilder("seed=" + seed + " nodes=" + nodes);
+        plan.append(" safety-ms=12000 think-ms=30 segment-bytes=8192 snapshot-log-bytes=1024 check-ms=250");
+        plan.append("; 1.500s transfer successor=1");
+        for (int id = nodes / 2 + 2; id <= nodes; id++) {
+            plan.append("; 2.000s crash node=" + id);
+        }
+        plan.append("; " + random.nextInt(3, 6) + ".000s diverge node=1 in=state");
+        for (int id = nodes / 2 + 2; id <= nodes; id++) {
+            plan.append("; 6.000s start node=" + id);
+        }
+        for (int second = 6; second < 12; second += 2) {
+            int id = 1 + random.nextInt(nodes);
+            plan.append("; " + second + "." + random.nextInt(100, 500) + "s power-cut node=" + id + " fate=by-chance");
+            plan.append("; " + (second + random.nextInt(2)) + ".900s start node=" + id);
+        }
+        return Plan.parse(plan.toString());
+    }
+}
