@@ -16,10 +16,12 @@ import io.balsa.node.Counter;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.transport.aeron.AeronTransport;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -28,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes with real journals and real UDP, whose files are damaged while they are stopped. */
+/** Nodes with real journals and real UDP, whose files are damaged. */
 class JournalRepairTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int COMMANDS = 12;
@@ -63,18 +65,22 @@ class JournalRepairTest {
     }
 
     private void startAll() {
+        start("", IntStream.rangeClosed(1, ports.size()).toArray());
+    }
+
+    private void start(String settings, int... ids) {
         StringBuilder members = new StringBuilder();
         for (int id = 1; id <= ports.size(); id++) {
             members.append("{ id = %d, address = \"127.0.0.1:%d\" }%n".formatted(id, ports.get(id - 1)));
         }
-        for (int id = 1; id <= ports.size(); id++) {
+        for (int id : ids) {
             String config = """
                 balsa.cluster { name = repair, members = [ %s ] }
                 balsa.node.id = %d
                 balsa.journal { directory = "%s", segment-size = 1MiB, max-record-length = 256KiB }
                 balsa.limits.max-command-length = 200KiB
                 """.formatted(members, id, data(id));
-            nodes.add(RaftNode.builder(BalsaConfig.parse(config, "repair"))
+            nodes.add(RaftNode.builder(BalsaConfig.parse(config + settings, "repair"))
                     .journal(ChronicleJournal::open)
                     .transport(AeronTransport::open)
                     .stateMachine(new Names())
@@ -118,10 +124,12 @@ class JournalRepairTest {
         }
     }
 
+    /** The newest one. */
     private Path segmentWith(int id, int command) throws IOException {
         try (Stream<Path> files = Files.walk(data(id))) {
-            for (Path file :
-                    files.filter(one -> one.toString().endsWith(".cq4")).toList()) {
+            for (Path file : files.filter(one -> one.toString().endsWith(".cq4"))
+                    .sorted(Comparator.reverseOrder())
+                    .toList()) {
                 if (Files.readString(file, ISO_8859_1).contains(name(command))) {
                     return file;
                 }
@@ -132,7 +140,10 @@ class JournalRepairTest {
 
     private void damage(int id, int command) throws IOException {
         Path file = segmentWith(id, command);
-        Files.writeString(file, Files.readString(file, ISO_8859_1).replace(name(command), "<command ?>"), ISO_8859_1);
+        try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+            out.seek(Files.readString(file, ISO_8859_1).indexOf(name(command)));
+            out.write('?');
+        }
     }
 
     private String verify(int id) {
@@ -163,6 +174,30 @@ class JournalRepairTest {
         stopAll();
         assertThat(List.of(verify(1), verify(2), verify(3)))
                 .allMatch(out -> out.contains("sound: entries 1 to") && !out.contains("INCOMPLETE"));
+    }
+
+    @Test
+    void damageToTheRebuiltLogIsRepairedToo() throws IOException {
+        writeAndStop(3);
+        Path old = segmentWith(3, COMMANDS - 2);
+        damage(3, COMMANDS - 1);
+        start("balsa { raft.tail-bytes = 1MiB, scrub { rate = 64MiB, interval = 100ms } }", 3);
+        RaftNode node = nodes.getFirst();
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(() -> !segmentWith(3, COMMANDS - 2).equals(old));
+        damage(3, 1);
+        await().atMost(PATIENCE).until(() -> node.counters().get(Counter.JOURNAL_DAMAGE_FOUND) == 2);
+
+        start("", 1, 2);
+
+        assertAllServeEveryWrite();
+        await().atMost(PATIENCE).until(() -> node.counters().get(Counter.JOURNAL_DAMAGE_REPAIRED) == 2);
+        await().atMost(PATIENCE).until(() -> !Files.exists(old));
+        stopAll();
+        // Only the patch lets it rebuild the whole log without the others.
+        start("", 3);
+        await().atMost(PATIENCE).until(() -> nodes.getFirst().counters().get(Counter.JOURNAL_DAMAGE_REPAIRED) > 0);
     }
 
     @Test
