@@ -11,6 +11,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import io.balsa.api.Command;
 import io.balsa.api.Effects;
 import io.balsa.api.StateMachineSchema;
+import io.balsa.internal.statemachine.Service;
 import io.balsa.typed.annotation.Alias;
 import io.balsa.typed.annotation.Default;
 import java.math.BigDecimal;
@@ -51,7 +52,7 @@ class CommandGateTest {
             TreeMap<Three, Three> pairs,
             Optional<Samples.Sample> sample) {}
 
-    /** A single flipped bit turns the names of the older types into those of the newer ones. */
+    /** A flipped bit turns some of the names of the older types into those of the newer ones. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aLaterReleaseDecidesEveryMutatedCommandAlike(boolean isBinary) {
@@ -91,6 +92,19 @@ class CommandGateTest {
                             entry("{\"%s\":1,\"pairs\":{}}".formatted(name).getBytes(ISO_8859_1))))
                     .isNull();
         }
+    }
+
+    /** As in a state machine that delegates to several typed ones. */
+    @Test
+    void onlyTheFirstSchemaOfANodeIsStored() {
+        var first = Bank.protocol(Bank.First.class, true);
+        var other = Bank.protocol(Two.class, true);
+        Service service = Service.of(new Bank<>(first));
+        CommandGate<Two> gate = other.newGate(Long.class);
+        gate.attach(service);
+
+        assertThat(gate.decode(entry(other.encodeCommand(Two.A)))).isEqualTo(Two.A);
+        assertThat(Objects.requireNonNull(service.schemas().own()).text()).isEqualTo(textOf(first));
     }
 
     enum Currency {

@@ -85,6 +85,29 @@ class StoredSchemaTest {
     }
 
     @Test
+    void aLeaderWithConflictingTypesAppendsNothing() {
+        var renamed = Bank.protocol(Bank.RenamedRecord.class, isBinary);
+        begin(1, first);
+        simulation.until(
+                "a majority stores the schema",
+                () -> simulation.nodes().stream()
+                                .filter(node -> node.durableIndex() >= 2)
+                                .count()
+                        >= 2);
+        simulation.nodes().forEach(Node::powerCut);
+        for (Node node : simulation.nodes()) {
+            start(node, renamed);
+            simulation.client(node.id()).propose(renamed.encodeCommand(new Bank.RenamedRecord.Credit(1)));
+        }
+        assertThatThrownBy(this::settle).hasMessageContaining("Deposit was renamed or removed");
+
+        simulation.nodes().stream().filter(Node::isUp).forEach(Node::crash);
+        simulation.nodes().forEach(node -> start(node, first));
+
+        assertThat(submit(first, new First.Deposit(100)).result()).isEqualTo(100);
+    }
+
+    @Test
     void aliasesAndDefaultsReplayTheLogAndRejectionsStay() {
         begin(1, first);
         submit(first, new First.Deposit(100));

@@ -84,6 +84,7 @@ public final class Service implements Effects {
     public static Service of(StateMachine stateMachine, SessionConfig config) {
         Service service = new Service(stateMachine, config);
         stateMachine.attach(service);
+        service.schemas.onAttached();
         return service;
     }
 
@@ -219,8 +220,7 @@ public final class Service implements Effects {
 
     @Override
     public boolean declareSchema(StateMachineSchema schema) {
-        schemas.declare(schema);
-        return true;
+        return schemas.declare(schema);
     }
 
     @Override

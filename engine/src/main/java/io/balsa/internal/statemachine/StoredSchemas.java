@@ -36,6 +36,7 @@ public final class StoredSchemas {
     private static final String PARTS = "parts";
 
     private @Nullable StateMachineSchema own;
+    private boolean isAttached;
     private SchemaHistory history = SchemaHistory.EMPTY;
     private @Nullable String inForce;
     /** The start of a schema whose last part has not been applied. */
@@ -47,8 +48,16 @@ public final class StoredSchemas {
     private @Nullable Journal journal;
     private int maxNoteLength;
 
-    void declare(StateMachineSchema schema) {
-        own = schema;
+    /** A state machine may delegate to several typed ones. Only the first schema that it declares while it is attached is stored. */
+    boolean declare(StateMachineSchema schema) {
+        if (own == null && !isAttached) {
+            own = schema;
+        }
+        return own != null && own.text().equals(schema.text());
+    }
+
+    void onAttached() {
+        isAttached = true;
     }
 
     /** Null unless the state machine has a schema. */

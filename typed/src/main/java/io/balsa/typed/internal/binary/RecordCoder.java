@@ -117,15 +117,20 @@ final class RecordCoder implements Coder {
         return MethodHandles.permuteArguments(filtered, methodType(Object.class, Input.class), new int[sorted.size()]);
     }
 
+    /** As a balanced tree, so that a wide record does not take a stack frame for each component. */
     private static MethodHandle composeWriter(List<Slot> sorted) throws IllegalAccessException {
-        MethodHandle rest = MethodHandles.empty(methodType(void.class, Object.class, Output.class));
-        for (Slot slot : sorted.reversed()) {
-            Method accessor = slot.source.getAccessor();
-            accessor.setAccessible(true);
-            MethodHandle getter = MethodHandles.lookup().unreflect(accessor).asType(MethodType.genericMethodType(1));
-            rest = MethodHandles.foldArguments(rest, MethodHandles.filterArguments(WRITE.bindTo(slot), 0, getter));
+        if (sorted.isEmpty()) {
+            return MethodHandles.empty(methodType(void.class, Object.class, Output.class));
         }
-        return rest;
+        int half = sorted.size() / 2;
+        if (half > 0) {
+            return MethodHandles.foldArguments(
+                    composeWriter(sorted.subList(half, sorted.size())), composeWriter(sorted.subList(0, half)));
+        }
+        Method accessor = sorted.getFirst().source.getAccessor();
+        accessor.setAccessible(true);
+        MethodHandle getter = MethodHandles.lookup().unreflect(accessor).asType(MethodType.genericMethodType(1));
+        return MethodHandles.filterArguments(WRITE.bindTo(sorted.getFirst()), 0, getter);
     }
 
     @Override
