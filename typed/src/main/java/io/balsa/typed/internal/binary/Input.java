@@ -144,14 +144,24 @@ final class Input {
             return small;
         }
         int count = small - Tags.INLINE + 1;
-        need(count);
-        long number = 0;
-        for (int i = 0; i < count; i++) {
-            number |= (buffer.getByte(position++) & 0xFFL) << (Byte.SIZE * i);
-        }
+        long number = readLowBytes(count);
         require(
                 number >= Tags.INLINE && number >>> (Byte.SIZE * (count - 1)) != 0,
                 "a number is not in its shortest form");
+        return number;
+    }
+
+    private long readLowBytes(int count) {
+        need(count);
+        position += count;
+        if (position >= Long.BYTES) {
+            // One load that ends at the number's last byte; the shift drops what precedes the number.
+            return buffer.getLong(position - Long.BYTES, LITTLE_ENDIAN) >>> (Byte.SIZE * (Long.BYTES - count));
+        }
+        long number = 0;
+        for (int i = 1; i <= count; i++) {
+            number = number << Byte.SIZE | (buffer.getByte(position - i) & 0xFF);
+        }
         return number;
     }
 

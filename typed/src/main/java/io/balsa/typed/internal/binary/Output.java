@@ -21,9 +21,8 @@ abstract sealed class Output {
         this.purpose = purpose;
     }
 
-    abstract void putByte(int value);
-
-    abstract void putInt(int value);
+    /** Appends the lowest 1 to 8 bytes of a number. */
+    abstract void putLowBytes(long bits, int count);
 
     abstract void putRaw(byte[] bytes);
 
@@ -36,9 +35,16 @@ abstract sealed class Output {
         depth--;
     }
 
+    final void putByte(int value) {
+        putLowBytes(value, 1);
+    }
+
+    final void putInt(int value) {
+        putLowBytes(value, Integer.BYTES);
+    }
+
     final void putLong(long value) {
-        putInt((int) value);
-        putInt((int) (value >>> Integer.SIZE));
+        putLowBytes(value, Long.BYTES);
     }
 
     final void putInteger(long value) {
@@ -51,14 +57,13 @@ abstract sealed class Output {
     }
 
     final void putHead(int kind, long number) {
-        if (number < Tags.INLINE) {
-            putByte(kind | (int) number);
-            return;
-        }
-        int count = Long.BYTES - Long.numberOfLeadingZeros(number) / Byte.SIZE;
-        putByte(kind | (Tags.INLINE + count - 1));
-        for (int i = 0; i < count; i++) {
-            putByte((int) (number >>> (Byte.SIZE * i)));
+        int count = number < Tags.INLINE ? 0 : Long.BYTES - Long.numberOfLeadingZeros(number) / Byte.SIZE;
+        int tag = kind | (count == 0 ? (int) number : Tags.INLINE + count - 1);
+        if (count < Long.BYTES) {
+            putLowBytes(tag | number << Byte.SIZE, 1 + count);
+        } else {
+            putByte(tag);
+            putLong(number);
         }
     }
 
@@ -80,13 +85,14 @@ abstract sealed class Output {
         }
 
         @Override
-        void putByte(int value) {
-            result.putByte((byte) value);
-        }
-
-        @Override
-        void putInt(int value) {
-            result.putInt(value);
+        void putLowBytes(long bits, int count) {
+            int done = 0;
+            for (; count - done >= Integer.BYTES; done += Integer.BYTES) {
+                result.putInt((int) (bits >>> (Byte.SIZE * done)));
+            }
+            for (; done < count; done++) {
+                result.putByte((byte) (bits >>> (Byte.SIZE * done)));
+            }
         }
 
         @Override
@@ -97,7 +103,8 @@ abstract sealed class Output {
 
     /** Writes into an array, which is drained to a stream when it is full, or grows if there is none. */
     static final class Buffered extends Output {
-        private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+        private static final VarHandle LONG =
+                MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
         private static final int INITIAL_LENGTH = 64;
         private static final int WINDOW_LENGTH = 8192;
 
@@ -112,16 +119,10 @@ abstract sealed class Output {
         }
 
         @Override
-        void putByte(int value) {
-            reserve(1);
-            array[length++] = (byte) value;
-        }
-
-        @Override
-        void putInt(int value) {
-            reserve(Integer.BYTES);
-            INT.set(array, length, value);
-            length += Integer.BYTES;
+        void putLowBytes(long bits, int count) {
+            reserve(Long.BYTES);
+            LONG.set(array, length, bits);
+            length += count;
         }
 
         @Override
