@@ -240,6 +240,21 @@
         <field name="history" id="40" type="int64" sinceVersion="9"/>
     </sbe:message>
 
+    <sbe:message name="BackfillRequest" id="56" sinceVersion="10" description="To the leader, from a member whose snapshot is ahead of its log (Rule 56)">
+        <field name="snapshotIndex" id="1" type="int64"/>
+    </sbe:message>
+
+    <sbe:message name="BackfillReply" id="57" sinceVersion="10" description="Where the leader's log begins, and how much of it cursors hold">
+        <field name="term" id="1" type="int64"/>
+        <field name="snapshotIndex" id="2" type="int64" description="Of the request"/>
+        <field name="heldFrom" id="3" type="int64" description="Lowest index that a cursor may hold; the highest int64 for none"/>
+        <field name="prevLogIndex" id="4" type="int64" description="Of the committed entry before the leader's log"/>
+        <field name="prevLogTerm" id="5" type="int64"/>
+        <field name="configurationIndex" id="6" type="int64" description="Of the configuration in force at that entry"/>
+        <field name="history" id="40" type="int64"/>
+        <data name="configuration" id="7" type="varDataEncoding" description="Template `configuration`"/>
+    </sbe:message>
+
     <sbe:message name="SnapshotUnavailable" id="55" sinceVersion="9" description="Answers SnapshotWanted: the sender's log lacks the committed entry">
         <field name="lastIndex" id="1" type="int64" description="Up to which the sender's state and log may reach"/>
     </sbe:message>

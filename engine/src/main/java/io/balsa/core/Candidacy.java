@@ -1,6 +1,7 @@
 package io.balsa.core;
 
 import io.balsa.api.RoleName;
+import io.balsa.internal.membership.Quorum;
 import org.jspecify.annotations.Nullable;
 
 /** Why a node campaigns or does not, and why it refused others its vote: for people who look at it. Read by the loop thread. */
@@ -26,6 +27,11 @@ public final class Candidacy {
     /** Whether it is a candidate that only asks for pre-votes, and so has not begun a new term. */
     public boolean isPreVote() {
         return roles.present() == RoleName.CANDIDATE && roles.candidate.isPreVote();
+    }
+
+    /** Whether a majority of the latest known configuration has not fallen silent. Allocates. */
+    public boolean isMajorityReachable() {
+        return new Quorum(state.contacts.latest()).reached(id -> state.isSilent(id) ? 0 : 1) >= 1;
     }
 
     /** Whether its vote counts: the others know its data directory. */

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One member of a Raft group, as a function of events (Ongaro and Ousterhout, "In Search of an Understandable Consensus
@@ -380,6 +381,24 @@ public final class Raft {
         if (state.goOnAfter(head)) {
             state.onMembershipChanged();
         }
+    }
+
+    /** Whether the log holds the last entry of a snapshot, or begins right after it. */
+    public boolean reaches(SnapshotHead head) {
+        return state.log.reaches(head);
+    }
+
+    /**
+     * Rule 56: the state machine has the state of a snapshot that the log does not reach, and the log is to get the entries before it too.
+     * Meanwhile {@link #install} may restart the log after any committed entry up to that snapshot.
+     */
+    public void backfill(SnapshotHead head) {
+        state.backfill(head);
+    }
+
+    /** The snapshot of a {@link #backfill}, until the commit index reaches it; else null. */
+    public @Nullable SnapshotHead backfillTarget() {
+        return state.backfillTarget;
     }
 
     /**

@@ -53,6 +53,10 @@ final class RaftState {
     /** See {@link LogRepair}. */
     private @Nullable LogEnd floor;
 
+    /** See {@link Raft#backfill}. */
+    @Nullable
+    SnapshotHead backfillTarget;
+
     private long nowNs;
     private long commitIndex;
     private int leaderId;
@@ -112,7 +116,9 @@ final class RaftState {
         commitIndex = log.firstIndex() - 1;
         floor = recovered.floor();
         SnapshotHead restored = setup.restored();
-        if (restored != null) {
+        if (restored != null && setup.backfills() && !log.reaches(restored)) {
+            backfill(restored);
+        } else if (restored != null) {
             goOnAfter(restored);
         }
         configurations.detectRelocation(nodeId);
@@ -135,6 +141,14 @@ final class RaftState {
         }
         commitTo(head.index());
         return beginsAnew;
+    }
+
+    /** The snapshot is a floor, so that this node votes as it would with its log restarted there. */
+    void backfill(SnapshotHead head) {
+        Check.that(head.index() > commitIndex, "a snapshot agrees with the committed log", head.index(), commitIndex);
+        backfillTarget = head;
+        LogEnd end = new LogEnd(head.term(), head.index());
+        floor = floor == null ? end : floor.max(end);
     }
 
     long nowNs() {
@@ -162,6 +176,11 @@ final class RaftState {
                 return;
             }
             history.commit();
+        }
+        SnapshotHead target = backfillTarget;
+        if (target != null && index >= target.index()) {
+            Check.that(log.reaches(target), "the committed log agrees with the snapshot", index, target.index());
+            backfillTarget = null;
         }
         commitIndex = Math.max(commitIndex, index);
     }
@@ -272,6 +291,10 @@ final class RaftState {
     void onSilence(IntPredicate silent) {
         isSilent = silent;
         stepsBelowHighestPriority = stepsBelowHighestPriority();
+    }
+
+    boolean isSilent(int id) {
+        return isSilent.test(id);
     }
 
     void onFenced(IntPredicate members) {

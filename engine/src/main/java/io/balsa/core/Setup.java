@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param random         the only source of chance: any 64 bits
  * @param names          the same, for the names of a data directory and a process
  * @param restored       the snapshot that the state machine reflects at the start; null for none
+ * @param backfills      whether a log that does not reach that snapshot is kept, see {@link Raft#backfill}
  * @param pool           lends the memory of the log's tail; with {@link BufferPool#NONE} all of it is allocated at once
  */
 public record Setup(
@@ -30,6 +31,7 @@ public record Setup(
         LongSupplier names,
         RaftObserver observer,
         @Nullable SnapshotHead restored,
+        boolean backfills,
         BufferPool pool) {
     /** Names are drawn as everything else. */
     public Setup(
@@ -40,6 +42,17 @@ public record Setup(
             Transport transport,
             LongSupplier random,
             RaftObserver observer) {
-        this(identity, initialMembers, config, journal, transport, random, random, observer, null, BufferPool.NONE);
+        this(
+                identity,
+                initialMembers,
+                config,
+                journal,
+                transport,
+                random,
+                random,
+                observer,
+                null,
+                false,
+                BufferPool.NONE);
     }
 }

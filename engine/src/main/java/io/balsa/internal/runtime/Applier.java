@@ -102,6 +102,13 @@ final class Applier {
         return appliedIndex;
     }
 
+    /** As {@link #appliedIndex}, but only as far as the log has come during a backfill, so that the node does not seem to have caught up. */
+    long reportedIndex() {
+        return context.raft().backfillTarget() == null
+                ? appliedIndex
+                : context.raft().commitIndex();
+    }
+
     /** Last index of the last entry that is applied whole. */
     long wholeIndex() {
         return wholeIndex;
@@ -163,7 +170,7 @@ final class Applier {
         long from = appliedIndex;
         long commit = raft.commitIndex();
         quota = context.limits().appliesPerTurn();
-        share.begin(commit - appliedIndex);
+        share.begin(Math.max(0, commit - appliedIndex));
         boolean goesOn = true;
         // A batch is divided between turns only where it is too long for one.
         while (goesOn

@@ -1,6 +1,8 @@
 package io.balsa.internal.runtime;
 
 import io.balsa.codec.AppendReplyDecoder;
+import io.balsa.codec.BackfillReplyDecoder;
+import io.balsa.codec.BackfillRequestDecoder;
 import io.balsa.codec.CheckReportDecoder;
 import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.codec.ClockNoticeDecoder;
@@ -136,10 +138,10 @@ final class FrameRouter implements TransportHandler {
                 readIndexReply.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
                 queries.onReadIndex(readIndexReply.correlationId(), readIndexReply.readIndex());
             }
-            case SnapshotOfferDecoder.TEMPLATE_ID,
-                    SnapshotRequestDecoder.TEMPLATE_ID,
-                    SnapshotChunkDecoder.TEMPLATE_ID -> onSnapshot(frame);
+            case SnapshotOfferDecoder.TEMPLATE_ID -> onSnapshot(frame);
+            case SnapshotRequestDecoder.TEMPLATE_ID, SnapshotChunkDecoder.TEMPLATE_ID -> onSnapshot(frame);
             case SnapshotWantedDecoder.TEMPLATE_ID, SnapshotUnavailableDecoder.TEMPLATE_ID -> onSnapshot(frame);
+            case BackfillRequestDecoder.TEMPLATE_ID, BackfillReplyDecoder.TEMPLATE_ID -> onSnapshot(frame);
             case ReadmissionDecoder.TEMPLATE_ID, ReadmissionReplyDecoder.TEMPLATE_ID ->
                 raft.members().onReadmission(received, frame);
             case AppendReplyDecoder.TEMPLATE_ID, VoteReplyDecoder.TEMPLATE_ID -> {
@@ -214,6 +216,8 @@ final class FrameRouter implements TransportHandler {
                 snapshots.onRequest(received.sender(), snapshotRequest.wrap(frame, body, block, received.version()));
             case SnapshotWantedDecoder.TEMPLATE_ID, SnapshotUnavailableDecoder.TEMPLATE_ID ->
                 snapshots.onLostState(received, frame);
+            case BackfillRequestDecoder.TEMPLATE_ID, BackfillReplyDecoder.TEMPLATE_ID ->
+                snapshots.onBackfill(received, frame);
             default -> snapshots.onChunk(received.sender(), snapshotChunk.wrap(frame, body, block, received.version()));
         }
     }

@@ -10,6 +10,7 @@ import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.membership.NameSource;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.LoopContext;
+import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.spi.Journal;
@@ -106,14 +107,27 @@ public record LoopSetup(
 
     Raft newRaft(CoreEvents events, NameSource names) {
         FrameFit.check(transport.maxFrameLength(), limits);
+        SnapshotHead restored = restored();
+        boolean backfills =
+                restored != null && NodeSnapshots.mayNeedBackfill(restored, service.feed(), identity.nodeId());
         return new Raft(new Setup(
-                identity, initialMembers, raft, journal, transport, clocks.random(), names, events, restored(), pool));
+                identity,
+                initialMembers,
+                raft,
+                journal,
+                transport,
+                clocks.random(),
+                names,
+                events,
+                restored,
+                backfills,
+                pool));
     }
 
     /** Null for a node that keeps none. */
     @Nullable
-    NodeSnapshots newSnapshots(LoopContext context, Applier applier, NameSource names) {
-        return snapshots == null ? null : new NodeSnapshots(context, snapshots, service, applier, names);
+    NodeSnapshots newSnapshots(LoopContext context, Applier applier, NameSource names, MemberVersions versions) {
+        return snapshots == null ? null : new NodeSnapshots(context, snapshots, service, applier, names, versions);
     }
 
     /** The snapshot that the state machine reflects at the start; null for none. */

@@ -150,7 +150,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         intake = new CallIntake(pendingCalls, sender, queries);
         applier = newApplier(setup, machine);
         messages = new SessionMessages(context, service, session, applier::appliedIndex);
-        snapshots = setup.newSnapshots(context, applier, names);
+        snapshots = setup.newSnapshots(context, applier, names, admission.versions());
         router = connect(events, new StatusAnswers(this, context, events.refusals(), setup.snapshots()));
         router.repairWith(NodeRepair.of(context, journal, admission.versions(), snapshots, this));
         statusBoard = new StatusBoard(this::status, setup.clocks().monotonic());
@@ -281,7 +281,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         work += applier.apply();
         long applied = applier.appliedIndex();
         stages.afterApplying(applied);
-        raft.onApplied(applied);
+        raft.onApplied(applier.reportedIndex());
         work += queries.serve(applied);
         work += grants.grant();
         cluster.poll();
@@ -302,7 +302,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         pendingCalls.flush(nowNs);
         stages.afterAnswering(applier.appliedIndex());
         upkeep += transport.flush();
-        upkeep += feed.poll(applier.wholeIndex());
+        upkeep += feed.poll(Math.min(applier.wholeIndex(), applier.reportedIndex()));
         endTurn(nowNs);
     }
 
@@ -422,9 +422,9 @@ public final class NodeLoop implements Loop, JournalEvents {
         return raft;
     }
 
-    /** Last index that the state machine reflects. Loop thread. */
+    /** Last index of the log that the state machine reflects. Loop thread. */
     public long appliedIndex() {
-        return applier.appliedIndex();
+        return applier.reportedIndex();
     }
 
     /** The status between two turns. Loop thread. */
@@ -566,7 +566,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         if (failureDetector.hasChanged()) {
             raft.members().onSilence(failureDetector::isSilent);
         }
-        catchUp.look(applier.appliedIndex(), raft.knownCommitIndex(), nowNs);
+        catchUp.look(applier.reportedIndex(), raft.knownCommitIndex(), nowNs);
     }
 
     /** Refuses callers while too many commands are held, or too many reads wait. */

@@ -1,5 +1,7 @@
 package io.balsa.internal.runtime;
 
+import io.balsa.codec.BackfillReplyDecoder;
+import io.balsa.codec.BackfillRequestDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
@@ -11,8 +13,11 @@ import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.feed.CursorRetention;
 import io.balsa.internal.feed.FeedSnapshots;
 import io.balsa.internal.membership.HistoryId;
+import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.LoopContext;
+import io.balsa.internal.request.MemberVersions;
+import io.balsa.internal.snapshot.Backfill;
 import io.balsa.internal.snapshot.DivergedSnapshots;
 import io.balsa.internal.snapshot.FullDiskSnapshots;
 import io.balsa.internal.snapshot.LostState;
@@ -23,6 +28,7 @@ import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.snapshot.SnapshotSource;
 import io.balsa.internal.snapshot.SnapshotTaker;
 import io.balsa.internal.snapshot.UsableSnapshots;
+import io.balsa.internal.statemachine.FeedState;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.metrics.FlightEvents;
@@ -34,6 +40,7 @@ import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Snapshots in the turn of a node: when one is taken, what of the log may go, and who needs one or gives one. Loop thread. */
@@ -52,6 +59,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
     private final Applier applier;
     private final Service service;
     private final LongSupplier ids;
+    private final MemberVersions versions;
     private final BackgroundTasks tasks;
     private final SnapshotTaker taker;
     private final SnapshotSource source;
@@ -69,14 +77,24 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
     /** When a snapshot may next be taken for a member that has lost its state. */
     private long helpsAtNs = Long.MIN_VALUE;
 
+    /** Null unless the log is being filled up to the restored snapshot. */
+    private @Nullable Backfill backfill;
+
     /** Null while the disk has room. */
     private @Nullable FullDiskSnapshots whileFull;
 
-    NodeSnapshots(LoopContext context, SnapshotSetup setup, Service service, Applier applier, LongSupplier ids) {
+    NodeSnapshots(
+            LoopContext context,
+            SnapshotSetup setup,
+            Service service,
+            Applier applier,
+            LongSupplier ids,
+            MemberVersions versions) {
         this.context = context;
         this.applier = applier;
         this.service = service;
         this.ids = ids;
+        this.versions = versions;
         store = setup.store();
         long heartbeatNs = context.raftConfig().heartbeatIntervalNs();
         tasks = new BackgroundTasks(setup.elsewhere());
@@ -94,15 +112,8 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
         cursors = new CursorRetention(context.raft(), service, setup.config());
         disk = new DiskReport(context, store, context.pool() != BufferPool.NONE);
         readers = new FeedSnapshots(store, tasks, usable::onFailure);
-        fetch = new SnapshotFetch(
-                store,
-                service,
-                tasks,
-                context.links(),
-                usable,
-                this,
-                heartbeatNs,
-                PATIENCE * context.raftConfig().electionTimeoutNs());
+        long patienceNs = PATIENCE * context.raftConfig().electionTimeoutNs();
+        fetch = new SnapshotFetch(store, service, tasks, context.links(), usable, this, heartbeatNs, patienceNs);
         applier.divergence.repairWith(this);
         if (service.isDiscarded()) {
             onStateLost();
@@ -187,6 +198,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
     int poll() {
         long nowNs = context.clock().nowNs();
         int work = tasks.poll();
+        pollBackfill(nowNs);
         long appliedBytes = applier.takeAppliedBytes();
         taker.onApplied(appliedBytes);
         compactIfFull(nowNs);
@@ -198,7 +210,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
         offers.keepLogFrom(applier.divergence.isUndecided() ? 0 : cursors.neededFrom());
 
         beginRequests();
-        if (context.raft().isTermDurable()) {
+        if (context.raft().isTermDurable() && backfill == null) {
             // A snapshot may be durable before the log that it reflects, but never before the term of its last entry
             // (Rule 1).
             taker.poll(nowNs, turnPercent(), applier.appliedIndex(), position);
@@ -224,6 +236,49 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
         return work;
     }
 
+    /**
+     * Whether a cursor may hold entries before a snapshot, and another member may have them. The snapshot's own cursors can be out of date, so
+     * the leader decides.
+     *
+     * @param feed restored from that snapshot
+     */
+    static boolean mayNeedBackfill(SnapshotHead snapshot, FeedState feed, int nodeId) {
+        return feed.cursors() != null
+                && MembershipCodec.decode(new UnsafeBuffer(snapshot.configuration()), 0).all().stream()
+                        .anyMatch(member -> member.id() != nodeId);
+    }
+
+    private void pollBackfill(long nowNs) {
+        Raft raft = context.raft();
+        SnapshotHead target = raft.backfillTarget();
+        if (backfill == null && target != null) {
+            backfill = new Backfill(raft, context.links(), context.raftConfig(), target);
+        }
+        if (backfill != null && !backfill.poll(nowNs, versions.of(raft.leaderId(), raft))) {
+            backfill = null;
+        }
+    }
+
+    /** A {@code BackfillRequest} or a {@code BackfillReply} (Rule 56). Both are rare, and so may allocate. */
+    void onBackfill(ReceivedFrame received, DirectBuffer frame) {
+        Raft raft = context.raft();
+        int body = received.bodyOffset();
+        int block = received.blockLength();
+        int version = received.version();
+        if (received.template() == BackfillRequestDecoder.TEMPLATE_ID && context.isLeader()) {
+            long index = new BackfillRequestDecoder()
+                    .wrap(frame, body, block, version)
+                    .snapshotIndex();
+            // A new leader may not have applied the entry that opened a cursor yet.
+            long heldFrom = applier.appliedIndex() < index ? raft.firstIndex() : cursors.neededFrom();
+            Backfill.reply(raft, context.links().to(received.sender()), index, heldFrom);
+        } else if (received.template() == BackfillReplyDecoder.TEMPLATE_ID
+                && backfill != null
+                && !HistoryId.differ(raft.envelope().history().id(), received.history())) {
+            backfill.onReply(received.sender(), new BackfillReplyDecoder().wrap(frame, body, block, version));
+        }
+    }
+
     private void beginRequests() {
         if (lost != null) {
             requests.refuse(
@@ -247,7 +302,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
 
     /** Whether no snapshot is being sent, fetched or replaced. One that is being written needs no turn until it is done. */
     boolean isIdle() {
-        return source.isIdle() && fetch.isIdle() && lost == null && !taker.isReplacing();
+        return source.isIdle() && fetch.isIdle() && lost == null && backfill == null && !taker.isReplacing();
     }
 
     /** Nodes write one after the other, so that most of them are undisturbed at any time, and the leader last. */
@@ -291,6 +346,9 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
     /** What is fetched may end with an entry of this term, and so the term is durable first (Rule 1). */
     void onOffer(int member, SnapshotOfferDecoder offer) {
         Raft raft = context.raft();
+        if (raft.backfillTarget() != null) {
+            return;
+        }
         if (lost != null) {
             if (offer.index() < lost.leastIndex()) {
                 return;
@@ -380,8 +438,14 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
 
     @Override
     public void install(SnapshotHead head, Runnable state) {
-        context.raft().install(head);
+        Raft raft = context.raft();
         state.run();
+        if (!raft.reaches(head)
+                && mayNeedBackfill(head, service.feed(), raft.envelope().nodeId())) {
+            raft.backfill(head);
+        } else {
+            raft.install(head);
+        }
         applier.install(head);
         if (lost != null) {
             lost.end(head.index());

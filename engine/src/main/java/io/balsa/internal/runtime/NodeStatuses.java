@@ -24,11 +24,11 @@ final class NodeStatuses {
                 raft.lastIndex(),
                 raft.durableIndex(),
                 raft.commitIndex(),
-                applier.appliedIndex(),
+                applier.reportedIndex(),
                 journal.durability(),
                 raft.membership(),
                 raft.peers(),
-                members(raft, applier.appliedIndex(), failureDetector),
+                members(raft, applier.reportedIndex(), failureDetector),
                 context.transport().security(),
                 applier.divergence.status());
     }

@@ -1,6 +1,7 @@
 package io.balsa.internal.runtime;
 
 import io.balsa.codec.AppendEntriesDecoder;
+import io.balsa.codec.BackfillRequestDecoder;
 import io.balsa.codec.CampaignNowDecoder;
 import io.balsa.codec.FeedRequestDecoder;
 import io.balsa.codec.IntroductionDecoder;
@@ -45,6 +46,7 @@ final class RemovedMembers {
                     SnapshotRequestDecoder.TEMPLATE_ID,
                     FeedRequestDecoder.TEMPLATE_ID,
                     SnapshotWantedDecoder.TEMPLATE_ID,
+                    BackfillRequestDecoder.TEMPLATE_ID,
                     RepairRequestDecoder.TEMPLATE_ID,
                     ReadmissionDecoder.TEMPLATE_ID,
                     ReadmissionReplyDecoder.TEMPLATE_ID -> false;

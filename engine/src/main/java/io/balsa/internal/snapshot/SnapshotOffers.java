@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2LongHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A leader names a snapshot to members whose log ended before its own begins, again and again until they have it: its newest, or the one that
@@ -39,8 +40,8 @@ public final class SnapshotOffers {
     private final UsableSnapshots usable;
     private final long intervalNs;
     private final long minSparedBytes;
-    /** Of snapshots that were offered, by their ids. */
-    private final Long2LongHashMap lengths = new Long2LongHashMap(UNKNOWN);
+    /** Of snapshots that were offered, by their ids. Null until one is, because a host has very many loops. */
+    private @Nullable Long2LongHashMap lengths;
 
     private long keptFrom = Long.MAX_VALUE;
     private boolean isMeasuring;
@@ -118,7 +119,7 @@ public final class SnapshotOffers {
         if (sparedBytes < minSparedBytes) {
             return;
         }
-        long length = lengths.get(newest.id());
+        long length = lengths().get(newest.id());
         if (length == UNKNOWN) {
             measure(raft, member, newest, true);
         } else if (length <= sparedBytes / SHORTER_BY) {
@@ -127,7 +128,7 @@ public final class SnapshotOffers {
     }
 
     private void offer(Raft raft, int member, SnapshotHead head) {
-        long length = lengths.get(head.id());
+        long length = lengths().get(head.id());
         if (length == UNKNOWN) {
             measure(raft, member, head, false);
             return;
@@ -158,7 +159,7 @@ public final class SnapshotOffers {
                 length -> {
                     isMeasuring = false;
                     raft.onSnapshotRead(member, false);
-                    lengths.put(head.id(), (long) length);
+                    lengths().put(head.id(), (long) length);
                     nextAtNs -= isRacingLog ? intervalNs : 0;
                 },
                 e -> {
@@ -168,6 +169,11 @@ public final class SnapshotOffers {
                         Warnings.warn(LOG, "the snapshot at index " + head.index() + " cannot be offered: " + e, e);
                     }
                 });
+    }
+
+    private Long2LongHashMap lengths() {
+        lengths = lengths == null ? new Long2LongHashMap(UNKNOWN) : lengths;
+        return lengths;
     }
 
     private long lengthOf(SnapshotHead head) throws IOException {

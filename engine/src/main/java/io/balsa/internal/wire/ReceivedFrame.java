@@ -2,6 +2,8 @@ package io.balsa.internal.wire;
 
 import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.AppendReplyDecoder;
+import io.balsa.codec.BackfillReplyDecoder;
+import io.balsa.codec.BackfillRequestDecoder;
 import io.balsa.codec.CampaignNowDecoder;
 import io.balsa.codec.CheckReportDecoder;
 import io.balsa.codec.ClientHelloDecoder;
@@ -232,6 +234,7 @@ public final class ReceivedFrame {
             case ReadIndexReplyDecoder.TEMPLATE_ID -> ReadIndexReplyDecoder.historyEncodingOffset();
             case SnapshotOfferDecoder.TEMPLATE_ID -> SnapshotOfferDecoder.historyEncodingOffset();
             case SnapshotWantedDecoder.TEMPLATE_ID -> SnapshotWantedDecoder.historyEncodingOffset();
+            case BackfillReplyDecoder.TEMPLATE_ID -> BackfillReplyDecoder.historyEncodingOffset();
             case IntroductionDecoder.TEMPLATE_ID -> IntroductionDecoder.historyEncodingOffset();
             case ReadmissionDecoder.TEMPLATE_ID -> ReadmissionDecoder.historyEncodingOffset();
             case WelcomeDecoder.TEMPLATE_ID -> WelcomeDecoder.historyEncodingOffset();
@@ -257,6 +260,8 @@ public final class ReceivedFrame {
             case SnapshotChunkDecoder.TEMPLATE_ID -> SnapshotChunkDecoder.BLOCK_LENGTH;
             case SnapshotWantedDecoder.TEMPLATE_ID -> SnapshotWantedDecoder.BLOCK_LENGTH;
             case SnapshotUnavailableDecoder.TEMPLATE_ID -> SnapshotUnavailableDecoder.BLOCK_LENGTH;
+            case BackfillRequestDecoder.TEMPLATE_ID -> BackfillRequestDecoder.BLOCK_LENGTH;
+            case BackfillReplyDecoder.TEMPLATE_ID -> BackfillReplyDecoder.BLOCK_LENGTH;
             case IntroductionDecoder.TEMPLATE_ID -> IntroductionDecoder.BLOCK_LENGTH;
             case CampaignNowDecoder.TEMPLATE_ID -> CampaignNowDecoder.BLOCK_LENGTH;
             case CheckReportDecoder.TEMPLATE_ID -> CheckReportDecoder.BLOCK_LENGTH;
@@ -300,6 +305,7 @@ public final class ReceivedFrame {
             case AppendEntriesDecoder.TEMPLATE_ID,
                     SnapshotOfferDecoder.TEMPLATE_ID,
                     SnapshotChunkDecoder.TEMPLATE_ID,
+                    BackfillReplyDecoder.TEMPLATE_ID,
                     FeedPageDecoder.TEMPLATE_ID,
                     CheckReportDecoder.TEMPLATE_ID,
                     IntroductionDecoder.TEMPLATE_ID -> afterData(frame, offset, end) >= 0;

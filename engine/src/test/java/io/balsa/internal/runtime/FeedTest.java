@@ -321,7 +321,8 @@ class FeedTest {
     }
 
     @Test
-    void aMemberThatCaughtUpFromASnapshotReadsThroughTheOthers() {
+    void aMemberThatAnEarlierReleaseSentOnlyASnapshotReadsThroughTheOthers() {
+        cluster.aroundTransports = EarlierRelease.speaking(9);
         keepSnapshots(1 << 20);
         CommandFeed first = opened(cluster.leader().calls.feeds().tail("c", CommandFeed.END));
         Node away = cluster.follower();

@@ -24,6 +24,7 @@ final class NodeView {
     private Seen before = Seen.NOTHING;
     private Seen now = Seen.NOTHING;
     private long appliedByMachine;
+    private long restoredIndex;
     private long failedWrites;
     private long failedWritesBefore;
     private long failedWritesAtStart;
@@ -203,12 +204,12 @@ final class NodeView {
 
     /** Last index that its state machine reflects, the command included that it is given right now. */
     long appliedByMachine() {
-        return appliedByMachine;
+        return Math.max(appliedByMachine, restoredIndex);
     }
 
-    /** Up to where what it took in this turn lets it commit; 0 for nothing. */
+    /** Up to where what it took in this turn, or the snapshot that it has restored, lets it commit; 0 for nothing. */
     long warranted() {
-        return warranted;
+        return Math.max(warranted, restoredIndex);
     }
 
     /** Whether a write or a sync had failed in this life before the present step. */
@@ -232,6 +233,7 @@ final class NodeView {
         before = Seen.NOTHING;
         now = Seen.NOTHING;
         appliedByMachine = 0;
+        restoredIndex = 0;
         failedWritesAtStart = failedWrites;
         endTurn();
     }
@@ -253,7 +255,7 @@ final class NodeView {
     /** Its state machine has the state of a snapshot: what that reflects is committed. */
     void restored(long index) {
         appliedByMachine = index;
-        warranted = Math.max(warranted, index);
+        restoredIndex = index;
     }
 
     void truncated() {

@@ -2,6 +2,7 @@ package io.balsa.simulator.run;
 
 import io.balsa.api.Command;
 import io.balsa.api.Identity;
+import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Simulation;
@@ -14,11 +15,13 @@ import io.balsa.spi.SnapshotHead;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Rule 43: a feed delivers the commands that the state machines were given, each once and in order, and nothing else. A reader is told of a gap
  * only if no member can serve it, and no node purges what a cursor holds, except to remove a hole from its journal.
+ * Rule 56: no node skips such entries while its leader can send them.
  */
 final class FeedTruth implements NodeObserver, StepObserver {
     static final String NAME = "FeedTruth";
@@ -47,6 +50,7 @@ final class FeedTruth implements NodeObserver, StepObserver {
     private static final class Log {
         long firstIndex;
         long appliedIndex;
+        boolean hasTurned;
         /** Of the last snapshot that its state came from. */
         long restoredIndex;
         /** Of the newest snapshot from before the cursor that any node had restored by then. */
@@ -149,6 +153,28 @@ final class FeedTruth implements NodeObserver, StepObserver {
     @Override
     public void onBeginAfter(Node node, SnapshotHead head, long position) {
         log(node).firstIndex = head.index() + 1;
+        boolean skipsHeldLog = head.index() >= cursorAtMost && head.index() > cursorKnownAt;
+        if (skipsHeldLog && !node.storage().reserve().wasEverFull()) {
+            require(
+                    !couldCopy(node, head),
+                    "loses its log: " + node + " skips the entries up to " + head.index() + ", beyond the cursor "
+                            + cursorAtMost);
+        }
+    }
+
+    /** Rule 56: whether its leader has the last entry that a node skips. One that is starting has to ask first, unless it is alone. */
+    private boolean couldCopy(Node node, SnapshotHead head) {
+        if (!log(node).hasTurned) {
+            return MembershipCodec.decode(new UnsafeBuffer(head.configuration()), 0)
+                            .all()
+                            .size()
+                    > 1;
+        }
+        return simulation.nodes().stream()
+                .anyMatch(leader -> leader.id() == node.leaderId()
+                        && leader.isLeader()
+                        && leader.term() == node.term()
+                        && leader.firstIndex() <= head.index());
     }
 
     @Override
@@ -176,6 +202,7 @@ final class FeedTruth implements NodeObserver, StepObserver {
         }
         log.firstIndex = firstIndex;
         log.appliedIndex = node.appliedIndex();
+        log.hasTurned = true;
     }
 
     void require(boolean holds, String what) {
