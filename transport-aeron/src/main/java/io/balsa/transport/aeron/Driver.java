@@ -19,6 +19,9 @@ interface Driver extends AutoCloseable {
     /** Sends what was published. @return 0 when there was nothing to send, or no room for it at the receivers */
     int transmit();
 
+    /** Gives every part of the driver a turn, unless it has threads. @return 0 when none had anything to do */
+    int catchUp();
+
     /** Whether it is time to call {@link #transmit} although nothing was published: for heartbeats and what receivers say. */
     boolean isTransmitDue();
 

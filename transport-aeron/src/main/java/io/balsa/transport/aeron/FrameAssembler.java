@@ -179,13 +179,21 @@ abstract class FrameAssembler implements FragmentHandler {
         TlsSession next = security.isOff() ? null : claim(token);
         if (next == null) {
             end(security.isOff() ? LinkEnd.TLS_OFF : LinkEnd.CLOSED);
-        } else if (session != null && !session.peer().equals(next.peer())) {
+        } else if (session == null ? mayHaveMissedRecords() : !session.peer().equals(next.peer())) {
             next.end(LinkEnd.CLOSED);
             end(LinkEnd.CLOSED);
         } else {
             session = next;
             collecting = false;
         }
+    }
+
+    /**
+     * Aeron joins a stream at its current position after this end has timed it out, or has restarted. Records that follow missed ones would fail
+     * their integrity check, although nothing was altered.
+     */
+    private boolean mayHaveMissedRecords() {
+        return image.joinPosition() > 0 && !hasPlainText;
     }
 
     /** Nothing more is delivered. The first reason counts. */

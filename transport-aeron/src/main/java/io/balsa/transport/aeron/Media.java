@@ -18,6 +18,11 @@ final class Media implements AutoCloseable {
 
     private static final int ROUNDS_PER_FLUSH = 256;
 
+    /** After a turn of the loop that took so long, Aeron may have a backlog. */
+    private static final long LONG_TURN_NS = 20_000_000;
+
+    private static final int CATCH_UP_ROUNDS = 128;
+
     final Rejections rejections;
 
     private final DriverStarter starter;
@@ -141,10 +146,24 @@ final class Media implements AutoCloseable {
             limited = false;
             present.conduct();
         }
+        if (present.nowNs() - clientAtNs >= LONG_TURN_NS) {
+            catchUp(present, client);
+        }
         clientAtNs = present.nowNs();
         turned = true;
         SteadyInvoker.turn(client.conductorAgentInvoker(), log);
         log.poll();
+    }
+
+    /**
+     * Aeron's agents take one command, and one status message from each socket, at a time. A loop with long turns would fall ever further behind,
+     * and answer each new stream only after its receiver has timed it out.
+     */
+    private void catchUp(Driver present, Aeron client) {
+        int work = 1;
+        for (int round = 0; round < CATCH_UP_ROUNDS && work > 0; round++) {
+            work = present.catchUp() + SteadyInvoker.turn(client.conductorAgentInvoker(), log);
+        }
     }
 
     private void rebuild() {

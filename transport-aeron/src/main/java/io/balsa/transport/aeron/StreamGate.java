@@ -110,7 +110,7 @@ final class StreamGate {
         return switch (setup.streamId()) {
             case Channels.PEER_DIAL_STREAM, Channels.CLIENT_DIAL_STREAM -> onDial(setup, known);
             case Channels.ANSWER_STREAM ->
-                isSmall(setup) && expected.contains(setup.key())
+                isSmall(setup) && setup.isAtStart() && expected.contains(setup.key())
                         ? Verdict.ADMIT
                         : Verdict.reject(Rejection.UNKNOWN_SESSION);
             default -> onData(setup);
@@ -123,7 +123,8 @@ final class StreamGate {
 
     private Verdict onData(Setup setup) {
         if (expected.contains(setup.key())) {
-            return Verdict.ADMIT;
+            // A session cannot be decrypted without its first records.
+            return setup.isAtStart() ? Verdict.ADMIT : Verdict.reject(Rejection.UNKNOWN_SESSION);
         }
         if (setup.initialTermId() == Channels.TLS_DATA_MARK) {
             return Verdict.reject(Rejection.UNKNOWN_SESSION);

@@ -64,6 +64,11 @@ final class ThreadedDriver implements Driver {
     }
 
     @Override
+    public int catchUp() {
+        return 0;
+    }
+
+    @Override
     public boolean isTransmitDue() {
         return false;
     }

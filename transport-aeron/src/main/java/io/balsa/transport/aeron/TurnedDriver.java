@@ -171,6 +171,11 @@ final class TurnedDriver implements Driver {
     }
 
     @Override
+    public int catchUp() {
+        return sender.invoke() + receiver.invoke() + conductor.invoke();
+    }
+
+    @Override
     public boolean isTransmitDue() {
         return clock.nanoTime() - transmittedAtNs >= pace(TRANSMIT_EVERY_NS);
     }

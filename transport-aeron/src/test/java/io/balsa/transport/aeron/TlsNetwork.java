@@ -58,7 +58,7 @@ final class TlsNetwork implements AutoCloseable {
     final Membership membership = new AeronFixture(Configs.fast()).membership();
 
     private final Path directory;
-    private final String settings;
+    private String settings;
     private final List<End> ends = new ArrayList<>();
     private final List<Runnable> others = new ArrayList<>();
     private final List<String> lines = new CopyOnWriteArrayList<>();
@@ -118,6 +118,11 @@ final class TlsNetwork implements AutoCloseable {
         Client client = new Client(mode, keys, address);
         ends.add(client);
         return client;
+    }
+
+    /** For the members and clients that are added from now on. */
+    void settings(String changed) {
+        settings = changed;
     }
 
     String address(int id) {
@@ -233,6 +238,8 @@ final class TlsNetwork implements AutoCloseable {
         int progressReports;
         int longFrames;
         long clientLink;
+        long turnEveryNs;
+        private long turnedAtNs = System.nanoTime();
 
         private final int id;
         private final Map<Integer, Arrivals> arrivals = new HashMap<>();
@@ -265,6 +272,10 @@ final class TlsNetwork implements AutoCloseable {
 
         @Override
         void turn() {
+            if (System.nanoTime() - turnedAtNs < turnEveryNs) {
+                return;
+            }
+            turnedAtNs = System.nanoTime();
             transport.poll(this, LIMIT);
             for (int to = 1; to < sent.length; to++) {
                 UnsafeBuffer frame = frame(id, sent[to] + 1);

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,7 @@ final class Wiretap implements AutoCloseable {
 
     private final ByteBuffer buffer = ByteBuffer.allocate(1 << 16).order(ByteOrder.LITTLE_ENDIAN);
     private Function<byte[], List<byte[]>> filter = List::of;
+    private Predicate<byte[]> isDropped = datagram -> false;
 
     Wiretap(Membership real, String... watched) {
         this.watched = List.of(watched);
@@ -69,6 +71,11 @@ final class Wiretap implements AutoCloseable {
     /** Replaces each datagram that has data with the result. */
     void filter(Function<byte[], List<byte[]>> replacement) {
         filter = replacement;
+    }
+
+    /** Drops these datagrams, of any type. */
+    void drop(Predicate<byte[]> which) {
+        isDropped = which;
     }
 
     static int streamOf(byte[] datagram) {
@@ -100,6 +107,9 @@ final class Wiretap implements AutoCloseable {
         buffer.get(datagram);
         String text = new String(datagram, StandardCharsets.ISO_8859_1);
         watched.stream().filter(text::contains).forEach(seen::add);
+        if (isDropped.test(datagram)) {
+            return;
+        }
         boolean hasData = type == HeaderFlyweight.HDR_TYPE_DATA && datagram.length > DATA_HEADER_LENGTH;
         for (byte[] sent : hasData ? filter.apply(datagram) : List.of(datagram)) {
             by.send(ByteBuffer.wrap(sent), to);
