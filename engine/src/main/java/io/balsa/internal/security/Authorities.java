@@ -48,54 +48,36 @@ final class Authorities extends X509ExtendedTrustManager {
                 .orElseThrow();
     }
 
-    /** The authority that a chain leads to. If it was renewed with the same name and key, the certificate that expires last. */
+    /** The authority that a chain leads to. If it was renewed with the same name and key, the valid certificate that expires last. */
     private Optional<X509Certificate> authorityOf(List<X509Certificate> chain) {
-        X509Certificate next = chain.getFirst();
-        for (int i = 0; i < chain.size(); i++) {
-            X509Certificate signed = next;
-            Optional<X509Certificate> authority = certificates.stream()
-                    .filter(issuer -> hasSigned(issuer, signed))
-                    .max(Comparator.comparing(X509Certificate::getNotAfter));
-            Optional<X509Certificate> intermediate =
-                    chain.stream().filter(issuer -> hasSigned(issuer, signed)).findFirst();
-            if (authority.isPresent() || intermediate.isEmpty()) {
-                return authority;
-            }
-            next = intermediate.get();
-        }
-        return Optional.empty();
-    }
-
-    private static boolean hasSigned(X509Certificate authority, X509Certificate certificate) {
-        if (!authority.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
-            return false;
-        }
-        try {
-            certificate.verify(authority.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException e) {
-            return false;
-        }
+        Issuers issuers = new Issuers();
+        List<X509Certificate> path = issuers.path(chain.getFirst(), chain, certificates);
+        return path.isEmpty() ? Optional.empty() : issuers.of(path.getLast(), certificates);
     }
 
     void verify(X509Certificate[] chain) throws Refusal {
         checkClientTrusted(chain, "UNKNOWN");
     }
 
-    private void check(X509Certificate[] chain, Check check) throws Refusal {
-        if (chain.length == 0) {
+    /** OpenSSL presents all certificates of its file, also superseded ones. Only the best path among them is validated. */
+    private void check(X509Certificate[] presented, Check check) throws Refusal {
+        if (presented.length == 0) {
             throw new Refusal(Cause.NO_CERTIFICATE, "the peer sent no certificate; give it one", null);
         }
+        Issuers issuers = new Issuers();
+        List<X509Certificate> path = issuers.path(presented[0], List.of(presented), certificates);
+        X509Certificate[] chain = path.isEmpty() ? presented : path.toArray(X509Certificate[]::new);
         checkTime(chain[0], "the certificate of " + holder(chain[0]));
         try {
-            check.run();
+            check.run(chain);
         } catch (CertificateException e) {
             for (X509Certificate issuer : chain) {
                 checkTime(issuer, "the intermediate authority of " + holder(chain[0]));
             }
             throw refusal(chain, e);
         }
-        Optional<X509Certificate> authority = authorityOf(List.of(chain));
+        Optional<X509Certificate> authority =
+                path.isEmpty() ? Optional.empty() : issuers.of(path.getLast(), certificates);
         if (authority.isPresent()) {
             checkTime(authority.get(), "the authority of " + holder(chain[0]));
         }
@@ -143,32 +125,32 @@ final class Authorities extends X509ExtendedTrustManager {
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) throws Refusal {
-        check(chain, () -> pkix.checkClientTrusted(chain, type));
+        check(chain, path -> pkix.checkClientTrusted(path, type));
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws Refusal {
-        check(chain, () -> pkix.checkClientTrusted(chain, type, socket));
+        check(chain, path -> pkix.checkClientTrusted(path, type, socket));
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws Refusal {
-        check(chain, () -> pkix.checkClientTrusted(chain, type, engine));
+        check(chain, path -> pkix.checkClientTrusted(path, type, engine));
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) throws Refusal {
-        check(chain, () -> pkix.checkServerTrusted(chain, type));
+        check(chain, path -> pkix.checkServerTrusted(path, type));
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws Refusal {
-        check(chain, () -> pkix.checkServerTrusted(chain, type, socket));
+        check(chain, path -> pkix.checkServerTrusted(path, type, socket));
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws Refusal {
-        check(chain, () -> pkix.checkServerTrusted(chain, type, engine));
+        check(chain, path -> pkix.checkServerTrusted(path, type, engine));
     }
 
     @Override
@@ -177,6 +159,6 @@ final class Authorities extends X509ExtendedTrustManager {
     }
 
     private interface Check {
-        void run() throws CertificateException;
+        void run(X509Certificate[] chain) throws CertificateException;
     }
 }

@@ -254,6 +254,10 @@ public final class Credentials implements AutoCloseable {
             return problem != null && !isMember && problem.cause() == Cause.UNKNOWN_AUTHORITY ? null : problem;
         }
 
+        private boolean isOutdated() {
+            return keys != null && keys.isOutdated();
+        }
+
         private KeyMaterial keys() {
             if (keys == null) {
                 throw new IllegalStateException("balsa.security.mode is off, so there are no keys");
@@ -329,7 +333,10 @@ public final class Credentials implements AutoCloseable {
         }
 
         private synchronized boolean hasChanged() {
-            return failure != null || !readConfigFiles().equals(configFiles) || !new KeyFiles(config).equals(files);
+            return failure != null
+                    || view.isOutdated()
+                    || !readConfigFiles().equals(configFiles)
+                    || !new KeyFiles(config).equals(files);
         }
 
         private Map<Path, ByteBuffer> readConfigFiles() {
@@ -388,7 +395,7 @@ public final class Credentials implements AutoCloseable {
 
         private void apply(SecurityConfig wanted) {
             KeyFiles next = new KeyFiles(wanted);
-            if (next.equals(files)) {
+            if (next.equals(files) && !view.isOutdated()) {
                 return;
             }
             View candidate = View.of(next, key.member(), view.generation() + 1);

@@ -73,13 +73,12 @@ final class KeyFiles {
         if (config.keyStore() != null) {
             return parse("key-store", config.keyStore(), bytes -> fromStore(bytes, password, authorities));
         }
-        List<X509Certificate> chain =
-                parse("certificate", config.certificate(), bytes -> chain(new Pem(bytes).certificates()));
+        List<X509Certificate> all = parse("certificate", config.certificate(), bytes -> new Pem(bytes).certificates());
         return parse(
                 config.key() == null ? "certificate" : "key",
                 config.key() == null ? config.certificate() : config.key(),
                 bytes -> new KeyMaterial(
-                        new Pem(bytes).privateKey(chain.getFirst().getPublicKey(), password), chain, authorities));
+                        new Pem(bytes).privateKey(KeyMaterial.leafOf(all).getPublicKey(), password), all, authorities));
     }
 
     /** An error about the own certificate. */
@@ -122,29 +121,6 @@ final class KeyFiles {
         return new String(bytes, StandardCharsets.UTF_8).lines().findFirst().orElse("");
     }
 
-    /** The holder's certificate, then each issuer in turn, whatever the order of the file. Peers have the root already. */
-    private static List<X509Certificate> chain(List<X509Certificate> all) {
-        List<X509Certificate> chain = new ArrayList<>();
-        X509Certificate next = all.stream()
-                .filter(certificate -> certificate.getBasicConstraints() < 0 && !isRoot(certificate))
-                .findFirst()
-                .orElse(all.getFirst());
-        while (next != null) {
-            chain.add(next);
-            next = all.stream()
-                    .filter(issuer -> issuer.getSubjectX500Principal()
-                            .equals(chain.getLast().getIssuerX500Principal()))
-                    .filter(issuer -> !chain.contains(issuer) && !isRoot(issuer))
-                    .findFirst()
-                    .orElse(null);
-        }
-        return chain;
-    }
-
-    private static boolean isRoot(X509Certificate certificate) {
-        return certificate.getSubjectX500Principal().equals(certificate.getIssuerX500Principal());
-    }
-
     private static KeyMaterial fromStore(byte[] bytes, String password, Authorities authorities)
             throws GeneralSecurityException {
         KeyStore store = store(bytes, password, "is not a PKCS#12 file; name PEM files as certificate and key");
@@ -159,9 +135,9 @@ final class KeyFiles {
                     "has " + aliases.size() + " private keys; export exactly one, with its certificate");
         }
         PrivateKey key = (PrivateKey) store.getKey(aliases.getFirst(), password.toCharArray());
-        List<X509Certificate> chain = chain(x509(store.getCertificateChain(aliases.getFirst())));
-        Pem.requirePair(key, chain.getFirst().getPublicKey());
-        return new KeyMaterial(key, chain, authorities);
+        List<X509Certificate> all = x509(store.getCertificateChain(aliases.getFirst()));
+        Pem.requirePair(key, KeyMaterial.leafOf(all).getPublicKey());
+        return new KeyMaterial(key, all, authorities);
     }
 
     /** All certificates of a PEM file. Of a PKCS#12 file, the trusted certificates and the issuers of its keys. */

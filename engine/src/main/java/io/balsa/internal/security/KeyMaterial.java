@@ -5,8 +5,11 @@ import java.security.GeneralSecurityException;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -25,13 +28,47 @@ final class KeyMaterial extends X509ExtendedKeyManager {
     private final List<X509Certificate> chain;
     private final Authorities authorities;
     private final SSLContext context;
+    private final Instant outdatedAt;
 
-    KeyMaterial(PrivateKey key, List<X509Certificate> chain, Authorities authorities) throws GeneralSecurityException {
+    /** @param all the holder's certificate and its issuers, in any order */
+    KeyMaterial(PrivateKey key, List<X509Certificate> all, Authorities authorities) throws GeneralSecurityException {
         this.key = key;
-        this.chain = List.copyOf(chain);
+        Issuers issuers = new Issuers();
+        this.chain = chainOf(all, authorities, issuers);
+        this.outdatedAt = issuers.nextChange(Stream.concat(all.stream(), authorities.certificates().stream()));
         this.authorities = authorities;
         context = SSLContext.getInstance("TLS");
         context.init(new KeyManager[] {this}, new TrustManager[] {authorities}, null);
+    }
+
+    static X509Certificate leafOf(List<X509Certificate> all) {
+        return all.stream()
+                .filter(certificate -> certificate.getBasicConstraints() < 0 && !isRoot(certificate))
+                .findFirst()
+                .orElse(all.getFirst());
+    }
+
+    private static boolean isRoot(X509Certificate certificate) {
+        return certificate.getSubjectX500Principal().equals(certificate.getIssuerX500Principal());
+    }
+
+    /** The holder's certificate, then each issuer in turn. Peers have the root already. */
+    private static List<X509Certificate> chainOf(List<X509Certificate> all, Authorities authorities, Issuers issuers) {
+        X509Certificate leaf = leafOf(all);
+        List<X509Certificate> rest = new ArrayList<>(all);
+        rest.removeIf(KeyMaterial::isRoot);
+        List<X509Certificate> path = issuers.path(leaf, rest, authorities.certificates());
+        List<X509Certificate> chain = new ArrayList<>(path.isEmpty() ? List.of(leaf) : path);
+        // Peers may trust an authority further up, or one that this process does not.
+        while (rest.removeAll(chain)) {
+            issuers.of(chain.getLast(), rest).ifPresent(chain::add);
+        }
+        return List.copyOf(chain);
+    }
+
+    /** Whether a certificate in the files has become valid since the chain was chosen. */
+    boolean isOutdated() {
+        return !Instant.now().isBefore(outdatedAt);
     }
 
     List<X509Certificate> chain() {

@@ -49,7 +49,12 @@ public final class TestCertificates {
     public TestCertificates(Path directory, String cluster, Instant until) {
         this.directory = directory;
         this.cluster = cluster;
-        pem = sign(name, keys, until, null);
+        pem = sign(name, keys, Instant.now().minus(YEAR), until, null);
+    }
+
+    /** A PEM certificate for the name and key of an authority, which makes it an intermediate of this one. */
+    String certify(TestCertificates authority, Instant from, Instant until) {
+        return sign(authority.name, authority.keys, from, until, null);
     }
 
     public Issued member(int id) {
@@ -86,7 +91,9 @@ public final class TestCertificates {
                 new GeneralName(GeneralName.iPAddress, "127.0.0.1"),
                 new GeneralName(GeneralName.iPAddress, "::1")
             });
-            write(issued.certificate(), sign(new X500Name("CN=test"), pair, until, names));
+            write(
+                    issued.certificate(),
+                    sign(new X500Name("CN=test"), pair, Instant.now().minus(YEAR), until, names));
             write(issued.key(), pem("PRIVATE KEY", pair.getPrivate().getEncoded()));
             return issued.trust(this);
         } catch (IOException e) {
@@ -145,11 +152,11 @@ public final class TestCertificates {
     }
 
     /** @param names null for an authority */
-    private String sign(X500Name subject, KeyPair pair, Instant until, @Nullable GeneralNames names) {
+    private String sign(X500Name subject, KeyPair pair, Instant from, Instant until, @Nullable GeneralNames names) {
         X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
                 name,
                 BigInteger.valueOf(SERIAL.incrementAndGet()),
-                Date.from(Instant.now().minus(YEAR)),
+                Date.from(from),
                 Date.from(until),
                 subject,
                 pair.getPublic());
