@@ -322,7 +322,7 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
      * {@link Builder#resume} if that could not be resumed.
      *
      * @return fails with a {@link java.util.concurrent.TimeoutException} if none opens in time, and with an {@link IllegalStateException}
-     *     if this client is closed or fenced
+     *     if this client is closed or fenced, or its certificate lacks the role {@code write}
      */
     public CompletableFuture<Session> session(Duration timeout) {
         return forms.session().name(timeout.toNanos()).thenApply(name -> new Session(name.id(), name.check()));

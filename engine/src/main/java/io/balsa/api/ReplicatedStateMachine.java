@@ -145,7 +145,7 @@ public interface ReplicatedStateMachine {
      *
      * @param timeout how long to wait for a session, and then how long the id stays reserved
      * @return fails with a {@link java.util.concurrent.TimeoutException} if no session opens in time, and with an
-     *     {@link IllegalStateException} if this object is closed or fenced
+     *     {@link IllegalStateException} if this object is closed or fenced, or its certificate lacks the role {@code write}
      */
     default CompletableFuture<CommandId> reserveId(Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " does not reserve ids");

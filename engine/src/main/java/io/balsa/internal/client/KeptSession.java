@@ -75,8 +75,8 @@ final class KeptSession implements OutcomeHandler {
         }
     }
 
-    /** The session has ended, or was resumed: the cluster is asked which, at once. */
-    void onLost() {
+    /** Skips the pause before the next request, for instance to learn whether a lost session has ended or was resumed. */
+    void askAtOnce() {
         pauseNs = 0;
     }
 
@@ -148,6 +148,7 @@ final class KeptSession implements OutcomeHandler {
         asked = null;
         askedAtNs = nowNs;
         pauseNs = isFinal ? intervalNs : OwnSession.PAUSE_NS;
+        session.onRefused(reason);
     }
 
     @Override

@@ -65,6 +65,7 @@ public final class OwnSession {
     private boolean isWithout;
     private boolean isWanted;
     private boolean isOpening;
+    private boolean wasDenied;
     private boolean isPolled;
     private long nowNs;
     private long openAtNs;
@@ -206,7 +207,7 @@ public final class OwnSession {
             id = 0;
             isWanted = kept == null && !isClosing();
             if (kept != null) {
-                kept.onLost();
+                kept.askAtOnce();
             }
         }
     }
@@ -275,6 +276,30 @@ public final class OwnSession {
             questions.fail("another process has resumed the session of this client");
         } else {
             isWanted = true;
+            retryAfterDenial();
+        }
+    }
+
+    /** The certificate may have changed since, so a caller gets a fresh answer, without the usual pause. */
+    private void retryAfterDenial() {
+        if (wasDenied) {
+            wasDenied = false;
+            openAtNs = nowNs;
+            if (kept != null) {
+                kept.askAtOnce();
+            }
+        }
+    }
+
+    /** A request for a session was refused. If that is a denial, callers that wait for the session learn the reason. */
+    void onRefused(Reason reason) {
+        wasDenied = isDenial(reason);
+        if (wasDenied && id == 0) {
+            String role = reason == Reason.OPERATE_ROLE_NEEDED ? "operate" : "write";
+            String why = reason == Reason.REMOVED_MEMBER
+                    ? "the certificate is that of a removed member; use a client certificate"
+                    : "a session needs a certificate with the role " + role;
+            calls.forms().session().fail(why + " (" + reason + ")");
         }
     }
 
@@ -389,6 +414,7 @@ public final class OwnSession {
             // After a denial the commands leave without a session, and each gets that refusal.
             isWithout |= reason == Reason.FAILED || isDenial(reason);
             isWanted &= !isDenial(reason);
+            onRefused(reason);
             openAtNs = nowNs + (isWithout ? LONG_PAUSE_NS : PAUSE_NS);
         }
 

@@ -6,6 +6,7 @@ import static io.balsa.api.Identity.Role.WRITE;
 import static io.balsa.internal.runtime.SecuredCluster.TIMEOUT;
 import static io.balsa.testing.CertifiedClient.client;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.ClusterRefusal;
@@ -21,6 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rule 40: what each role may do, and that a session belongs to one identity. */
 class RolesTest {
@@ -47,6 +50,28 @@ class RolesTest {
         assertThat(writes).allSatisfy(write -> assertThat(write).isCompletedWithValue(NEEDS_WRITE));
         assertThat(cluster.add(reader, 1)).isEqualTo(NEEDS_WRITE);
         assertThat(leader.loop.raft().lastIndex()).isEqualTo(lastIndex);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReaderThatAsksForASessionIsToldTheRole(boolean isKeptAlive) {
+        SessionCluster sessions = new SessionCluster();
+        sessions.nodes.network.security(Mode.REQUIRE);
+        SessionCluster.Remote reader = isKeptAlive ? sessions.keptAlive() : sessions.client();
+        reader.transport.present(client("rita", READ));
+
+        assertThatThrownBy(reader::session)
+                .hasCauseInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("role write");
+        long askedAtNs = sessions.nodes.clock.nowNs();
+        assertThatThrownBy(() -> reader.answer(reader.calls.session().reserveId(TIMEOUT.toNanos())))
+                .hasMessageContaining("role write");
+        assertThat(sessions.nodes.clock.nowNs() - askedAtNs)
+                .as("simulated time")
+                .isLessThan(100_000_000);
+
+        reader.transport.present(client("rita", WRITE));
+        assertThat(reader.session().id()).isPositive();
     }
 
     @Test
