@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class OfflineLog {
     private static final long LOOK_NS = 100_000;
     /** A million in each second of eleven days. A thousand restores, one after the other, are still {@link io.balsa.spi.Plausible}. */
-    private static final long MOST_ENTRIES_AFTER_BACKUP = 1_000_000_000_000L;
+    public static final long MOST_ENTRIES_AFTER_BACKUP = 1_000_000_000_000L;
 
     private final Journal journal;
     private final EpochClock wall;

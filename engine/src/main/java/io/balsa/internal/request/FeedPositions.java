@@ -3,6 +3,7 @@ package io.balsa.internal.request;
 import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.core.Raft;
 import io.balsa.internal.membership.HistoryId;
+import io.balsa.internal.membership.OfflineLog;
 import io.balsa.internal.statemachine.Cursors.Cursor;
 import io.balsa.internal.wire.CursorRequest.Verdict;
 import io.balsa.spi.EntryFrame;
@@ -59,6 +60,10 @@ public final class FeedPositions {
      * of this log only if the cursor shows that its reader has been there.
      */
     static @Nullable Verdict checkIndex(Raft raft, long index, @Nullable Cursor cursor) {
+        if (raft.firstIndex() - index > OfflineLog.MOST_ENTRIES_AFTER_BACKUP / 2) {
+            // The index is from before a restore. No member has it, so the reader is certain to meet a gap.
+            return null;
+        }
         long seenTerm = cursor == null ? 0 : cursor.usedInTerm();
         if (cursor != null && (seenTerm == 0 || cursor.index() >= raft.firstIndex())) {
             seenTerm = Math.max(seenTerm, termNear(raft, cursor.index() - 1));

@@ -3,10 +3,16 @@ package io.balsa.server.cli;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.balsa.RaftClient;
 import io.balsa.RaftHost;
+import io.balsa.RaftHostClient;
 import io.balsa.RaftNode;
 import io.balsa.api.Command;
+import io.balsa.api.CommandFeed;
+import io.balsa.api.CommandFeed.Checkpoint;
+import io.balsa.api.CommandFeed.GapException;
 import io.balsa.api.Outcome;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
@@ -18,6 +24,7 @@ import io.balsa.journal.ChronicleJournal;
 import io.balsa.journal.snapshot.HostBackupFile;
 import io.balsa.node.DropReason;
 import io.balsa.server.cluster.FreePorts;
+import io.balsa.transport.aeron.AeronClientTransport;
 import io.balsa.transport.aeron.AeronTransport;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -237,6 +244,57 @@ class HostBackupTest {
         String later = folder.resolve("later").toString();
         assertThat(Operator.run("backup", data(folder, 1).toString(), later)).contains("3 of its 3 groups");
         assertThat(restore(2, 2, later, backup(1))).contains("are backups of different clusters");
+    }
+
+    @Tag("thorough")
+    @Test
+    void aFeedDoesNotContinueAcrossARestore() throws IOException {
+        restore(1, 1, backup(1), backup(2));
+        start(folder, 1, 1);
+        try (RaftHostClient client = RaftHostClient.start(RaftClient.builder(List.of("127.0.0.1:" + ports.getFirst()))
+                .cluster("hosts")
+                .transport(AeronClientTransport::open))) {
+            CommandFeed running = client.group("g1").join().tail("x", 1);
+            running.seek(gapOf(running).firstIndex());
+            node(1, "g1").submit(ADD).join();
+            assertThat(running.poll(command -> {}, PATIENCE)).isOne();
+            Checkpoint stored = running.checkpoint();
+            assertThat(host(1).takeSnapshots(PATIENCE).join()).isEmpty();
+            String later = folder.resolve("later").toString();
+            Operator.run("backup", data(folder, 1).toString(), later);
+
+            RaftNode again = replaceHost("first", backup(1), backup(2));
+            assertLogChanged(running, again.tail(stored), again.tail("x", stored), again.tail("x", stored.index()));
+
+            RaftNode next = replaceHost("second", later);
+            assertLogChanged(running, next.tail(stored), next.tail("x", stored));
+            long first = gapOf(next.tail("x", stored.index())).firstIndex();
+            assertThat(next.tail("x", first).poll(command -> {}, PATIENCE)).isPositive();
+        }
+    }
+
+    /** Moves host 1's directory aside, restores the host, and writes to the group that it returns. */
+    private RaftNode replaceHost(String aside, String... backups) throws IOException {
+        closeAll();
+        Files.move(data(folder, 1), folder.resolve(aside));
+        restore(1, 1, backups);
+        start(folder, 1, 1);
+        RaftNode node = node(1, "g1");
+        for (int i = 0; i < 10; i++) {
+            node.submit(ADD).join();
+        }
+        return node;
+    }
+
+    private static GapException gapOf(CommandFeed feed) {
+        return catchThrowableOfType(GapException.class, () -> feed.poll(command -> {}, PATIENCE));
+    }
+
+    private static void assertLogChanged(CommandFeed... feeds) {
+        for (CommandFeed feed : feeds) {
+            assertThatThrownBy(() -> feed.poll(command -> {}, PATIENCE))
+                    .isInstanceOf(CommandFeed.LogChangedException.class);
+        }
     }
 
     @Test
