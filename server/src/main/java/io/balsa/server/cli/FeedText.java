@@ -44,12 +44,12 @@ final class FeedText {
         return line.toString();
     }
 
-    /** @param after where to resume after this command */
-    static String json(Command command, Checkpoint after, @Nullable String value) {
+    /** @param after where to resume after this command; null to leave that out */
+    static String json(Command command, @Nullable Checkpoint after, @Nullable String value) {
         Identity caller = command.caller();
         return "{\"index\":" + command.index() + ",\"term\":" + command.term() + ",\"time\":" + command.clusterTimeMs()
-                + ",\"session\":" + command.session() + ",\"sequence\":" + command.sequence() + ",\"checkpoint\":\""
-                + after + "\",\"caller\":"
+                + ",\"session\":" + command.session() + ",\"sequence\":" + command.sequence()
+                + (after == null ? "" : ",\"checkpoint\":\"" + after + "\"") + ",\"caller\":"
                 + (caller == null ? "null" : quoted(caller.name())) + ",\"command\":\""
                 + Base64.getEncoder().encodeToString(bytesOf(command)) + "\""
                 + (value == null ? "" : ",\"value\":" + value) + "}\n";

@@ -56,7 +56,7 @@ final class TailCommand implements Callable<Integer> {
     @Option(
             names = "--from",
             paramLabel = "INDEX",
-            description = "The first index, a checkpoint from the JSON output, or end for new commands only"
+            description = "The first index, a checkpoint, or end for new commands only"
                     + " (default: the cursor, or else the oldest command)."
                     + " Ignored once the queue has a command. For a queue, end is the end at its first start.")
     private @Nullable String from;
@@ -83,6 +83,9 @@ final class TailCommand implements Callable<Integer> {
             defaultValue = "text",
             description = "text, or json with the command in Base64 (default: ${DEFAULT-VALUE}).")
     private Output output = Output.TEXT;
+
+    @Option(names = "--checkpoints", description = "Adds the checkpoint after each command to the JSON, for --from.")
+    private boolean printsCheckpoints;
 
     @Option(names = "--no-follow", description = "Ends after the commands that are committed now.")
     private boolean endsAtPresent;
@@ -111,6 +114,9 @@ final class TailCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, Failure {
         Checkpoint given = givenStart();
+        if (printsCheckpoints && (output != Output.JSON || directory != null)) {
+            throw new UserError("--checkpoints needs --output json, and no --queue");
+        }
         if (skipsGaps && snapshot != null) {
             throw new UserError("give --skip-gaps or --snapshot, not both");
         }
@@ -289,7 +295,7 @@ final class TailCommand implements Callable<Integer> {
         } else {
             String value = Objects.requireNonNull(typed).print(command);
             String line = output == Output.JSON
-                    ? FeedText.json(command, feed.checkpoint(), value)
+                    ? FeedText.json(command, printsCheckpoints ? feed.checkpoint() : null, value)
                     : FeedText.text(command, value);
             spec.commandLine().getOut().print(line);
         }

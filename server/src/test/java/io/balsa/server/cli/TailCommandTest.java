@@ -71,7 +71,11 @@ class TailCommandTest {
             }
             assertThat(seen).containsExactly(1, 2);
             assertThat(tail(file, "--from", Long.toString(lastIndex), "--output", "json"))
-                    .matches("\\{\"index\":" + lastIndex + ",.*,\"caller\":null,\"command\":\"[\\w+/=]+\"}\n");
+                    .matches("\\{\"index\":" + lastIndex
+                            + ",\"term\":\\d+,\"time\":\\d+,\"session\":-?\\d+,\"sequence\":\\d+,"
+                            + "\"caller\":null,\"command\":\"[\\w+/=]+\"}\n");
+            assertThat(lastCheckpoint(file)).startsWith((lastIndex + 1) + "-");
+            assertThat(tail(file, "--checkpoints")).contains("needs --output json");
             assertThat(run(
                             "cursor",
                             "list",
@@ -196,7 +200,7 @@ class TailCommandTest {
     }
 
     private static String lastCheckpoint(String file) {
-        return tail(file, "--output", "json").replaceFirst("(?s).*\"checkpoint\":\"([^\"]+).*", "$1");
+        return tail(file, "--output", "json", "--checkpoints").replaceFirst("(?s).*\"checkpoint\":\"([^\"]+).*", "$1");
     }
 
     @Tag("thorough")
