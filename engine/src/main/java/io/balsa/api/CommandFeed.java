@@ -63,8 +63,9 @@ public interface CommandFeed extends AutoCloseable {
     }
 
     /**
-     * Sets how long the feed waits while its node or client has no contact with a leader; one minute by default. After that, {@link #poll} throws
-     * a {@link FeedException}, and the next poll starts another such period.
+     * Sets how long the feed waits while its node or client has no contact with a leader. After that, {@link #poll} throws
+     * a {@link FeedException}, and the next poll starts another such period. The default is {@code balsa.limits.feed-leader-timeout} on a
+     * node, and one minute on a client.
      *
      * @param timeout positive
      */

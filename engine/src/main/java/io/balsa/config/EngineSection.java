@@ -151,7 +151,8 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                 in.integer("applies-per-turn", 1, MAX_PER_TURN),
                 in.durationNs("submit-timeout", MS, HOUR),
                 in.durationNs("close-timeout", MS, HOUR),
-                backlogs(in));
+                backlogs(in),
+                in.durationNs("feed-leader-timeout", MS, 365 * DAY));
     }
 
     private static LimitsConfig.Backlogs backlogs(SectionReader in) {

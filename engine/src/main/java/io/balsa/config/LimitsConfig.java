@@ -15,6 +15,7 @@ package io.balsa.config;
  * @param submitTimeoutNs the default timeout of a call
  * @param closeTimeoutNs how long {@code close} waits for each of its steps
  * @param backlogs the limits of the internal queues
+ * @param feedLeaderTimeoutNs how long a feed waits without a leader before it fails
  */
 public record LimitsConfig(
         int maxCommandLength,
@@ -28,7 +29,8 @@ public record LimitsConfig(
         int appliesPerTurn,
         long submitTimeoutNs,
         long closeTimeoutNs,
-        Backlogs backlogs) {
+        Backlogs backlogs,
+        long feedLeaderTimeoutNs) {
     /**
      * The limits of the node's internal queues.
      *
@@ -55,6 +57,7 @@ public record LimitsConfig(
     private static final long MS = 1_000_000;
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
+    private static final long DEFAULT_FEED_LEADER_TIMEOUT_NS = 60_000 * MS;
 
     /** The queue holds at least so many of the longest commands. */
     private static final int RING_MESSAGES = 8;
@@ -82,6 +85,7 @@ public record LimitsConfig(
                 .require(appliesPerTurn > 0, "must be positive", "applies-per-turn")
                 .require(submitTimeoutNs > 0, "must be longer than nothing", "submit-timeout")
                 .require(closeTimeoutNs > 0, "must be longer than nothing", "close-timeout")
+                .require(feedLeaderTimeoutNs > 0, "must be positive", "feed-leader-timeout")
                 .require(backlogs.maxHeldBytes() > 0, "must be positive", "max-held-bytes")
                 .require(
                         backlogs.maxPendingReadBytes() >= maxCommandLength + (long) OVERHEAD,
@@ -97,6 +101,36 @@ public record LimitsConfig(
                 .require(backlogs.maxListenerEvents() > 0, "must be positive", "max-listener-events")
                 .require(backlogs.maxCompleterThreads() >= 0, "must not be negative", "max-completer-threads")
                 .enforce();
+    }
+
+    /** With the default leader timeout of feeds. */
+    public LimitsConfig(
+            int maxCommandLength,
+            int maxResultLength,
+            int submitRingBytes,
+            int maxPendingCalls,
+            int maxPendingReads,
+            int maxClients,
+            int framesPerTurn,
+            int commandsPerTurn,
+            int appliesPerTurn,
+            long submitTimeoutNs,
+            long closeTimeoutNs,
+            Backlogs backlogs) {
+        this(
+                maxCommandLength,
+                maxResultLength,
+                submitRingBytes,
+                maxPendingCalls,
+                maxPendingReads,
+                maxClients,
+                framesPerTurn,
+                commandsPerTurn,
+                appliesPerTurn,
+                submitTimeoutNs,
+                closeTimeoutNs,
+                backlogs,
+                DEFAULT_FEED_LEADER_TIMEOUT_NS);
     }
 
     /** A builder with the defaults of {@code reference.conf}. */
@@ -118,6 +152,7 @@ public record LimitsConfig(
                 .appliesPerTurn(appliesPerTurn)
                 .submitTimeoutNs(submitTimeoutNs)
                 .closeTimeoutNs(closeTimeoutNs)
+                .feedLeaderTimeoutNs(feedLeaderTimeoutNs)
                 .backlogs(backlogs);
     }
 
@@ -134,6 +169,7 @@ public record LimitsConfig(
         private int appliesPerTurn = 4096;
         private long submitTimeoutNs = 5_000 * MS;
         private long closeTimeoutNs = 5_000 * MS;
+        private long feedLeaderTimeoutNs = DEFAULT_FEED_LEADER_TIMEOUT_NS;
         private int maxHeldBytes = 16 * MIB;
         private int maxPendingReadBytes = 16 * MIB;
         private int maxReplyBacklogBytes = 2 * MIB;
@@ -198,6 +234,11 @@ public record LimitsConfig(
             return this;
         }
 
+        public Builder feedLeaderTimeoutNs(long value) {
+            feedLeaderTimeoutNs = value;
+            return this;
+        }
+
         /** Sets every component of {@link Backlogs}. */
         public Builder backlogs(Backlogs value) {
             return maxHeldBytes(value.maxHeldBytes())
@@ -258,7 +299,8 @@ public record LimitsConfig(
                             maxReplyBacklogBytes,
                             maxReadRounds,
                             maxListenerEvents,
-                            maxCompleterThreads));
+                            maxCompleterThreads),
+                    feedLeaderTimeoutNs);
         }
     }
 }

@@ -76,7 +76,7 @@ public final class CallForms {
         this.defaultTimeoutNs = limits.submitTimeoutNs();
         this.withSession = new CommandForms(this, queue, SUBMIT);
         this.withoutSession = new CommandForms(this, queue, PLAIN);
-        this.feeds = new FeedCalls(this, queue, clock);
+        this.feeds = new FeedCalls(this, queue, clock, limits.feedLeaderTimeoutNs());
         this.session = new SessionCalls(this, queue);
     }
 

@@ -137,7 +137,7 @@ public final class ClientLoop implements Loop {
             pendingCalls.withoutLeader(refusal);
         }
         boolean hasLeader = connection.isAtLeader() || connection.staysWithFollower();
-        pendingCalls.forms().feeds().source().onTurn(hasLeader, nowNs);
+        pendingCalls.forms().feeds().onTurn(hasLeader, nowNs);
         work += pendingCalls.sweep(nowNs, hasLeader);
         pendingCalls.flush(nowNs);
         return work;

@@ -39,8 +39,10 @@ public final class FeedCalls {
     private final CallForms calls;
     private final CallQueue queue;
     private final NanoClock clock;
-    private final FeedSource source;
+    private final long leaderTimeoutNs;
     private int process;
+    /** Created on first use, because most groups of a host have no reader. */
+    private volatile @Nullable FeedSource source;
 
     /** A request about a cursor has failed. */
     static final class Refusal extends FeedException {
@@ -66,11 +68,11 @@ public final class FeedCalls {
      */
     record Opened(@Nullable Checkpoint at, long ownerSince) {}
 
-    FeedCalls(CallForms calls, CallQueue queue, NanoClock clock) {
+    FeedCalls(CallForms calls, CallQueue queue, NanoClock clock, long leaderTimeoutNs) {
         this.calls = calls;
         this.queue = queue;
         this.clock = clock;
-        this.source = new FeedSource(clock.nanoTime());
+        this.leaderTimeoutNs = leaderTimeoutNs;
     }
 
     /** Before any feed is opened: a random number, which tells this process's readers from those of others. */
@@ -78,8 +80,19 @@ public final class FeedCalls {
         process = random;
     }
 
-    public FeedSource source() {
+    public synchronized FeedSource source() {
+        if (source == null) {
+            source = new FeedSource(clock.nanoTime());
+        }
         return source;
+    }
+
+    /** Loop thread. */
+    public void onTurn(boolean hasLeader, long nowNs) {
+        FeedSource watched = source;
+        if (watched != null) {
+            watched.onTurn(hasLeader, nowNs);
+        }
     }
 
     public CommandFeed tail(long from) {
@@ -253,6 +266,10 @@ public final class FeedCalls {
     /** Saturates, and leaves room to add a time. */
     static long nanos(Duration timeout) {
         return Math.clamp(TimeUnit.NANOSECONDS.convert(timeout), 0, Long.MAX_VALUE / 4);
+    }
+
+    long leaderTimeoutNs() {
+        return leaderTimeoutNs;
     }
 
     long newReader() {

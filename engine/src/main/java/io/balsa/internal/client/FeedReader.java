@@ -23,11 +23,11 @@ final class FeedReader implements CommandFeed {
     /** A waiting reader looks this often whether its node or client has closed, and whether to open its cursor again. */
     private static final long LONGEST_PARK_NS = 50_000_000;
 
-    private static final Duration DEFAULT_LEADER_TIMEOUT = Duration.ofMinutes(1);
     /** A commit is an entry too, so entries without commands are worth one only in such numbers. */
     private static final long IDLE_ENTRIES_PER_COMMIT = 4096;
 
     private final FeedCalls calls;
+    private final FeedSource source;
     private final FeedCommands commands = new FeedCommands();
     private final Runnable wake = this::wake;
 
@@ -48,7 +48,7 @@ final class FeedReader implements CommandFeed {
     private long progress;
 
     private long history;
-    private long leaderTimeoutNs = DEFAULT_LEADER_TIMEOUT.toNanos();
+    private long leaderTimeoutNs;
     private long waitingSinceNs;
 
     private volatile @Nullable Thread waiter;
@@ -75,6 +75,8 @@ final class FeedReader implements CommandFeed {
     FeedReader(FeedCalls calls, @Nullable FeedCursor cursor, @Nullable Checkpoint from) {
         this.calls = calls;
         this.cursor = cursor;
+        source = calls.source();
+        leaderTimeoutNs = calls.leaderTimeoutNs();
         id = calls.newReader();
         waitingSinceNs = calls.nowNs();
         if (from != null) {
@@ -292,7 +294,7 @@ final class FeedReader implements CommandFeed {
 
     private void requireSource() {
         long nowNs = calls.nowNs();
-        FeedException failure = calls.source().failureAfter(nowNs - waitingSinceNs, leaderTimeoutNs, nowNs);
+        FeedException failure = source.failureAfter(nowNs - waitingSinceNs, leaderTimeoutNs, nowNs);
         if (failure != null && !isClosed) {
             waitingSinceNs = nowNs;
             throw failure;

@@ -22,7 +22,7 @@ public final class FeedSource {
     }
 
     /** Loop thread. */
-    public void onTurn(boolean hasLeader, long nowNs) {
+    void onTurn(boolean hasLeader, long nowNs) {
         if (hasLeader == isLeaderless) {
             leaderlessSinceNs = nowNs;
             isLeaderless = !hasLeader;

@@ -78,7 +78,7 @@ public final class Feed {
      * @return how much there was to do
      */
     public int poll(long appliedIndex) {
-        calls.source().onTurn(context.leaderId() != 0, context.clock().nowNs());
+        calls.onTurn(context.leaderId() != 0, context.clock().nowNs());
         for (FeedFetch fetch = calls.take(); fetch != null; fetch = calls.take()) {
             server().onLocalRequest(fetch);
         }

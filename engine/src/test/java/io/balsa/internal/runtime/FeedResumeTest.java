@@ -3,6 +3,7 @@ package io.balsa.internal.runtime;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandFeed.Checkpoint;
@@ -257,6 +258,70 @@ class FeedResumeTest {
                 .isInstanceOfSatisfying(GapException.class, gap -> behind.seek(gap.firstIndex()));
         assertThat(read(behind, 20)).isEqualTo(numbers(11, 30));
         secured.await(behind.commit());
+    }
+
+    @Test
+    void anIndexFromBeforeARestoreMeetsAGapAfterWhichTheCursorCanBeOpened() throws IOException {
+        add(1, 5);
+        long stored = after(5, local().tail("x", 1)).position();
+        restore(snapshotAll());
+        add(6, 8);
+
+        for (long from : List.of(1L, stored)) {
+            String name = "from-" + from;
+            GapException gap;
+            try (CommandFeed feed = local().tail(name, from)) {
+                gap = catchThrowableOfType(GapException.class, () -> read(feed, 1));
+            }
+            CommandFeed reopened = local().tail(name, gap.firstIndex());
+            assertThat(read(reopened, 3)).isEqualTo(numbers(6, 8));
+            after(0, local().tail(name, reopened.position()));
+        }
+    }
+
+    @Test
+    void aReaderOnALearnerFailsWhenAllVotersAreGone() {
+        add(1, 1);
+        List<Node> voters = List.copyOf(cluster.nodes.values());
+        Node learner = cluster.join(4);
+        secured.await(cluster.leader().cluster.change(secured.change().putLearner(TurnedCluster.member(4)), TIMEOUT));
+        CommandFeed feed = after(1, learner.calls.feeds().tail(1));
+        feed.leaderTimeout(Duration.ofSeconds(1));
+
+        voters.forEach(cluster::kill);
+
+        assertThatThrownBy(() -> read(feed, 1)).hasMessageContaining("no leader");
+    }
+
+    @Test
+    void theLeaderTimeoutComesFromTheConfiguration() {
+        TurnedCluster impatient = new TurnedCluster(
+                3,
+                TestConfigs.raft(),
+                TestConfigs.limits().toBuilder()
+                        .feedLeaderTimeoutNs(2_000_000_000L)
+                        .build());
+        Node left = impatient.follower();
+        CommandFeed feed = left.calls.feeds().tail(1);
+
+        List.copyOf(impatient.nodes.values()).stream()
+                .filter(node -> node != left)
+                .forEach(impatient::kill);
+
+        assertThatThrownBy(() -> impatient.until("a command", () -> feed.poll(command -> {}, Duration.ZERO) > 0))
+                .hasMessageContaining("no leader for 2000 ms");
+    }
+
+    @Test
+    void aReaderOnARemovedMemberFails() {
+        add(1, 1);
+        Node removed = cluster.follower();
+        CommandFeed feed = after(1, removed.calls.feeds().tail(1));
+        feed.leaderTimeout(Duration.ofSeconds(1));
+
+        secured.remove(removed.id);
+
+        assertThatThrownBy(() -> read(feed, 1)).isInstanceOf(FeedException.class);
     }
 
     @Test
