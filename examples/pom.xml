@@ -33,9 +33,16 @@
       <groupId>io.balsa</groupId>
       <artifactId>balsa-typed</artifactId>
     </dependency>
+    <!-- Reads the logs and snapshots that the examples wrote as JSON in earlier releases. -->
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pcollections</groupId>
+      <artifactId>pcollections</artifactId>
+      <version>${pcollections.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>

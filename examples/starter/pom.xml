@@ -22,9 +22,8 @@
     <dependency><groupId>io.balsa</groupId><artifactId>balsa-journal</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>balsa-transport-aeron</artifactId></dependency>
 
-    <!-- The typed layer, and the library that its default codec uses. The byte API needs neither. -->
+    <!-- The typed layer, with its binary codec. For JSON (Protocol.of), also add tools.jackson.core:jackson-databind. -->
     <dependency><groupId>io.balsa</groupId><artifactId>balsa-typed</artifactId></dependency>
-    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>3.2.4</version></dependency>
 
     <!-- For testing your state machine under simulated faults. -->
     <dependency><groupId>io.balsa</groupId><artifactId>balsa-simulator</artifactId><scope>test</scope></dependency>

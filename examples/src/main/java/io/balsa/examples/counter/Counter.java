@@ -5,7 +5,7 @@ import io.balsa.typed.Protocol;
 import io.balsa.typed.TypedStateMachine;
 
 final class Counter extends TypedStateMachine<Counter.Add, Counter.Get, Long, Long> {
-    static final Protocol<Add, Get, Long> PROTOCOL = Protocol.of(Add.class, Get.class, Long.class);
+    static final Protocol<Add, Get, Long> PROTOCOL = Protocol.binary(Add.class, Get.class, Long.class);
 
     record Add(long amount) {}
 

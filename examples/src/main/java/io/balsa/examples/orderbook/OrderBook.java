@@ -15,7 +15,7 @@ import java.time.Duration;
 
 /** The state machine: a {@link Book} with expiry, cancel on disconnect, and messages to the owners of orders. */
 final class OrderBook extends TypedStateMachine<Request, OrderBook.Best, Reply, Book> {
-    static final Protocol<Request, Best, Reply> PROTOCOL = Protocol.of(Request.class, Best.class, Reply.class);
+    static final Protocol<Request, Best, Reply> PROTOCOL = Protocol.binary(Request.class, Best.class, Reply.class);
 
     /** The most orders per side that a query returns. */
     static final int MAX_DEPTH = 1000;

@@ -15,8 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replicated counter against lost power and partitions. */
 class CounterTest {
-    private static final SimulationOptions COUNTERS =
-            SimulationOptions.of(3).stateMachine(() -> new Counter().withStateHash());
+    private static final SimulationOptions COUNTERS = SimulationOptions.of(3).stateMachine(Counter::new);
     private static final byte[] ADD = Counter.PROTOCOL.encodeCommand(new Counter.Add(1));
     private static final byte[] READ = Counter.PROTOCOL.encodeQuery(new Counter.Get());
 

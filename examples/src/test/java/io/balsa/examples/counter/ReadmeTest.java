@@ -75,7 +75,7 @@ class ReadmeTest {
                 .map(match -> match.group().replace("junit-jupiter", "junit-bom"))
                 .toList();
         assertThat(versioned)
-                .hasSize(8)
+                .hasSize(7)
                 .allSatisfy(artifact -> assertThat(build).containsIgnoringWhitespaces(artifact));
     }
 

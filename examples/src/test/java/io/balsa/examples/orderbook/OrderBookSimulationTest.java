@@ -39,7 +39,7 @@ class OrderBookSimulationTest {
             NodeOptions.DEFAULT.limits().toBuilder().maxResultLength(8192).build());
 
     private static final SimulationOptions OPTIONS =
-            SimulationOptions.of(3).node(NODE).stateMachine(() -> new OrderBook().withStateHash());
+            SimulationOptions.of(3).node(NODE).stateMachine(OrderBook::new);
     private static final byte[] READ = PROTOCOL.encodeQuery(new OrderBook.Best(OrderBook.MAX_DEPTH));
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 

@@ -1,0 +1,2 @@
+/** Tests of the typed layer on real nodes. */
+package io.balsa.examples.typed;
