@@ -12,41 +12,43 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
-import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ValueDeserializer;
 
 /** Reads a state in one of Jackson's formats piece by piece. Between calls, the parser is at the first token of the next value. */
 public final class JsonPartReader implements PartReader {
-    private final Map<Part, ObjectReader> readers = new HashMap<>();
-    private final ObjectReader base;
+    private final Map<Part, ValueDeserializer<Object>> values = new HashMap<>();
+    private final Map<Part, KeyDeserializer> keys = new HashMap<>();
+    private final DeserializationContext context;
     private final Function<DeclaredType, JavaType> javaTypes;
     private final JsonParser parser;
 
     public JsonPartReader(ObjectReader stateReader, InputStream stream, Function<DeclaredType, JavaType> javaTypes) {
         this.javaTypes = javaTypes;
-        base = stateReader.without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-        parser = base.createParser(stream);
+        parser = stateReader.createParser(stream);
+        // One context for all pieces: a call of the reader for each would allocate far more than the piece.
+        context = (DeserializationContext) parser.objectReadContext();
         parser.nextToken();
     }
 
     @Override
     public @Nullable Object read(Part part) {
-        Object value = parser.hasToken(JsonToken.PROPERTY_NAME)
-                ? readKey(part)
-                : readers.computeIfAbsent(part, _ -> base.forType(javaTypes.apply(part.type)))
-                        .readValue(parser);
+        Object value;
+        if (parser.hasToken(JsonToken.PROPERTY_NAME)) {
+            value = keys.computeIfAbsent(part, key -> context.findKeyDeserializer(javaTypes.apply(key.type), null))
+                    .deserializeKey(parser.currentName(), context);
+        } else {
+            ValueDeserializer<Object> decoder =
+                    values.computeIfAbsent(part, each -> context.findRootValueDeserializer(javaTypes.apply(each.type)));
+            value = parser.hasToken(JsonToken.VALUE_NULL)
+                    ? decoder.getNullValue(context)
+                    : decoder.deserialize(parser, context);
+        }
         parser.nextToken();
         return value;
-    }
-
-    /** Jackson decodes a key only as part of a map. */
-    private Object readKey(Part part) {
-        ObjectReader reader = readers.computeIfAbsent(
-                part,
-                _ -> base.forType(base.typeFactory().constructMapType(HashMap.class, part.type.raw(), Boolean.class)));
-        Map<?, ?> single = reader.readValue(base.createObjectNode().put(parser.currentName(), true));
-        return single.keySet().iterator().next();
     }
 
     @Override
