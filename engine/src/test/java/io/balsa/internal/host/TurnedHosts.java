@@ -8,6 +8,7 @@ import io.balsa.api.Effects;
 import io.balsa.api.Outcome;
 import io.balsa.api.RaftListener;
 import io.balsa.api.ResultWriter;
+import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import io.balsa.config.BalsaConfig;
@@ -33,6 +34,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,9 @@ final class TurnedHosts {
     private final Map<Integer, MemoryDisk> disks = new HashMap<>();
     private final Map<Integer, MemorySnapshotStore> stores = new HashMap<>();
     private final boolean keepsSnapshots;
+    /** For the groups that are created from now on, by the id of their host. */
+    IntFunction<@Nullable StateInspector> inspectors = _ -> null;
+
     private final SplittableRandom random = new SplittableRandom(1);
     private final int founders;
     private final String settings;
@@ -77,7 +82,7 @@ final class TurnedHosts {
                     SharedJournal.open(journal, SharedJournal.Settings.DEFAULT),
                     journal.recovered().incarnation(),
                     transport,
-                    spec -> counts.compute(spec.name(), (name, earlier) -> new Count(this)),
+                    spec -> counts.compute(spec.name(), (name, earlier) -> new Count(this, inspectors.apply(id))),
                     groupId -> new RaftListener() {},
                     new Clocks(
                             () -> nowNs += clockCostNs, () -> 1_000_000_000_000L + nowNs / 1_000_000, random::nextLong),
@@ -125,11 +130,18 @@ final class TurnedHosts {
 
     static final class Count implements StateMachine {
         private final Host host;
+        private final @Nullable StateInspector inspector;
         private @Nullable Effects effects;
         long value;
 
-        Count(Host host) {
+        Count(Host host, @Nullable StateInspector inspector) {
+            this.inspector = inspector;
             this.host = host;
+        }
+
+        @Override
+        public @Nullable StateInspector stateInspector() {
+            return inspector;
         }
 
         @Override
