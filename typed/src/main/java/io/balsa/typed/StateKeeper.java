@@ -32,6 +32,7 @@ final class StateKeeper<S> implements StateInspector {
     private final boolean hasOwnHash;
     private boolean isUnderTest;
     private volatile boolean isCopyRefused;
+    private volatile boolean isStreamingRefused;
 
     /**
      * @param hasOwnHash whether the application overrides {@code stateHash()}
@@ -133,9 +134,22 @@ final class StateKeeper<S> implements StateInspector {
             refuseCopy("copyForSnapshot() returns the mutable " + shared + " of the state, or a view of it");
         }
         readBack.expect(live);
-        return readBack.isLarge()
-                ? new Verified(out -> codec.write(live, out), true, check)
+        return readBack.isLarge() && !isStreamingRefused
+                ? new Verified(streamFromLoop(live), true, check)
                 : new Verified(encodeNow(), false, check);
+    }
+
+    /** A state machine that wraps this snapshot in its own may have another thread write it, while commands change the state. */
+    private StateSnapshot streamFromLoop(S live) {
+        Thread loop = Thread.currentThread();
+        return out -> {
+            if (!Thread.currentThread().equals(loop)) {
+                isStreamingRefused = true;
+                throw new IOException("the snapshot that wraps this typed state does not forward isWrittenByLoop(),"
+                        + " so from now on the state is encoded in memory");
+            }
+            codec.write(live, out);
+        };
     }
 
     /** Only the encoding happens on the event loop; another thread waits for the disk. */

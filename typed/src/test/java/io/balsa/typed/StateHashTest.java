@@ -3,6 +3,7 @@ package io.balsa.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.api.StateInspector;
 import io.balsa.api.StateSnapshot;
@@ -34,6 +35,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -146,6 +148,29 @@ class StateHashTest {
         assertThat(snapshot(format, new Renamed(TreePVector.singleton("a"), List.of("b")), 0)
                         .isWrittenByLoop())
                 .isFalse();
+    }
+
+    /** As under a state machine that wraps the snapshot, and does not forward {@code isWrittenByLoop}. */
+    @ParameterizedTest
+    @EnumSource
+    void anotherThreadNeverWritesTheLiveState(Format format) throws Exception {
+        Names state = new Names(new ArrayList<>(), List.of());
+        var codec = format.protocol().stateCodec(Names.class);
+        var keeper = new StateKeeper<>(codec, () -> state, false);
+        byte[] before = codec.encode(state);
+
+        assertThatThrownBy(() -> writeOnAnotherThread(keeper.snapshot(() -> null, 0)))
+                .hasMessageContaining("isWrittenByLoop");
+        StateSnapshot next = keeper.snapshot(() -> null, 0);
+        state.first().add("later");
+
+        assertThat(writeOnAnotherThread(next)).isEqualTo(before);
+    }
+
+    private static byte[] writeOnAnotherThread(StateSnapshot snapshot) throws Exception {
+        try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
+            return executor.submit(() -> StateSnapshotsTest.written(snapshot)).get();
+        }
     }
 
     @Test
