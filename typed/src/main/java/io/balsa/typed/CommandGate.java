@@ -65,8 +65,8 @@ final class CommandGate<C> {
                     ? codec.decodeWithoutSchema(bytes, offset, length)
                     : codec.decode(stored.schema(), Schema.Root.COMMANDS, bytes, offset, length);
         } catch (RuntimeException malformed) {
-            if (own != null && stored == null && !hasWarned) {
-                hasWarned = true;
+            if (own != null && stored == null) {
+                requireUnknownToAll(own, bytes, offset, length);
                 warnOfRejection(entry.index(), malformed);
             }
             return null;
@@ -74,12 +74,17 @@ final class CommandGate<C> {
     }
 
     /** Without a schema, a malformed command cannot be told from one whose type has changed. Logs off the event loop. */
-    private static void warnOfRejection(long index, RuntimeException cause) {
+    private void warnOfRejection(long index, RuntimeException cause) {
+        if (hasWarned) {
+            return;
+        }
+        hasWarned = true;
         Thread.startVirtualThread(() -> LOG.log(
                 System.Logger.Level.WARNING,
                 "the command at index " + index
                         + " precedes the first stored schema, cannot be decoded, and is rejected. If its type has"
-                        + " changed since it was applied, stop this node and restore that type: "
+                        + " changed since it was applied, stop all nodes before they take a snapshot, and restore that"
+                        + " type (see docs/schemas.md): "
                         + cause.getMessage()));
     }
 
@@ -118,12 +123,27 @@ final class CommandGate<C> {
             return false;
         }
         if (!stored.isRelated() || !codec.fits(types.withLimits(stored.schema().limits()), bytes, offset, length)) {
-            throw new IllegalStateException(
-                    "the command fits the schema in the log, but not the types of this node, which differ in "
-                            + String.join(", ", Compatibility.differences(stored.schema(), types))
-                            + ". Start this node with a release of the application that knows the command");
+            throw unknownCommand(stored.schema(), types);
         }
         return true;
+    }
+
+    /** A command from before the first schema was probably applied if a later schema knows it, so its replay must not be a rejection. */
+    private void requireUnknownToAll(OwnSchema types, DirectBuffer bytes, int offset, int length) {
+        for (OwnSchema.Stored later : types.known()) {
+            if (!later.isSame()
+                    && codec.fits(later.schema(), bytes, offset, length)
+                    && !codec.fits(types.schema().withLimits(later.schema().limits()), bytes, offset, length)) {
+                throw unknownCommand(later.schema(), types.schema());
+            }
+        }
+    }
+
+    private static IllegalStateException unknownCommand(Schema stored, Schema types) {
+        return new IllegalStateException(
+                "the command fits the schema in the log, but not the types of this node, which differ in "
+                        + String.join(", ", Compatibility.differences(stored, types))
+                        + ". Start this node with a release of the application that knows the command");
     }
 
     private boolean acceptsFormat(OwnSchema.Stored stored, boolean isBinary) {

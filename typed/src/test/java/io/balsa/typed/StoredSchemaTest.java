@@ -224,6 +224,36 @@ class StoredSchemaTest {
     }
 
     @Test
+    void aRemovedCommandFromBeforeTheFirstSchemaStopsTheNode() {
+        var released = Bank.withoutSchema();
+        begin(1, released);
+        submit(released, new First.Pay(BigDecimal.TEN));
+        stopAll();
+        simulation
+                .nodes()
+                .forEach(node -> node.start(node.options().snapshots(null).stateMachine(() -> new Bank<>(first))));
+
+        for (var changed : List.of(
+                second, Bank.protocol(Bank.RenamedRecord.class, isBinary).withBreakingChange(1))) {
+            assertThatThrownBy(() -> restartAll(changed)).hasMessageContainingAll("fits the schema in the log", "Pay");
+            simulation.nodes().stream().filter(Node::isUp).forEach(Node::crash);
+            simulation.nodes().forEach(node -> start(node, first));
+            assertThat(balance()).isEqualTo(10);
+        }
+    }
+
+    @Test
+    void theFirstCommandOfANewClusterHasASchemaAlthoughAMemberIsMissing() {
+        begin(1, first);
+        simulation.node(3).crash();
+        Operation call = simulation
+                .client(simulation.leader().id())
+                .propose(first.encodeCommand(new First.Pay(new BigDecimal("1e999999999"))));
+
+        assertThat(await(call)).isInstanceOf(TypedOutcome.Rejected.class);
+    }
+
+    @Test
     void theFirstSchemaWaitsForEveryMemberOfAnOlderLog() {
         var binary = Bank.protocol(First.class, true);
         begin(1, Bank.withoutSchema());

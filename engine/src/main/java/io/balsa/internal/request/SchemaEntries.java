@@ -15,6 +15,9 @@ final class SchemaEntries {
     /** For so many election timeouts a leader expects to hear the version of a member. */
     private static final int WAIT_ELECTION_TIMEOUTS = 2;
 
+    /** The first requests of a new log wait for its schema, and must not time out meanwhile. */
+    private static final long MAX_NEW_LOG_WAIT_NS = 1_000_000_000L;
+
     /** Every log holds entries of this length, whatever the limit for commands is. */
     private static final int MIN_PART_LENGTH = 32;
 
@@ -63,7 +66,7 @@ final class SchemaEntries {
             return Raft.NOT_LEADER;
         }
         if (!schemas.hasAny() && !mayBegin(own)) {
-            return own.isRequired() && !hasWaited() ? Raft.NOT_LEADER : 0;
+            return (own.isRequired() || isNewLog()) && !hasWaited() ? Raft.NOT_LEADER : 0;
         }
         if (hasAppliedEarlierTerms() && own.text().equals(schemas.inForce())) {
             appended = own.text().length();
@@ -86,10 +89,14 @@ final class SchemaEntries {
      * does not wait for a member that never ran.
      */
     private boolean mayBegin(StateMachineSchema own) {
-        boolean isNewLog = isFirstLeader() || service.begunWith() >= StoredSchemas.KNOWN_FROM;
+        boolean isNewLog = isNewLog();
         return (isNewLog && (own.isRequired() || hasWaited()))
                 || ((isNewLog || raft.members().configurationIndex() <= raft.commitIndex())
                         && versions.areAllFrom(StoredSchemas.KNOWN_FROM, raft));
+    }
+
+    private boolean isNewLog() {
+        return isFirstLeader() || service.begunWith() >= StoredSchemas.KNOWN_FROM;
     }
 
     private boolean isFirstLeader() {
@@ -101,8 +108,8 @@ final class SchemaEntries {
     }
 
     private boolean hasWaited() {
-        return context.clock().nowNs() - termBeganNs
-                >= WAIT_ELECTION_TIMEOUTS * context.raftConfig().electionTimeoutNs();
+        long waitNs = WAIT_ELECTION_TIMEOUTS * context.raftConfig().electionTimeoutNs();
+        return context.clock().nowNs() - termBeganNs >= (isNewLog() ? Math.min(waitNs, MAX_NEW_LOG_WAIT_NS) : waitNs);
     }
 
     private long append(String text) {

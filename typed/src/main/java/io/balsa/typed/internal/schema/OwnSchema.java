@@ -56,6 +56,11 @@ public final class OwnSchema implements StateMachineSchema {
         });
     }
 
+    /** The stored schemas that have been read so far. A starting node reads those of its log before it replays any command. */
+    public List<Stored> known() {
+        return List.copyOf(parsed.values());
+    }
+
     @Override
     public void checkLog(String stored, boolean mayBeNewer) {
         check(stored(stored).schema(), Schema.Root.COMMANDS, mayBeNewer, "replay the commands in the log");
