@@ -65,8 +65,13 @@ final class CommandGate<C> {
                     ? codec.decodeWithoutSchema(bytes, offset, length)
                     : codec.decode(stored.schema(), Schema.Root.COMMANDS, bytes, offset, length);
         } catch (RuntimeException malformed) {
-            if (own != null && stored == null) {
-                requireUnknownToAll(own, bytes, offset, length);
+            if (own != null && stored != null) {
+                requireMalformed(stored, own.schema(), entry);
+            } else if (own != null) {
+                // It precedes the first schema, and was probably applied if a later one knows it.
+                for (OwnSchema.Stored later : own.known()) {
+                    requireMalformed(later, own.schema(), entry);
+                }
                 warnOfRejection(entry.index(), malformed);
             }
             return null;
@@ -128,14 +133,19 @@ final class CommandGate<C> {
         return true;
     }
 
-    /** A command from before the first schema was probably applied if a later schema knows it, so its replay must not be a rejection. */
-    private void requireUnknownToAll(OwnSchema types, DirectBuffer bytes, int offset, int length) {
-        for (OwnSchema.Stored later : types.known()) {
-            if (!later.isSame()
-                    && codec.fits(later.schema(), bytes, offset, length)
-                    && !codec.fits(types.schema().withLimits(later.schema().limits()), bytes, offset, length)) {
-                throw unknownCommand(later.schema(), types.schema());
-            }
+    /**
+     * For a command that this node cannot decode: throws if a stored schema knows it and this node's types do not. Unlike {@link #admits},
+     * it also looks into types with Jackson annotations, most of which keep the declared names.
+     */
+    private void requireMalformed(OwnSchema.Stored stored, Schema types, Command entry) {
+        if (stored.isSame()) {
+            return;
+        }
+        Schema theirs = stored.schema().withPlainJson();
+        Schema ours = types.withLimits(theirs.limits()).withPlainJson();
+        if (codec.fits(theirs, entry.buffer(), entry.offset(), entry.length())
+                && !codec.fits(ours, entry.buffer(), entry.offset(), entry.length())) {
+            throw unknownCommand(theirs, ours);
         }
     }
 

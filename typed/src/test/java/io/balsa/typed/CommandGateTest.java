@@ -3,6 +3,7 @@ package io.balsa.typed;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
@@ -163,6 +164,21 @@ class CommandGateTest {
                 .isNull();
         assertThat(gate.decode(entry(Bank.protocol(Lenient.class, true).encodeCommand(value))))
                 .isNull();
+    }
+
+    record OlderChoice(@JsonAlias("c") Two choice) {}
+
+    record NewerChoice(@JsonAlias("c") Three choice) {}
+
+    @Test
+    void aNewerCommandWithJacksonAnnotationsStopsAnOlderNode() {
+        var newer = Bank.protocol(NewerChoice.class, false);
+        var gate = gate(Bank.protocol(OlderChoice.class, false), textOf(newer));
+
+        assertThat(gate.decode(entry("{\"c\":\"A\"}".getBytes(UTF_8)))).isEqualTo(new OlderChoice(Two.A));
+        assertThat(gate.decode(entry("{\"choice\":\"D\"}".getBytes(UTF_8)))).isNull();
+        assertThatThrownBy(() -> gate.decode(entry(newer.encodeCommand(new NewerChoice(Three.C)))))
+                .hasMessageContainingAll("fits the schema in the log", "Two.C");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.balsa.typed.internal.schema;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,6 +43,14 @@ public record Schema(
 
     public boolean writesBinary() {
         return formats.getFirst().equals(BINARY);
+    }
+
+    /** As if no Jackson annotation changed the structure of the JSON. */
+    public Schema withPlainJson() {
+        Map<String, Definition> plain = new HashMap<>(definitions);
+        plain.replaceAll((_, type) ->
+                type.isCustom() ? new Definition(type.kind(), false, type.members(), type.removed()) : type);
+        return new Schema(formats, limits, breakingChange, roots, plain);
     }
 
     public Schema withLimits(Limits others) {
