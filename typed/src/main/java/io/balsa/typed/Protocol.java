@@ -241,7 +241,8 @@ public final class Protocol<C, Q, R> {
             String message = result.length > 1
                     ? new String(result, 1, result.length - 1, StandardCharsets.UTF_8)
                     : "the cluster rejected the command: it is not a valid " + commands.type.getSimpleName()
-                            + " (is a component null?), or it is too new for the nodes' release";
+                            + " (is a component null?), it exceeds the limits on nesting or numbers,"
+                            + " or it is too new for the nodes' release";
             return new TypedOutcome.Rejected<>(index, message);
         }
 
