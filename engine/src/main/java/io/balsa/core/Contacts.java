@@ -9,8 +9,10 @@ import io.balsa.internal.membership.Configurations;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.membership.Quorum;
 import io.balsa.internal.wire.MessageCheck;
+import io.balsa.spi.SnapshotHead;
 import java.util.ArrayList;
 import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -210,6 +212,13 @@ final class Contacts {
         } catch (IllegalArgumentException e) {
             return false;
         }
+    }
+
+    /** Rule 56: the log does not reach this snapshot yet, and may name none of its members. */
+    void onSnapshotAhead(SnapshotHead head) {
+        Membership members = MembershipCodec.decode(new UnsafeBuffer(head.configuration()), 0);
+        // Not as committed, because its addresses must not replace those of a cluster that has moved since.
+        onTold(head.configurationIndex(), head.term(), false, members);
     }
 
     void onTold(long index, long term, boolean isCommitted, Membership membership) {

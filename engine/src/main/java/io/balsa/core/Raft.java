@@ -394,6 +394,7 @@ public final class Raft {
      */
     public void backfill(SnapshotHead head) {
         state.backfill(head);
+        state.contacts.onSnapshotAhead(head);
     }
 
     /** The snapshot of a {@link #backfill}, until the commit index reaches it; else null. */

@@ -123,6 +123,9 @@ final class RaftState {
         }
         configurations.detectRelocation(nodeId);
         onMembershipChanged();
+        if (backfillTarget != null) {
+            contacts.onSnapshotAhead(backfillTarget);
+        }
     }
 
     /** The state machine has the state of a snapshot, which was committed. @return whether the log begins anew behind it */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.MembershipChange;
+import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.node.Counter;
 import io.balsa.simulator.check.Checkers;
@@ -119,11 +120,13 @@ class BackfillTest {
         node.storage().deleteSegment(node.storage().segments().get(1));
     }
 
-    @Test
-    void aCursorSurvivesTheReplacementOfAllMembers() {
-        holdLog();
+    /** Returns the new members. The configuration file of each names only itself. */
+    private List<Node> replaceAllMembers() {
         for (int id = 1; id <= 3; id++) {
-            simulation.join(id + 3);
+            Node joined = simulation.join(id + 3);
+            joined.storage().segmentBytes(2048);
+            joined.stop();
+            joined.start();
             long index = await(simulation.leader().members(LONG)).index();
             MembershipChange change = MembershipChange.from(index)
                     .put(SimulationOptions.member(id + 3))
@@ -131,8 +134,60 @@ class BackfillTest {
             await(simulation.leader().changeMembers(change, LONG));
             simulation.until("the removal", simulation.node(id)::isRemoved);
         }
+        return List.of(simulation.node(4), simulation.node(5), simulation.node(6));
+    }
 
-        assertServesAlone(simulation.node(6));
+    @Test
+    void aCursorSurvivesTheReplacementOfAllMembers() {
+        holdLog();
+
+        assertServesAlone(replaceAllMembers().getLast());
+    }
+
+    @Test
+    void damagedMembersThatOnlyTheSnapshotsNameFindEachOther() {
+        List<Node> members = replaceAllMembers();
+        holdLog();
+        members.forEach(this::damage);
+        members.forEach(Node::start);
+        simulation.until("a leader", LONG, () -> members.stream().anyMatch(Node::isLeader));
+
+        Operation read = simulation.await(simulation.client(4).query(Registers.read(1)));
+        assertThat(Registers.value(read.result())).isEqualTo(WRITES - 1);
+    }
+
+    @Test
+    void anIsolatedMemberWaitsForThoseThatOnlyItsSnapshotNames() {
+        Node node = replaceAllMembers().getFirst();
+        holdLog();
+        damage(node);
+        simulation.network().isolate(node.id());
+        node.start();
+        simulation.advance(Duration.ofSeconds(20));
+        simulation.network().heal();
+
+        assertServesAlone(node);
+    }
+
+    @Test
+    void aDisputeStaysWhileTheRebuiltLogDoesNotNameTheOtherSide() {
+        List<Node> members = replaceAllMembers();
+        members.forEach(Node::stop);
+        simulation.divergences.begin(Duration.ofMillis(200));
+        members.subList(0, 2).forEach(Node::start);
+        holdLog();
+        Node node = members.getFirst();
+        simulation.divergences.cause(node, Divergences.Symptom.STATE);
+        write();
+        simulation.advance(Duration.ofSeconds(2));
+        assertThat(Divergences.stateOf(node)).isEqualTo(State.DISPUTED);
+
+        damage(node);
+        simulation.network().isolate(node.id());
+        node.start();
+        simulation.advance(Duration.ofSeconds(1));
+
+        assertThat(Divergences.stateOf(node)).isEqualTo(State.DISPUTED);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.balsa.internal.divergence;
 
+import io.balsa.api.Membership;
 import io.balsa.core.Raft;
 import io.balsa.internal.membership.Quorum;
 import java.util.ArrayList;
@@ -226,7 +227,7 @@ final class Votes {
     }
 
     private boolean isMember(int id) {
-        return raft.membership().find(id) != null;
+        return membership().find(id) != null;
     }
 
     /** The newest check of a member; 0 if it has reported none. */
@@ -276,7 +277,12 @@ final class Votes {
     }
 
     private Quorum quorum() {
-        return new Quorum(raft.membership());
+        return new Quorum(membership());
+    }
+
+    /** A log that is being rebuilt or backfilled may have an older configuration than the state that is compared. */
+    private Membership membership() {
+        return raft.repair().floor() == null ? raft.membership() : raft.repair().latest();
     }
 
     private int self() {

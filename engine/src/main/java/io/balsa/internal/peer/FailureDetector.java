@@ -5,6 +5,7 @@ import io.balsa.api.MemberStatus;
 import io.balsa.api.Membership;
 import io.balsa.api.RaftListener;
 import io.balsa.core.Quiescence;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,22 @@ public final class FailureDetector {
             next[i] = known == null ? new Entry(all.get(i).id(), nowNs) : known;
         }
         entries = next;
+    }
+
+    /** Also tracks the voters of a configuration that the log has not reached, until the next one takes effect. */
+    public void watchVoters(Membership ahead) {
+        watch(ahead.voters());
+        watch(ahead.outgoing());
+    }
+
+    private void watch(List<Member> members) {
+        for (int i = 0; i < members.size(); i++) {
+            int id = members.get(i).id();
+            if (find(id) == null) {
+                entries = Arrays.copyOf(entries, entries.length + 1);
+                entries[entries.length - 1] = new Entry(id, nowNs);
+            }
+        }
     }
 
     /** Before a turn that may come long after the last one. Without this, its frames count as heard at the time of that one. */

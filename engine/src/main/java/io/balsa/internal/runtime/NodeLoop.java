@@ -563,6 +563,9 @@ public final class NodeLoop implements Loop, JournalEvents {
     private void watchCluster(long nowNs) {
         clocks.poll(applier.clusterTimeMs());
         failureDetector.look(raft.envelope().nodeId(), nowNs);
+        if (raft.backfillTarget() != null) {
+            failureDetector.watchVoters(raft.repair().latest());
+        }
         if (failureDetector.hasChanged()) {
             raft.members().onSilence(failureDetector::isSilent);
         }

@@ -29,7 +29,7 @@ public final class Backfill {
      */
     private static final int ELECTION_TIMEOUTS = 8;
 
-    /** The same without a reachable majority. It is finite because the short log may name members that were replaced long ago. */
+    /** The same without a reachable majority. It is finite because the snapshot may name members that were replaced long ago. */
     private static final int ISOLATED_TIMEOUTS = 3600;
 
     private final UnsafeBuffer frame =
