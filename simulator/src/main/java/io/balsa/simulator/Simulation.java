@@ -164,12 +164,14 @@ public final class Simulation implements AutoCloseable {
      * @throws BrokenNodeException when a node broke one of its own invariants
      */
     public boolean step() {
-        Event event = time.take();
+        Event event = step.takeInterrupted();
         if (event == null) {
-            return false;
+            event = time.take();
+            if (event == null) {
+                return false;
+            }
+            step.run(event);
         }
-        step.begin(event);
-        event.happen();
         hash.add(event, step);
         if (story.isTold()) {
             narrator.tell(step);

@@ -19,6 +19,7 @@ public final class Step implements Wire {
     private final List<Operation> ended = new ArrayList<>();
     private long number;
     private @Nullable Event event;
+    private @Nullable Event interrupted;
     private @Nullable Node turned;
 
     Step() {}
@@ -68,9 +69,23 @@ public final class Step implements Wire {
         return sent.isEmpty() && taken.isEmpty() && invoked.isEmpty() && ended.isEmpty();
     }
 
-    void begin(Event happening) {
+    void run(Event happening) {
         number++;
         event = happening;
+        try {
+            happening.happen();
+        } catch (BrokenNodeException e) {
+            interrupted = happening;
+            throw e;
+        }
+    }
+
+    /** The event in which a node broke, if any. A test that goes on completes that step first, or its frames would count as the next node's. */
+    @Nullable
+    Event takeInterrupted() {
+        Event taken = interrupted;
+        interrupted = null;
+        return taken;
     }
 
     void turned(Node node) {

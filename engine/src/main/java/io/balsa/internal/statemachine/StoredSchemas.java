@@ -48,6 +48,15 @@ public final class StoredSchemas {
     private @Nullable Journal journal;
     private int maxNoteLength;
 
+    /** The types of this node cannot replay its log or restore a snapshot. */
+    public static final class IncompatibleException extends IllegalStateException {
+        private static final long serialVersionUID = 1;
+
+        IncompatibleException(RuntimeException cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
+
     /** A state machine may delegate to several typed ones. Only the first schema that it declares while it is attached is stored. */
     boolean declare(StateMachineSchema schema) {
         if (own == null && !isAttached) {
@@ -84,7 +93,7 @@ public final class StoredSchemas {
      * Checks the types of a starting node against the log after its snapshot.
      *
      * @param restored null if there is no snapshot
-     * @throws IllegalStateException if they cannot replay it
+     * @throws IncompatibleException if they cannot replay it
      */
     public void start(Journal opened, @Nullable SnapshotHead restored, int maxCommandLength) {
         if (own == null) {
@@ -95,7 +104,11 @@ public final class StoredSchemas {
         // Without its own schema among them, an older release cannot be told from one that has lost a command.
         boolean mayBeNewer = newest.contains(own.text());
         for (SchemaHistory.Version version : newest.after(restored == null ? 0 : restored.index())) {
-            own.checkLog(version.text(), mayBeNewer);
+            try {
+                own.checkLog(version.text(), mayBeNewer);
+            } catch (IllegalStateException e) {
+                throw new IncompatibleException(e);
+            }
         }
         journal = opened;
         maxNoteLength = Math.max(maxCommandLength, MIN_NOTE_LENGTH);
@@ -181,7 +194,7 @@ public final class StoredSchemas {
                 own.checkLog(restored.versions().getLast().text(), true);
             }
         } catch (RuntimeException e) {
-            throw new IOException(e.getMessage(), e);
+            throw new IOException(e.getMessage(), new IncompatibleException(e));
         }
         return () -> {
             parts = restoredParts;

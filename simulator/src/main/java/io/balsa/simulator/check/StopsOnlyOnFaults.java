@@ -1,5 +1,6 @@
 package io.balsa.simulator.check;
 
+import io.balsa.internal.statemachine.StoredSchemas;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.RepairLimits;
 import io.balsa.simulator.Storage;
@@ -30,6 +31,12 @@ final class StopsOnlyOnFaults extends Checker {
         requireFault(node, "stops");
     }
 
+    /** Rule 57: the cause is the release that the test started, not the disk. */
+    private static boolean hasIncompatibleTypes(Throwable failure) {
+        return failure instanceof StoredSchemas.IncompatibleException
+                || (failure.getCause() instanceof Throwable cause && hasIncompatibleTypes(cause));
+    }
+
     private void requireFault(NodeView view, String what) {
         Node node = view.node();
         if (node == null) {
@@ -40,7 +47,7 @@ final class StopsOnlyOnFaults extends Checker {
                 || RepairLimits.hasStoppedAtHole(node)
                 || storage.faultsInjected() > Math.max(0, known.get(view.id()));
         known.put(view.id(), storage.faultsInjected());
-        if (node.failure() instanceof JournalException failure && !hadFault) {
+        if (node.failure() instanceof JournalException failure && !hadFault && !hasIncompatibleTypes(failure)) {
             String why = storage.isDamaged() ? " although it must repair its damage: " : " although its disk is well: ";
             require(false, view, what + why + failure.getMessage());
         }

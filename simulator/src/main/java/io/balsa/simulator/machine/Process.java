@@ -16,6 +16,7 @@ import io.balsa.internal.snapshot.LostState;
 import io.balsa.internal.snapshot.SnapshotRestore;
 import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.statemachine.Service;
+import io.balsa.internal.statemachine.StoredSchemas;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.RecordJournal;
 import io.balsa.spi.JournalException;
@@ -94,7 +95,7 @@ public final class Process {
                             snapshots(journal, settings, service, tasks))
                     .withPool(machine.pool()));
             return new Process(loop, transport, new Helpers(threads, tasks), journal);
-        } catch (LostState.NoCopyException refusal) {
+        } catch (LostState.NoCopyException | StoredSchemas.IncompatibleException refusal) {
             transport.close();
             throw new JournalException(String.valueOf(refusal.getMessage()), refusal);
         } catch (RuntimeException failure) {

@@ -49,6 +49,8 @@ public record Mutant(
     public static final String BATCHES = "with-batches";
     /** In place of a plan: the simulation of hosts, which has checks of its own. */
     public static final String HOSTS = "with-hosts";
+    /** In place of a plan: upgrades and rollbacks of an application with a stored schema. */
+    public static final String SCHEMAS = "with-schemas";
 
     /** In place of a plan: drawn ones with TLS, and clients that exchange their certificates. */
     public static final String IDENTITIES = "with-identities";

@@ -105,6 +105,7 @@ public final class MutantTable {
         String runs = switch (mutant.plan()) {
             case "" -> "drawn";
             case Mutant.HOSTS -> "hosts";
+            case Mutant.SCHEMAS -> "schemas";
             default -> "a plan";
         };
         return "| " + String.join(" | ", mutant.name(), mutant.rule(), runs, first, seeds, alone.toString()) + " |\n";

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.balsa.simulator.history.Anomaly;
 import io.balsa.simulator.hosts.HostFailure;
 import io.balsa.simulator.run.Jury;
+import io.balsa.simulator.schemas.SchemaRun;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -86,6 +87,7 @@ class MutantsTest {
         // What the oracle says, when it is the first to notice.
         Arrays.stream(Anomaly.Kind.values()).map(Enum::name).forEach(known::add);
         Arrays.stream(HostFailure.Check.values()).map(Enum::name).forEach(known::add);
+        known.add(SchemaRun.CHECKER);
         // The node itself.
         known.add("broken-node");
         known.add("unequal-replicas");

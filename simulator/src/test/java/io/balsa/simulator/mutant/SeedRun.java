@@ -10,6 +10,7 @@ import io.balsa.simulator.run.HistoryException;
 import io.balsa.simulator.run.Jury;
 import io.balsa.simulator.run.Result;
 import io.balsa.simulator.run.Run;
+import io.balsa.simulator.schemas.SchemaRun;
 import org.jspecify.annotations.Nullable;
 
 /** What is run in the world of a mutant. Speaks only of types that all worlds share. */
@@ -28,6 +29,9 @@ public final class SeedRun {
             HostFailure failure = HostRun.of(seed, line -> {}).failure();
             return failure == null ? "" : failure.check() + ": " + failure.getMessage();
         }
+        if (plan.equals(Mutant.SCHEMAS)) {
+            return runSchemas(seed);
+        }
         Plan played = switch (plan) {
             case "" -> Nemesis.drawWholeLogs(seed);
             case Mutant.SNAPSHOTS -> Nemesis.drawFixedMembers(seed);
@@ -38,6 +42,15 @@ public final class SeedRun {
         };
         Result.Failure failure = judge.isEmpty() ? Run.of(played).failure() : noticedBy(judge, played);
         return failure == null ? "" : failure.kind().replaceFirst(":.*", "").replace(' ', '-') + ": " + failure.text();
+    }
+
+    private static String runSchemas(long seed) {
+        try {
+            SchemaRun.of(seed);
+            return "";
+        } catch (Violation violation) {
+            return violation.checker() + ": " + violation.text();
+        }
     }
 
     private static Result.@Nullable Failure noticedBy(String judge, Plan plan) {

@@ -119,6 +119,26 @@ class ModelCheck {
         requireCaught("BalsaCopies", configuration);
     }
 
+    @ParameterizedTest
+    @MethodSource("schemas")
+    void commandHasOneFate(Path configuration) throws IOException, InterruptedException {
+        requireSafe("BalsaSchemas", configuration);
+    }
+
+    @ParameterizedTest
+    @MethodSource("schemaMutants")
+    void schemaThatBreaksARuleIsCaught(Path configuration) throws IOException, InterruptedException {
+        requireCaught("BalsaSchemas", configuration);
+    }
+
+    static List<Path> schemas() throws IOException {
+        return configurations("schemas");
+    }
+
+    static List<Path> schemaMutants() throws IOException {
+        return configurations("schema-mutants");
+    }
+
     static List<Path> copies() throws IOException {
         return configurations("copies");
     }
