@@ -2,9 +2,16 @@ package io.balsa.typed;
 
 import io.balsa.api.CommandId;
 import io.balsa.api.Freshness;
+import io.balsa.api.Outcome;
 import io.balsa.api.ReplicatedStateMachine;
+import io.balsa.typed.internal.binary.BinaryCodec;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The calls of a {@link ReplicatedStateMachine} with the types of a {@link Protocol}; see there for their guarantees. Thread safe. It owns
@@ -18,22 +25,29 @@ import java.util.concurrent.CompletableFuture;
  * @param <R> replies
  */
 public final class TypedClient<C, Q, R> {
+    /** The memory of a longer command is not kept for the next one. */
+    private static final int MAX_SPARE_LENGTH = 4096;
+
     private final Protocol<C, Q, R> protocol;
     private final ReplicatedStateMachine cluster;
+    private final Function<Outcome, TypedOutcome<R>> decode;
+    /** Null while a thread uses it. Not a thread local, because callers may be short-lived virtual threads. */
+    private final AtomicReference<BinaryCodec<C>.@Nullable Encoder> spare = new AtomicReference<>();
 
     TypedClient(Protocol<C, Q, R> protocol, ReplicatedStateMachine cluster) {
         this.protocol = protocol;
         this.cluster = cluster;
+        this.decode = protocol::decode;
     }
 
     /** Replicates a command and applies it. */
     public CompletableFuture<TypedOutcome<R>> submit(C command) {
-        return cluster.submit(protocol.encodeCommand(command)).thenApply(protocol::decode);
+        return send(command, null).thenApply(decode);
     }
 
     /** As {@link #submit(Object)}, with a timeout. */
     public CompletableFuture<TypedOutcome<R>> submit(C command, Duration timeout) {
-        return cluster.submit(protocol.encodeCommand(command), timeout).thenApply(protocol::decode);
+        return send(command, Objects.requireNonNull(timeout, "timeout")).thenApply(decode);
     }
 
     /** As {@link #submit(Object)}, but blocks until the outcome is known. */
@@ -43,32 +57,32 @@ public final class TypedClient<C, Q, R> {
 
     /** As {@link #submit(Object, Duration)}, under an id from {@link ReplicatedStateMachine#reserveId}. */
     public CompletableFuture<TypedOutcome<R>> submit(CommandId id, C command, Duration timeout) {
-        return cluster.submit(id, protocol.encodeCommand(command), timeout).thenApply(protocol::decode);
+        return cluster.submit(id, protocol.encodeCommand(command), timeout).thenApply(decode);
     }
 
     /** Finds the outcome of a command by its id, on any node or client. */
     public CompletableFuture<TypedOutcome<R>> whatBecameOf(CommandId id, Duration timeout) {
-        return cluster.whatBecameOf(id, timeout).thenApply(protocol::decode);
+        return cluster.whatBecameOf(id, timeout).thenApply(decode);
     }
 
     /** Resolves an unknown outcome. */
     public CompletableFuture<TypedOutcome<R>> whatBecameOf(TypedOutcome.Unknown<R> unknown, Duration timeout) {
-        return cluster.whatBecameOf(unknown.outcome(), timeout).thenApply(protocol::decode);
+        return cluster.whatBecameOf(unknown.outcome(), timeout).thenApply(decode);
     }
 
     /** A linearizable read. */
     public CompletableFuture<TypedOutcome<R>> query(Q query) {
-        return cluster.query(protocol.encodeQuery(query)).thenApply(protocol::decode);
+        return cluster.query(protocol.encodeQuery(query)).thenApply(decode);
     }
 
     /** As {@link #query(Object)}, with a timeout. */
     public CompletableFuture<TypedOutcome<R>> query(Q query, Duration timeout) {
-        return cluster.query(protocol.encodeQuery(query), timeout).thenApply(protocol::decode);
+        return cluster.query(protocol.encodeQuery(query), timeout).thenApply(decode);
     }
 
     /** A read that may be stale, within the given bounds. */
     public CompletableFuture<TypedOutcome<R>> query(Q query, Freshness freshness, Duration timeout) {
-        return cluster.query(protocol.encodeQuery(query), freshness, timeout).thenApply(protocol::decode);
+        return cluster.query(protocol.encodeQuery(query), freshness, timeout).thenApply(decode);
     }
 
     /** As {@link #query(Object)}, but blocks until the answer arrives. */
@@ -79,5 +93,24 @@ public final class TypedClient<C, Q, R> {
     /** As {@link #query(Object, Freshness, Duration)}, but blocks until the answer arrives. */
     public TypedOutcome<R> queryAndWait(Q query, Freshness freshness, Duration timeout) {
         return protocol.decode(cluster.queryAndWait(protocol.encodeQuery(query), freshness, timeout));
+    }
+
+    private CompletableFuture<Outcome> send(C command, @Nullable Duration timeout) {
+        if (!protocol.commands.writesBinary) {
+            byte[] bytes = protocol.encodeCommand(command);
+            return timeout == null ? cluster.submit(bytes) : cluster.submit(bytes, timeout);
+        }
+        BinaryCodec<C>.Encoder encoder = spare.getAndSet(null);
+        if (encoder == null) {
+            encoder = protocol.commands.binary().newEncoder();
+        }
+        DirectBuffer bytes = encoder.encode(command);
+        int length = bytes.capacity();
+        CompletableFuture<Outcome> outcome =
+                timeout == null ? cluster.submit(bytes, 0, length) : cluster.submit(bytes, 0, length, timeout);
+        if (length <= MAX_SPARE_LENGTH) {
+            spare.setRelease(encoder);
+        }
+        return outcome;
     }
 }

@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Converts the values of one type to the binary format and back. Thread safe.
@@ -53,6 +54,24 @@ public final class BinaryCodec<T> {
             out.drain();
         } catch (RuntimeException e) {
             throw checked(e);
+        }
+    }
+
+    public Encoder newEncoder() {
+        return new Encoder();
+    }
+
+    /** Encodes one value after another into the same memory. One thread at a time. */
+    public final class Encoder {
+        private final Output.Buffered out = new Output.Buffered(purpose, null);
+        private final DirectBuffer view = new UnsafeBuffer();
+
+        /** The value fills the returned buffer, which is valid until the next call. */
+        public DirectBuffer encode(T value) {
+            out.clear();
+            write(value, out);
+            out.exposeTo(view);
+            return view;
         }
     }
 

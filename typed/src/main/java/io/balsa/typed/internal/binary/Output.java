@@ -10,6 +10,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Objects;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Receives the bytes of one value. */
@@ -154,6 +155,16 @@ abstract sealed class Output {
                 throw new UncheckedIOException(e);
             }
             length = 0;
+        }
+
+        /** Discards what was written. */
+        void clear() {
+            length = 0;
+            ((Output) this).depth = 0;
+        }
+
+        void exposeTo(DirectBuffer view) {
+            view.wrap(array, 0, length);
         }
 
         byte[] toArray() {
