@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,6 +86,7 @@ class KilledSnapshotsTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void receivingGoesOnWhereItsProcessEnded() throws IOException, InterruptedException {
         int length = 64 << 20;

@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The same seed is the same run in another JVM: one that compiles, collects, hashes and formats otherwise. */
 class OtherJvmTest {
@@ -34,15 +34,19 @@ class OtherJvmTest {
                 .toList();
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "-Xint -XX:+UseSerialGC -Xmx160m -Duser.language=tr -Duser.timezone=Asia/Kathmandu"
-                        + " -Dfile.encoding=UTF-16",
+    @Test
+    void theSameSeedHasTheSameTraceHash(@TempDir Path scratch) throws IOException, InterruptedException {
+        String flags =
                 "-XX:TieredStopAtLevel=1 -XX:+UseParallelGC -XX:+UnlockExperimentalVMOptions -XX:hashCode=2 -Xmx512m"
-                        + " -Duser.language=ar -Duser.country=EG -Duser.timezone=America/St_Johns"
-            })
-    void theSameSeedHasTheSameTraceHash(String flags, @TempDir Path scratch) throws IOException, InterruptedException {
+                        + " -Duser.language=ar -Duser.country=EG -Duser.timezone=America/St_Johns";
+        assertThat(hashesOfAnother(flags, scratch.resolve("hashes"))).isEqualTo(hashes());
+    }
+
+    @Tag("thorough")
+    @Test
+    void theInterpreterHasTheSameTraceHash(@TempDir Path scratch) throws IOException, InterruptedException {
+        String flags = "-Xint -XX:+UseSerialGC -Xmx160m -Duser.language=tr -Duser.timezone=Asia/Kathmandu"
+                + " -Dfile.encoding=UTF-16";
         assertThat(hashesOfAnother(flags, scratch.resolve("hashes"))).isEqualTo(hashes());
     }
 
