@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.agrona.IoUtil;
 
 /**
@@ -41,7 +40,7 @@ public final class OtherJvms {
     }
 
     /** As {@link #check(Scenario, Duration)}, with five minutes for each JVM. */
-    public static void check(Scenario scenario) {
+    public static void check(Scenario scenario) throws InterruptedException {
         check(scenario, DEFAULT_TIMEOUT);
     }
 
@@ -53,7 +52,7 @@ public final class OtherJvms {
      * @throws AssertionError if the scenario fails in another JVM, or does not end in time
      * @throws IllegalArgumentException if the scenario captures something that is not serializable
      */
-    public static void check(Scenario scenario, Duration timeout) {
+    public static void check(Scenario scenario, Duration timeout) throws InterruptedException {
         try {
             Path directory = Files.createTempDirectory("balsa-jvms");
             try {
@@ -68,9 +67,6 @@ public final class OtherJvms {
                     e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while another JVM ran the scenario", e);
         }
     }
 
@@ -145,7 +141,7 @@ public final class OtherJvms {
 
     private static int await(Process jvm, Duration timeout) throws InterruptedException {
         try {
-            if (!jvm.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!jvm.waitFor(timeout)) {
                 throw new AssertionError("the scenario did not end in another JVM within " + timeout);
             }
             return jvm.exitValue();
