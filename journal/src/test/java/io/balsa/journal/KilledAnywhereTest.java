@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,6 +36,7 @@ class KilledAnywhereTest {
     private int taken;
     private boolean taking = true;
 
+    @Tag("thorough")
     @ParameterizedTest
     @EnumSource
     void everyMomentIsRecoveredFromAtOnce(WriteMode mode) throws IOException {

@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,7 @@ class ReusedFilesTest {
     private int acknowledged;
     private int taken;
 
+    @Tag("thorough")
     @ParameterizedTest
     @MethodSource("io.balsa.journal.Directories#configs")
     void everyMomentIsRecoveredFrom(JournalConfig any) {

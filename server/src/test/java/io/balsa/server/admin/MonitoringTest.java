@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ class MonitoringTest {
         assertThat(answer.exitCode()).isZero();
     }
 
+    @Tag("thorough")
     @Test
     void everyPanelAndEveryAlertGetsDataFromARunningCluster() throws Exception {
         Prometheus.assumeInstalled("prometheus");

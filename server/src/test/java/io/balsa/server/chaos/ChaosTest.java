@@ -41,6 +41,7 @@ class ChaosTest {
     }
 
     /** The first round cuts a host off, and the second kills one. */
+    @Tag("thorough")
     @Test
     void everyGroupOfAHostSurvivesToo() throws Exception {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +56,7 @@ class OfflineCommandsTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void twoSurvivorsOfFiveGoOnWithTheBetterLog() throws Exception {
         try (LocalCluster cluster = LocalCluster.create("balsa-survivors", 5, "", FLAGS)) {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ class StatusCommandTest {
 
     private record Answer(int exitCode, String out, String err) {}
 
+    @Tag("thorough")
     @Test
     void eachMemberIsToldWhatItLacks() throws Exception {
         try (LocalCluster cluster = LocalCluster.create("balsa-status", 3, SETTINGS, TestNodes.FLAGS)) {

@@ -7,6 +7,7 @@ import io.balsa.server.client.RedisClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Processes with little heap: what does not fit is refused, and where that was switched off the process ends. */
@@ -36,6 +37,7 @@ class FullHeapTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void aProcessWithoutMemoryEndsAndSaysSo() throws Exception {
         String unlimited = SMALL + "balsa.server.max-memory = 1GiB\n";

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
  * Once they run again, the change has ended
  * or was undone by itself, and another one works. Prints what became of each.
  */
+@Tag("thorough")
 class InterruptedChangeTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int VICTIMS = 3;

@@ -11,9 +11,11 @@ import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three machines are replaced by three others, under clients that were given only the first three addresses. */
+@Tag("thorough")
 class ReplacedMachinesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int POOLED = 3;

@@ -7,9 +7,11 @@ import io.balsa.server.cluster.NodeInfo;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** SIGTERM of one leader after the other, as in a rolling restart. {@code ./balsa bench failover --kind close} measures the pause. */
+@Tag("thorough")
 class StoppedLeaderTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int ROUNDS = 2 * Integer.getInteger("test.effort", 1);

@@ -19,6 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import redis.clients.jedis.exceptions.JedisException;
 
 /** Many clients share one lock while leaders are killed, and the clocks of all nodes jump. */
 @ExtendWith(SaysWhySkipped.class)
+@Tag("thorough")
 class FencedLockTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration LOCK_TIME = Duration.ofMillis(500);

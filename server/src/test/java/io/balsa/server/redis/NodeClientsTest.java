@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -48,6 +49,7 @@ class NodeClientsTest {
     }
 
     /** Their cluster clients, which are given one node that then stops. */
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(strings = {"redis", "ioredis"})
     void followsToAnotherNode(String library) throws Exception {

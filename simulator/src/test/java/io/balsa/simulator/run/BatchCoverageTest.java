@@ -34,9 +34,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Seeds that pass say nothing about batches unless batches meet the faults. This counts the seeds in which they do. */
+@Tag("thorough")
 class BatchCoverageTest {
     private static final int SEEDS = 150;
 

@@ -128,16 +128,16 @@ class OwnHistoriesTest {
     }
 
     private static List<List<Operation>> staleReads(List<Operation> history) {
+        List<Operation> writes = writes(history);
         return ways(
                 history,
-                read -> writes(history).stream()
-                        .filter(write -> of(read, write) && overwriter(history, write, read))
+                read -> writes.stream()
+                        .filter(write -> of(read, write) && write.precedes(read) && overwriter(writes, write, read))
                         .toList());
     }
 
-    private static boolean overwriter(List<Operation> history, Operation write, Operation read) {
-        return writes(history).stream()
-                .anyMatch(other -> of(read, other) && write.precedes(other) && other.precedes(read));
+    private static boolean overwriter(List<Operation> writes, Operation write, Operation read) {
+        return writes.stream().anyMatch(other -> of(read, other) && write.precedes(other) && other.precedes(read));
     }
 
     private static List<List<Operation>> readsOfTheFuture(List<Operation> history) {

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Ordinary seeds reach the hard cases of a journal repair, and the cluster recovers from them. */
@@ -31,6 +32,7 @@ class RepairSeedsTest {
                 nodes -> 2 * nodes.stream().filter(RepairSeedsTest::isRepairing).count() > nodes.size());
     }
 
+    @Tag("thorough")
     @Test
     void aLogIsDamagedWhileItIsRebuilt() {
         assertReached(

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Runs of many seeds, and of every plan that ever failed: all is well, and a second run is equal. */
 class SeedsTest {
     private static final int EFFORT = Integer.getInteger("test.effort", 1);
-    private static final int SEEDS = 100 * EFFORT;
+    private static final int SEEDS = EFFORT == 1 ? 50 : 100 * EFFORT;
     private static final int SEEDS_RUN_TWICE = 15 * EFFORT;
     private static final int SEEDS_OF_THREE_NODES = 15 * EFFORT;
 

@@ -44,6 +44,7 @@ import org.agrona.DirectBuffer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -166,6 +167,7 @@ class TlsClusterTest {
     }
 
     /** Without TLS the relay sees all three texts, which shows that it would. */
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(strings = {"off", "require"})
     void aRelayReadsCommandsResultsAndSnapshotsOnlyWithoutTls(String mode) {

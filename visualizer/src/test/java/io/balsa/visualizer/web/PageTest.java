@@ -145,6 +145,7 @@ class PageTest {
     }
 
     /** Nodes 3 and 4 are below the line. The address has what was done, also while time passes. */
+    @Tag("thorough")
     @Test
     void aLineThroughTheRingSplitsTheCluster() {
         browser.goTo(home());
@@ -158,6 +159,7 @@ class PageTest {
     }
 
     /** Time passes, and each answer takes longer than until the next question. */
+    @Tag("thorough")
     @Test
     void saysWhyAlsoWhenAnswersAreSlow() {
         browser.goTo(home());
@@ -187,6 +189,7 @@ class PageTest {
     }
 
     /** Played by clicks, and opened by its link in another process, Figure 8 ends as the paper says. */
+    @Tag("thorough")
     @Test
     void figure8EndsAsThePaperSaysAndItsLinkReproducesTheEnd() throws IOException {
         browser.goTo(home());
@@ -239,6 +242,7 @@ class PageTest {
     }
 
     /** The keyboard steps through time, and acting in the past begins another history. */
+    @Tag("thorough")
     @Test
     void timeGoesBackAndAnotherHistoryBegins() {
         browser.goTo(home() + "#run="
@@ -263,6 +267,7 @@ class PageTest {
     }
 
     /** The lesson's own crash of node 1 has the very time at which its fifth step ends. */
+    @Tag("thorough")
     @Test
     void whatIsStillToComeOrWasUndoneIsNotDone() {
         browser.goTo(home());
@@ -298,6 +303,7 @@ class PageTest {
      * A thousand events of a busy cluster, one after the other. What a moment changes is little, and the page does not grow: that is what
      * lets it play them without a stutter.
      */
+    @Tag("thorough")
     @Test
     void aThousandEventsAreLittleWork() {
         browser.goTo(home() + "#run=cluster%20nodes%3D5%20snapshot-bytes%3D100%20snapshot-every%3D1000%0A"
@@ -317,6 +323,7 @@ class PageTest {
     }
 
     /** Also one that takes a millisecond, and that the candidate sends while the command runs that made it campaign. */
+    @Tag("thorough")
     @Test
     void aMessageOfACampaignCanBeLost() {
         browser.goTo(home() + "#run=cluster%20nodes%3D3%0Acampaign%201%0Arun%201s&event=0");
@@ -347,6 +354,7 @@ class PageTest {
     }
 
     /** The dot has left the mouse before the button is up, and the list of messages on a link changes all the time. */
+    @Tag("thorough")
     @Test
     void clicksCountWhileTimePasses() {
         browser.goTo(home());
@@ -432,6 +440,7 @@ class PageTest {
     }
 
     /** Windows of 1366 by 768 and 1280 by 720, less the bars of the browser and the desktop; the last event has the longest logs. */
+    @Tag("thorough")
     @Test
     void theLogsAndThePlayButtonOfEveryLessonFitALaptop() {
         String outOfSight = """
