@@ -25,6 +25,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
     private final List<SnapshotHead> evidence = new ArrayList<>();
     private @Nullable Written written;
     private @Nullable Received received;
+    private volatile @Nullable RuntimeException writeFailure;
     private volatile long freeBytes = Long.MAX_VALUE;
     /** What opening a snapshot throws, by its id. */
     private final Map<Long, IOException> failures = new ConcurrentHashMap<>();
@@ -120,8 +121,17 @@ public final class MemorySnapshotStore implements SnapshotStore {
                 .orElseThrow(() -> new IOException("the snapshot at " + head.index() + " is gone"));
     }
 
+    /** The node's own snapshots fail with this; null ends that. */
+    public void failToWrite(@Nullable RuntimeException failure) {
+        writeFailure = failure;
+    }
+
     @Override
     public synchronized Writing write(SnapshotHead head) {
+        RuntimeException failure = writeFailure;
+        if (failure != null) {
+            throw failure;
+        }
         written = new Written(head);
         return written;
     }

@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 public final class DivergenceMonitor {
     /** Name of the journal's note that keeps a node fenced across restarts. */
     public static final String NOTE = "diverged";
+    /** That of a dispute, which {@link #isFenceNote} reads too. */
+    public static final String DISPUTE_NOTE = Dispute.NOTE;
 
     private static final long NS_PER_MS = 1_000_000;
     /** An interval also ends at each multiple of so many indexes. */
@@ -555,7 +557,7 @@ public final class DivergenceMonitor {
             dispute.hasRequestedEvidence = true;
             snapshots.want();
         }
-        return !snapshots.isTaking();
+        return !snapshots.isTaking() && !snapshots.awaitsRetry();
     }
 
     /** Whether the state is to be replaced, even by a snapshot of the same index. */

@@ -14,6 +14,9 @@ public interface Snapshots {
     /** Whether one that was wanted is still to be written. False after a failure. */
     boolean isTaking();
 
+    /** Whether the last one failed, and waits for its retry. */
+    boolean awaitsRetry();
+
     /** False once the state machine is known to have no snapshots. */
     boolean isSupported();
 

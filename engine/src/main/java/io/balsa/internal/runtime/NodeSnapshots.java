@@ -146,6 +146,11 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
     }
 
     @Override
+    public boolean awaitsRetry() {
+        return taker.awaitsRetry();
+    }
+
+    @Override
     public boolean isSupported() {
         return taker.isSupported();
     }

@@ -255,6 +255,11 @@ public final class SnapshotTaker {
         return isWriting || (isWanted && !isPaused && !isWithout);
     }
 
+    /** Whether the last snapshot failed, and the pause before the next attempt lasts. */
+    public boolean awaitsRetry() {
+        return isPaused;
+    }
+
     /** False once the state machine has declined to give one. */
     public boolean isSupported() {
         return !isWithout;

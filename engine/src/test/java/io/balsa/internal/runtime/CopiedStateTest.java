@@ -195,8 +195,8 @@ class CopiedStateTest {
         assertDisputeStays();
     }
 
-    @Test
-    void aDisputedStateThatFallsBehindTheKeptLogIsSetAsideBeforeItIsReplaced() {
+    /** Returns the index at which node 2 was cut off. */
+    private long leaveDisputedNodeBehindTheLog() {
         snapshots = new SnapshotConfig(1 << 30, 0, 0, 1 << 30, 0, 1);
         dispute(true);
         copyTo(3);
@@ -208,6 +208,28 @@ class CopiedStateTest {
             node(1).loop.wantSnapshot();
             cluster.turns(50);
         }
+        return index;
+    }
+
+    @Test
+    void aDisputedStateThatCannotBeSetAsideIsNotReplacedUntilItCan() {
+        long index = leaveDisputedNodeBehindTheLog();
+        cluster.store(2).failToWrite(new IllegalStateException("no room"));
+
+        cluster.network.heal();
+        cluster.turns(3_000);
+
+        assertThat(node(2).count(Counter.SNAPSHOTS_INSTALLED)).isZero();
+        assertThat(stateOf(2)).isEqualTo(State.DISPUTED);
+        cluster.store(2).failToWrite(null);
+        cluster.turns(12_000);
+        assertThat(node(2).count(Counter.SNAPSHOTS_INSTALLED)).isOne();
+        assertThat(cluster.store(2).evidence()).anyMatch(head -> head.index() == index);
+    }
+
+    @Test
+    void aDisputedStateThatFallsBehindTheKeptLogIsSetAsideBeforeItIsReplaced() {
+        long index = leaveDisputedNodeBehindTheLog();
 
         cluster.network.heal();
         write(1);

@@ -54,6 +54,11 @@ final class BackupCommand implements Callable<Integer> {
                 return ExitCode.OK;
             }
             SnapshotHead head = copyUnlessFenced(skipped);
+            if (hasNote(DivergenceMonitor.DISPUTE_NOTE)) {
+                err.println("balsa: warning: this node's state differs from another member's and may be the wrong one;"
+                        + " back up the other side too, and see docs/disputes.md");
+                err.flush();
+            }
             if (!skipped.isEmpty()) {
                 skipped.forEach(reason -> err.println("balsa: warning: " + reason));
                 err.println("balsa: warning: the backup is of another snapshot than the newest; for the present state,"
@@ -86,7 +91,11 @@ final class BackupCommand implements Callable<Integer> {
     }
 
     private boolean isFenced() throws IOException {
-        Path note = directory.resolve(DivergenceMonitor.NOTE);
+        return hasNote(DivergenceMonitor.NOTE);
+    }
+
+    private boolean hasNote(String name) throws IOException {
+        Path note = directory.resolve(name);
         return Files.exists(note) && DivergenceMonitor.isFenceNote(Files.readAllBytes(note));
     }
 }

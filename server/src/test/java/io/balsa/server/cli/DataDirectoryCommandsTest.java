@@ -100,6 +100,19 @@ class DataDirectoryCommandsTest {
     }
 
     @Test
+    void aBackupOfADisputedNodeWarns() throws IOException {
+        Files.write(
+                source.resolve("disputed"), Notes.write(Map.of("from-index", "5", "to-index", "9", "members", "2")));
+
+        Result result = run("backup", source, backup);
+
+        assertThat(result.code()).isZero();
+        assertThat(result.err()).contains("warning: ", "docs/disputes.md");
+        Files.write(source.resolve("disputed"), Notes.write(Map.of()));
+        assertThat(run("backup", source, folder.resolve("later")).err()).doesNotContain("warning");
+    }
+
+    @Test
     void aBackupThatCannotBeWrittenSaysWhy() {
         Path nowhere = folder.resolve("missing/backup");
 
