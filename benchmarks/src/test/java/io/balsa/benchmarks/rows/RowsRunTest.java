@@ -28,6 +28,7 @@ class RowsRunTest {
                 .execute(arguments.split(" "));
     }
 
+    @Tag("thorough")
     @Test
     void aFollowerThatCatchesUpIsMeasured() throws Exception {
         requireFinding("catch-up", "answered meanwhile, % of --rate");

@@ -23,10 +23,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.agrona.DirectBuffer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Messages over real UDP, from nodes in processes of their own, one of which is killed while it leads. */
+@Tag("thorough")
 class RealMessagesTest {
     private static final Path ROOT = Path.of(System.getProperty("repository.root"));
     private static final Duration PATIENCE = Duration.ofSeconds(60);
