@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -40,6 +41,7 @@ class CompareRunTest {
                 .execute(("--quick --rough --reps 1 --warmup 1 --out " + directory + " " + arguments).split(" "));
     }
 
+    @Tag("thorough")
     @Test
     void loadAndOtherRowsRunOnceAndAreReportedTogether() throws Exception {
         assertThat(compare("--peers balsa --rows idle"))

@@ -33,6 +33,7 @@ class FailoverRunTest {
                 .execute(arguments.split(" "));
     }
 
+    @Tag("thorough")
     @Test
     void anotherLeaderAnswersAndNothingAnsweredIsLost() throws Exception {
         requireAnotherLeader("kill");

@@ -109,6 +109,7 @@ class PeersRunTest {
         assertThat(Files.exists(directory.resolve("run-window-8.hdr"))).isTrue();
     }
 
+    @Tag("thorough")
     @Test
     void nodesInProcessesOfTheirOwnAnswerEveryCommandAndCountTheirProcessorTime() throws Exception {
         requireProcessorTime("aeron", "shared-backoff");

@@ -15,9 +15,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** After a leader was killed, the journals of the nodes tell how the next one came to lead. */
+@Tag("thorough")
 class WatchedFailoverTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
