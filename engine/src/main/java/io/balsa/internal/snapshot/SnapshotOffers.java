@@ -45,6 +45,9 @@ public final class SnapshotOffers {
 
     private long keptFrom = Long.MAX_VALUE;
     private boolean isMeasuring;
+    /** Whether no offer has followed the last measurement for a member that needs a snapshot. */
+    private boolean isOfferOverdue;
+
     private long nextAtNs;
     private boolean isStarted;
 
@@ -133,6 +136,7 @@ public final class SnapshotOffers {
             measure(raft, member, head, false);
             return;
         }
+        isOfferOverdue = false;
         Link link = links.to(member);
         link.envelope(frame, SnapshotOfferEncoder.TEMPLATE_ID, SnapshotOfferEncoder.BLOCK_LENGTH);
         offer.wrap(frame, Envelope.LENGTH)
@@ -160,7 +164,13 @@ public final class SnapshotOffers {
                     isMeasuring = false;
                     raft.onSnapshotRead(member, false);
                     lengths().put(head.id(), (long) length);
-                    nextAtNs -= isRacingLog ? intervalNs : 0;
+                    // If snapshots are more frequent than offers, the next interval would only measure a newer one.
+                    nextAtNs -= isRacingLog || isOfferOverdue ? intervalNs : 0;
+                    if (!isRacingLog && isOfferOverdue) {
+                        offer(raft, member, head);
+                    } else {
+                        isOfferOverdue |= !isRacingLog;
+                    }
                 },
                 e -> {
                     isMeasuring = false;

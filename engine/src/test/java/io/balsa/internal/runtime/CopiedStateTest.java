@@ -239,6 +239,27 @@ class CopiedStateTest {
         assertThat(cluster.nodes.keySet()).allMatch(id -> stateOf(id) == State.NONE);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMemberGetsACopyFromALeaderThatTakesSnapshotsFasterThanItOffersThem(boolean isFenced) {
+        begin(true);
+        if (isFenced) {
+            node(3).adder.corrupt(100);
+        } else {
+            cluster.kill(node(3));
+            purge();
+            start(3);
+        }
+
+        for (int i = 0; i < 500; i++) {
+            node(1).loop.wantSnapshot();
+            add(1);
+            cluster.turns(3);
+        }
+
+        assertThat(node(3).count(Counter.SNAPSHOTS_INSTALLED)).isPositive();
+    }
+
     @Test
     void aMemberOfTheEarlierReleaseMayBeACopyAndSoDoesNotVote() {
         dispute(true);
