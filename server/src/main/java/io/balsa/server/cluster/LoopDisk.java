@@ -40,11 +40,13 @@ public final class LoopDisk implements AutoCloseable {
 
     private final Path image;
     private final Path mountPoint;
+    private final String mountOptions;
     private boolean isMounted;
     /** The root of the mounted image. Unlike a path, a descriptor cannot come to mean the file system below the mount point. */
     private int root = NO_DESCRIPTOR;
 
-    private LoopDisk(Path image, Path mountPoint) {
+    private LoopDisk(Path image, Path mountPoint, String fileSystem) {
+        this.mountOptions = fileSystem.equals("xfs") ? "loop,nouuid" : "loop";
         this.image = image;
         this.mountPoint = mountPoint;
     }
@@ -56,7 +58,7 @@ public final class LoopDisk implements AutoCloseable {
             file.setLength(IMAGE_BYTES);
         }
         run("mkfs." + fileSystem, "-q", image.toString());
-        LoopDisk disk = new LoopDisk(image, Files.createDirectory(mountPoint));
+        LoopDisk disk = new LoopDisk(image, Files.createDirectory(mountPoint), fileSystem);
         disk.mount();
         return disk;
     }
@@ -75,6 +77,12 @@ public final class LoopDisk implements AutoCloseable {
     public synchronized void restorePower() throws IOException {
         requireMounted();
         close();
+        // Another mount namespace may still hold the file system that was shut down, and a mount of the same file would
+        // get it back.
+        Path copy = image.resolveSibling(image.getFileName() + ".new");
+        run("cp", "--sparse=always", image.toString(), copy.toString());
+        Files.delete(image);
+        Files.move(copy, image);
         mount();
     }
 
@@ -110,7 +118,7 @@ public final class LoopDisk implements AutoCloseable {
 
     private void mount() throws IOException {
         Object deviceBelow = deviceOf(mountPoint);
-        run("mount", "-o", "loop", image.toString(), mountPoint.toString());
+        run("mount", "-o", mountOptions, image.toString(), mountPoint.toString());
         isMounted = true;
         try (Arena arena = Arena.ofConfined()) {
             root = call(open, arena.allocateFrom(mountPoint.toString()), O_CLOEXEC);

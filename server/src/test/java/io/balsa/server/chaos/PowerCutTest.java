@@ -56,7 +56,12 @@ class PowerCutTest {
             Files.writeString(file, " and cached", StandardOpenOption.APPEND);
             disk.cutPower();
             assertThatIOException().isThrownBy(() -> Files.writeString(file, "late", StandardOpenOption.APPEND));
-            disk.restorePower();
+            // As a container that starts meanwhile does, this keeps the old mount alive until its input ends.
+            Process namespace = new ProcessBuilder("unshare", "--mount", "sh", "-c", "echo; cat").start();
+            try (var _ = namespace.getOutputStream()) {
+                assertThat(namespace.getInputStream().read()).isEqualTo('\n');
+                disk.restorePower();
+            }
             assertThat(file).hasContent("synced");
         }
         assertThat(cluster.folder()).doesNotExist();
