@@ -12,6 +12,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,6 +28,7 @@ class NewBeginningTest {
 
     private final Set<Step> seen = EnumSet.noneOf(Step.class);
 
+    @Tag("thorough")
     @ParameterizedTest
     @EnumSource
     void aCrashLeavesTheLogOfOneBeginning(Durability durability) {

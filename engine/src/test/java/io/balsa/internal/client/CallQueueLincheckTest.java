@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Callers submit and claim while the loop takes, recycles and ends, in every order that matters: each call has one outcome, its own. */
 @Tag("lincheck")
+@Tag("thorough")
 public final class CallQueueLincheckTest {
     private static final int EFFORT = Integer.getInteger("test.effort", 1);
     private static final int CALLS = 16;

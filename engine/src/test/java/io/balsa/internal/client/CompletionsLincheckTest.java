@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** The loop hands calls over while others drain them, in every order that matters: each is taken and completed once. */
 @Tag("lincheck")
+@Tag("thorough")
 public final class CompletionsLincheckTest {
     private static final int EFFORT = Integer.getInteger("test.effort", 1);
     private static final LimitsConfig LIMITS = CallsFixture.limits().build();

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Callers ask while the loop turns, in every order that matters: nobody who is answered hears of a time before the question. */
 @Tag("lincheck")
+@Tag("thorough")
 public final class StatusBoardLincheckTest {
     private static final int EFFORT = Integer.getInteger("test.effort", 1);
     private static final long PATIENCE_NS = 1_000_000_000;

@@ -65,6 +65,7 @@ class KilledSnapshotsTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void everyFinishedSnapshotOutlivesItsWriter() throws IOException, InterruptedException {
         Random random = new Random(5);

@@ -51,6 +51,7 @@ class MemberCommandTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void aNodeWithoutItsDataIsReadmittedAndItsOldDirectoryIsNot() throws Exception {
         try (LocalCluster cluster = LocalCluster.create("balsa-readmit", 3, "", FLAGS)) {
@@ -84,6 +85,7 @@ class MemberCommandTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void aLearnerServesAndVotesOnceItIsPromoted() throws Exception {
         try (LocalCluster cluster = LocalCluster.create("balsa-learner", 1, "", FLAGS)) {

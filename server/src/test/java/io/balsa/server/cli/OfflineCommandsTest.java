@@ -107,6 +107,7 @@ class OfflineCommandsTest {
         return run("recover", "--config", file).replaceFirst("(?s).*several survivors it is (\\S+).*", "$1");
     }
 
+    @Tag("thorough")
     @Test
     void aNewClusterBeginsWithABackupOfARunningOne() throws Exception {
         Path backup = folder.resolve("balsa.backup");

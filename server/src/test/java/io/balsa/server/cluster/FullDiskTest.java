@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Node processes on small disks that fill up. Each disk is in memory, and only the process on it sees it. */
 @ExtendWith(SaysWhySkipped.class)
+@Tag("thorough")
 class FullDiskTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String SETTINGS = """

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 class DemoTest {
     private static final int COMMANDS = 40_000;
 
+    @Tag("thorough")
     @Test
     void aSmallDemoHoldsAndLeavesNothingBehind() throws Exception {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -15,6 +15,7 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
@@ -23,6 +24,7 @@ import redis.clients.jedis.JedisPubSub;
 import redis.clients.jedis.params.SetParams;
 
 /** What programs use to agree with each other, on the nodes of a real cluster. */
+@Tag("thorough")
 class CoordinationTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Path PAGE = Path.of(System.getProperty("repository.root"), "docs/redis-clients.md");

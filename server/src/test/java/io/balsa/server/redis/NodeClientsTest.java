@@ -71,6 +71,7 @@ class NodeClientsTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void keepsTheSessionsOfExpressUntilTheyExpire() throws Exception {

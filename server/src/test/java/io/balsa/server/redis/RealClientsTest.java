@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import redis.clients.jedis.AbstractTransaction;
@@ -119,6 +120,7 @@ class RealClientsTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void theToolsOfRedisWorkOnTheFollowersOfARealCluster() throws Exception {
         assumeInstalled("redis-cli");

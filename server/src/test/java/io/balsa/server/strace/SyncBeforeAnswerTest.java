@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +58,7 @@ class SyncBeforeAnswerTest {
     }
 
     /** So that the other test is known to see what it looks for. */
+    @Tag("thorough")
     @Test
     void withPageCacheNoAnswerIsCovered() throws Exception {
         Traced traced = trace("page-cache");

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,6 +83,7 @@ class SurveyTest {
     }
 
     /** As one that was stopped does: the system takes its connections. */
+    @Tag("thorough")
     @Test
     void aMemberWhoseProcessStandsStillIsNotOneThatEnded() throws IOException {
         try (RunningNode first = alone(1);

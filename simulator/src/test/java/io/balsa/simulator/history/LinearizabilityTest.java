@@ -18,6 +18,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -90,6 +91,7 @@ class LinearizabilityTest {
         assertThat(CHECK.check(new RegisterModel(), history)).isInstanceOf(Linearizable.class);
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @MethodSource("models")
     void aReadOfWhatNeverWasIsFoundInALongHistory(Model<?> model) {

@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Ordinary seeds restart remote clients, resume their sessions, and ask by command ids. */
+@Tag("thorough")
 class ClientRestartsTest {
     private static final int PLANS = 8 * Integer.getInteger("test.effort", 1);
 

@@ -6,9 +6,11 @@ import io.balsa.simulator.nemesis.Nemesis;
 import io.balsa.simulator.nemesis.Parameter;
 import io.balsa.simulator.nemesis.Plan;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The plans of the first seeds hold with elastic nodes and clients, which release their buffers seldom, often or after every turn. */
+@Tag("thorough")
 class ElasticSeedsTest {
     private static final int SEEDS = 12 * Integer.getInteger("test.effort", 1);
     private static final int[] RELEASE_PERCENTS = {1, 20, 100};

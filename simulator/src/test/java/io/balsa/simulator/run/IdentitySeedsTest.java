@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.simulator.nemesis.Nemesis;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The plans of the first seeds hold with TLS, while clients exchange their certificates. */
+@Tag("thorough")
 class IdentitySeedsTest {
     private static final int SEEDS = 12 * Integer.getInteger("test.effort", 1);
 

@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs of many seeds, and of every plan that ever failed: all is well, and a second run is equal. */
@@ -34,6 +35,7 @@ class SeedsTest {
                 .isEmpty();
     }
 
+    @Tag("thorough")
     @Test
     void everySeedHoldsWithAnotherNumberOfNodes() {
         assertThat(complaints(LongStream.rangeClosed(1, SEEDS_OF_THREE_NODES).mapToObj(seed -> Nemesis.draw(seed, 3))))

@@ -10,9 +10,11 @@ import io.balsa.simulator.nemesis.Plan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Ordinary seeds in which a node loses all its snapshots. */
+@Tag("thorough")
 class SnapshotLossSeedsTest {
     private static final int SEEDS = 10 * Integer.getInteger("test.effort", 1);
 

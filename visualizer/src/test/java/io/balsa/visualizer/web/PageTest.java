@@ -101,6 +101,7 @@ class PageTest {
     }
 
     /** All three clicks come before the server has answered the first. */
+    @Tag("thorough")
     @Test
     void quickActionsAllHappenInOrder() {
         browser.goTo(home());
@@ -216,6 +217,7 @@ class PageTest {
     }
 
     /** What an accessibility checker calls serious, in each of the two looks; and nothing lies beyond the edge of a phone. */
+    @Tag("thorough")
     @Test
     void anAccessibilityCheckFindsNothingSeriousAndAPhoneIsWideEnough() throws IOException {
         try (InputStream axe = Objects.requireNonNull(PageTest.class.getResourceAsStream("/axe.min.js"))) {
@@ -374,6 +376,7 @@ class PageTest {
     }
 
     /** Node 2 stopped long ago; its end is compared with what the others have there, and the newest entries are followed again. */
+    @Tag("thorough")
     @Test
     void longLogsAreSeenAsAWhole() throws IOException {
         site.close();
@@ -428,6 +431,7 @@ class PageTest {
     }
 
     /** A click on the button takes the focus first, and a frame may be drawn before the click ends. */
+    @Tag("thorough")
     @Test
     void anEditedRunStaysWhileTimePasses() {
         browser.goTo(home());
@@ -481,6 +485,7 @@ class PageTest {
     }
 
     /** Goes through an election message by message. */
+    @Tag("thorough")
     @Test
     void aPreVoteIsLabelledAndEveryMessageLooksAsInTheLegend() {
         browser.goTo(home() + "#run=cluster%20nodes%3D3%0Acampaign%201%0Arun%20400ms&event=0");
