@@ -1,39 +1,26 @@
 package io.balsa;
 
-import static io.balsa.internal.client.CallForms.QUERY;
-import static io.balsa.internal.client.CallForms.SUBMIT;
-
-import io.balsa.api.ClusterOutcome;
-import io.balsa.api.CommandClaim;
-import io.balsa.api.CommandFeed;
-import io.balsa.api.CommandId;
-import io.balsa.api.Freshness;
-import io.balsa.api.MembershipChange;
 import io.balsa.api.MessageListener;
 import io.balsa.api.Outcome;
-import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.LoopConfig;
 import io.balsa.config.SessionConfig;
 import io.balsa.internal.client.CallForms;
-import io.balsa.internal.client.Client;
-import io.balsa.internal.client.ClientHandle;
-import io.balsa.internal.client.ClientSettings;
-import io.balsa.internal.client.ClusterCalls;
-import io.balsa.internal.client.PlainCalls;
+import io.balsa.internal.client.CallMethods;
 import io.balsa.internal.client.SessionCalls;
+import io.balsa.internal.client.SessionTerms;
+import io.balsa.internal.client.remote.Client;
+import io.balsa.internal.client.remote.ClientHandle;
+import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.JvmFlags;
 import io.balsa.spi.ClientTransport;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,18 +28,17 @@ import org.jspecify.annotations.Nullable;
  * over to another node.
  *
  * <p>Retries are automatic and idempotent: until its deadline a command is resent after any failure, and the cluster deduplicates it by the
- * client's session. If the deadline passes without a reply, the outcome is {@link Outcome.Unknown}, and {@link #whatBecameOf} can resolve
+ * client's session. If the deadline passes without a reply, the outcome is {@link Outcome.Unknown}, and {@link ReplicatedStateMachine#whatBecameOf} can resolve
  * it later. Queries change nothing, and are retried too.
  */
-public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
+public final class RaftClient extends CallMethods implements ReplicatedStateMachine, AutoCloseable {
     private final ClientHandle client;
     private final CallForms forms;
-    private final ClusterCalls cluster;
 
     RaftClient(ClientHandle client) {
+        super(client.pendingCalls().forms());
         this.client = client;
         this.forms = client.pendingCalls().forms();
-        this.cluster = new ClusterCalls(forms);
     }
 
     /**
@@ -64,216 +50,6 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
     public static Builder builder(List<String> addresses) {
         JvmFlags.checkForClient();
         return new Builder(addresses);
-    }
-
-    @Override
-    public CompletableFuture<Outcome> submit(DirectBuffer command, int offset, int length) {
-        return forms.call(SUBMIT, command, offset, length);
-    }
-
-    @Override
-    public CompletableFuture<Outcome> submit(DirectBuffer command, int offset, int length, Duration timeout) {
-        return forms.call(SUBMIT, command, offset, length, timeout.toNanos());
-    }
-
-    @Override
-    public Outcome submitAndWait(DirectBuffer command, int offset, int length, Duration timeout) {
-        return forms.callAndWait(SUBMIT, command, offset, length, timeout.toNanos());
-    }
-
-    @Override
-    public boolean submit(DirectBuffer command, int offset, int length, long correlationId, OutcomeHandler handler) {
-        return forms.call(SUBMIT, command, offset, length, correlationId, handler);
-    }
-
-    @Override
-    public boolean submit(
-            DirectBuffer command,
-            int offset,
-            int length,
-            Duration timeout,
-            long correlationId,
-            OutcomeHandler handler) {
-        return forms.call(SUBMIT, command, offset, length, timeout.toNanos(), correlationId, handler);
-    }
-
-    @Override
-    public boolean submitAll(
-            DirectBuffer commands, int offset, int length, long firstCorrelationId, OutcomeHandler handler) {
-        return forms.commands(SUBMIT)
-                .submitAll(commands, offset, length, forms.defaultTimeoutNs(), firstCorrelationId, handler);
-    }
-
-    @Override
-    public boolean submitAll(
-            DirectBuffer commands,
-            int offset,
-            int length,
-            Duration timeout,
-            long firstCorrelationId,
-            OutcomeHandler handler) {
-        return forms.commands(SUBMIT)
-                .submitAll(commands, offset, length, timeout.toNanos(), firstCorrelationId, handler);
-    }
-
-    @Override
-    public boolean tryClaim(int length, long correlationId, OutcomeHandler handler, CommandClaim claim) {
-        return forms.commands(SUBMIT).tryClaim(length, forms.defaultTimeoutNs(), correlationId, handler, claim);
-    }
-
-    @Override
-    public boolean tryClaim(
-            int length, Duration timeout, long correlationId, OutcomeHandler handler, CommandClaim claim) {
-        return forms.commands(SUBMIT).tryClaim(length, timeout.toNanos(), correlationId, handler, claim);
-    }
-
-    @Override
-    public CompletableFuture<Outcome> whatBecameOf(Outcome.Unknown outcome, Duration timeout) {
-        return forms.whatBecameOf(outcome, timeout.toNanos());
-    }
-
-    @Override
-    public ReplicatedStateMachine withoutSession() {
-        return new PlainCalls(this, forms);
-    }
-
-    @Override
-    public CompletableFuture<Outcome> query(DirectBuffer query, int offset, int length) {
-        return forms.call(QUERY, query, offset, length);
-    }
-
-    @Override
-    public CompletableFuture<Outcome> query(DirectBuffer query, int offset, int length, Duration timeout) {
-        return forms.call(QUERY, query, offset, length, timeout.toNanos());
-    }
-
-    @Override
-    public Outcome queryAndWait(DirectBuffer query, int offset, int length, Duration timeout) {
-        return forms.callAndWait(QUERY, query, offset, length, timeout.toNanos());
-    }
-
-    @Override
-    public boolean query(DirectBuffer query, int offset, int length, long correlationId, OutcomeHandler handler) {
-        return forms.call(QUERY, query, offset, length, correlationId, handler);
-    }
-
-    @Override
-    public boolean query(
-            DirectBuffer query, int offset, int length, Duration timeout, long correlationId, OutcomeHandler handler) {
-        return forms.call(QUERY, query, offset, length, timeout.toNanos(), correlationId, handler);
-    }
-
-    @Override
-    public CommandFeed tail(long from) {
-        return forms.feeds().tail(from);
-    }
-
-    @Override
-    public CommandFeed tail(String cursor) {
-        return forms.feeds().tail(cursor);
-    }
-
-    @Override
-    public CommandFeed tail(String cursor, long from) {
-        return forms.feeds().tail(cursor, from);
-    }
-
-    @Override
-    public CommandFeed tail(CommandFeed.Checkpoint from) {
-        return forms.feeds().tail(from);
-    }
-
-    @Override
-    public CommandFeed tail(String cursor, CommandFeed.Checkpoint from) {
-        return forms.feeds().tail(cursor, from);
-    }
-
-    @Override
-    public CompletableFuture<Map<String, Long>> cursors(Duration timeout) {
-        return forms.feeds().cursors(timeout);
-    }
-
-    @Override
-    public CompletableFuture<Void> deleteCursor(String cursor, Duration timeout) {
-        return forms.feeds().delete(cursor, timeout);
-    }
-
-    @Override
-    public CompletableFuture<Outcome> query(byte[] query, Freshness freshness, Duration timeout) {
-        return query(new UnsafeBuffer(query), 0, query.length, freshness, timeout);
-    }
-
-    @Override
-    public CompletableFuture<Outcome> query(
-            DirectBuffer query, int offset, int length, Freshness freshness, Duration timeout) {
-        return forms.read(freshness, query, offset, length, timeout.toNanos());
-    }
-
-    @Override
-    public Outcome queryAndWait(DirectBuffer query, int offset, int length, Freshness freshness, Duration timeout) {
-        return forms.readAndWait(freshness, query, offset, length, timeout.toNanos());
-    }
-
-    @Override
-    public boolean query(
-            DirectBuffer query,
-            int offset,
-            int length,
-            Freshness freshness,
-            Duration timeout,
-            long correlationId,
-            OutcomeHandler handler) {
-        return forms.read(freshness, query, offset, length, timeout.toNanos(), correlationId, handler);
-    }
-
-    @Override
-    public CompletableFuture<Outcome> whatBecameOf(CommandId id, Duration timeout) {
-        return forms.session().whatBecameOf(id, timeout.toNanos());
-    }
-
-    @Override
-    public CompletableFuture<CommandId> reserveId(Duration timeout) {
-        return forms.session().reserveId(timeout.toNanos());
-    }
-
-    @Override
-    public CompletableFuture<Outcome> submit(CommandId id, byte[] command, Duration timeout) {
-        return forms.session().submit(id, command, timeout.toNanos());
-    }
-
-    @Override
-    public Outcome submitAndWait(CommandId id, byte[] command, Duration timeout) {
-        return forms.session().submitAndWait(id, command, timeout.toNanos());
-    }
-
-    @Override
-    public boolean submit(CommandId id, byte[] command, Duration timeout, long correlationId, OutcomeHandler handler) {
-        return forms.session().submit(id, command, timeout.toNanos(), correlationId, handler);
-    }
-
-    @Override
-    public CompletableFuture<ClusterOutcome> members(Duration timeout) {
-        return cluster.members(timeout);
-    }
-
-    @Override
-    public CompletableFuture<ClusterOutcome> changeMembers(MembershipChange change, Duration timeout) {
-        return cluster.change(change, timeout);
-    }
-
-    @Override
-    public CompletableFuture<ClusterOutcome> transferLeadership(int nodeId, Duration timeout) {
-        return cluster.transfer(nodeId, timeout);
-    }
-
-    @Override
-    public CompletableFuture<ClusterOutcome> readmit(int nodeId, Duration timeout) {
-        return cluster.readmit(nodeId, timeout);
-    }
-
-    @Override
-    public CompletableFuture<ClusterOutcome> resetClusterTime(boolean keepDeadlines, Duration timeout) {
-        return cluster.resetTime(keepDeadlines, timeout);
     }
 
     /**
@@ -575,7 +351,7 @@ public final class RaftClient implements ReplicatedStateMachine, AutoCloseable {
                     .build();
             ClientSettings.Messages heard =
                     messages == null ? null : new ClientSettings.Messages(messages, messageQueueBytes);
-            ClientSettings.Kept kept = ClientSettings.Kept.of(sessionTimeout, resumed, lastMessage);
+            SessionTerms kept = SessionTerms.of(sessionTimeout, resumed, lastMessage);
             return new ClientSettings(
                     required(clusterName), groupId, addresses, limits(), loop, times, heard, kept, readsFromFollowers);
         }

@@ -1,26 +1,15 @@
 package io.balsa;
 
-import static io.balsa.internal.client.CallForms.QUERY;
-import static io.balsa.internal.client.CallForms.SUBMIT;
-
-import io.balsa.api.ClusterOutcome;
-import io.balsa.api.CommandClaim;
-import io.balsa.api.CommandFeed;
-import io.balsa.api.CommandId;
-import io.balsa.api.Freshness;
 import io.balsa.api.Membership;
-import io.balsa.api.MembershipChange;
 import io.balsa.api.MessageListener;
 import io.balsa.api.NodeStatus;
-import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.RaftListener;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.api.StateMachine;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
-import io.balsa.internal.client.ClusterCalls;
-import io.balsa.internal.client.PlainCalls;
+import io.balsa.internal.client.CallMethods;
 import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.platform.DirectMemory;
 import io.balsa.internal.platform.Interrupts;
@@ -42,11 +31,8 @@ import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import io.balsa.spi.Transport;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,15 +45,14 @@ import org.jspecify.annotations.Nullable;
  * itself. There the blocking calls, {@link #status}, {@link #metrics}, {@link #awaitStop}, and {@code get} and {@code join} of an
  * incomplete future throw {@link IllegalStateException}, and {@link #close} returns at once.
  */
-public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
+public final class RaftNode extends CallMethods implements ReplicatedStateMachine, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
 
     private final NodeHandle threads;
-    private final ClusterCalls cluster;
 
     RaftNode(NodeHandle threads) {
+        super(threads.calls());
         this.threads = threads;
-        this.cluster = new ClusterCalls(threads.calls());
     }
 
     /**
@@ -78,220 +63,6 @@ public final class RaftNode implements ReplicatedStateMachine, AutoCloseable {
     public static Builder builder(BalsaConfig config) {
         JvmFlags.checkForNode();
         return new Builder(config);
-    }
-
-    @Override
-    public CompletableFuture<Outcome> submit(DirectBuffer command, int offset, int length) {
-        return threads.calls().call(SUBMIT, command, offset, length);
-    }
-
-    @Override
-    public CompletableFuture<Outcome> submit(DirectBuffer command, int offset, int length, Duration timeout) {
-        return threads.calls().call(SUBMIT, command, offset, length, timeout.toNanos());
-    }
-
-    @Override
-    public Outcome submitAndWait(DirectBuffer command, int offset, int length, Duration timeout) {
-        return threads.calls().callAndWait(SUBMIT, command, offset, length, timeout.toNanos());
-    }
-
-    @Override
-    public boolean submit(DirectBuffer command, int offset, int length, long correlationId, OutcomeHandler handler) {
-        return threads.calls().call(SUBMIT, command, offset, length, correlationId, handler);
-    }
-
-    @Override
-    public boolean submit(
-            DirectBuffer command,
-            int offset,
-            int length,
-            Duration timeout,
-            long correlationId,
-            OutcomeHandler handler) {
-        return threads.calls().call(SUBMIT, command, offset, length, timeout.toNanos(), correlationId, handler);
-    }
-
-    @Override
-    public boolean submitAll(
-            DirectBuffer commands, int offset, int length, long firstCorrelationId, OutcomeHandler handler) {
-        return threads.calls()
-                .commands(SUBMIT)
-                .submitAll(commands, offset, length, threads.calls().defaultTimeoutNs(), firstCorrelationId, handler);
-    }
-
-    @Override
-    public boolean submitAll(
-            DirectBuffer commands,
-            int offset,
-            int length,
-            Duration timeout,
-            long firstCorrelationId,
-            OutcomeHandler handler) {
-        return threads.calls()
-                .commands(SUBMIT)
-                .submitAll(commands, offset, length, timeout.toNanos(), firstCorrelationId, handler);
-    }
-
-    @Override
-    public boolean tryClaim(int length, long correlationId, OutcomeHandler handler, CommandClaim claim) {
-        return threads.calls()
-                .commands(SUBMIT)
-                .tryClaim(length, threads.calls().defaultTimeoutNs(), correlationId, handler, claim);
-    }
-
-    @Override
-    public boolean tryClaim(
-            int length, Duration timeout, long correlationId, OutcomeHandler handler, CommandClaim claim) {
-        return threads.calls().commands(SUBMIT).tryClaim(length, timeout.toNanos(), correlationId, handler, claim);
-    }
-
-    @Override
-    public CompletableFuture<Outcome> whatBecameOf(Outcome.Unknown outcome, Duration timeout) {
-        return threads.calls().whatBecameOf(outcome, timeout.toNanos());
-    }
-
-    @Override
-    public ReplicatedStateMachine withoutSession() {
-        return new PlainCalls(this, threads.calls());
-    }
-
-    @Override
-    public CompletableFuture<Outcome> query(DirectBuffer query, int offset, int length) {
-        return threads.calls().call(QUERY, query, offset, length);
-    }
-
-    @Override
-    public CompletableFuture<Outcome> query(DirectBuffer query, int offset, int length, Duration timeout) {
-        return threads.calls().call(QUERY, query, offset, length, timeout.toNanos());
-    }
-
-    @Override
-    public Outcome queryAndWait(DirectBuffer query, int offset, int length, Duration timeout) {
-        return threads.calls().callAndWait(QUERY, query, offset, length, timeout.toNanos());
-    }
-
-    @Override
-    public CompletableFuture<Outcome> query(byte[] query, Freshness freshness, Duration timeout) {
-        return query(new UnsafeBuffer(query), 0, query.length, freshness, timeout);
-    }
-
-    @Override
-    public CompletableFuture<Outcome> query(
-            DirectBuffer query, int offset, int length, Freshness freshness, Duration timeout) {
-        return threads.calls().read(freshness, query, offset, length, timeout.toNanos());
-    }
-
-    @Override
-    public Outcome queryAndWait(DirectBuffer query, int offset, int length, Freshness freshness, Duration timeout) {
-        return threads.calls().readAndWait(freshness, query, offset, length, timeout.toNanos());
-    }
-
-    @Override
-    public boolean query(
-            DirectBuffer query,
-            int offset,
-            int length,
-            Freshness freshness,
-            Duration timeout,
-            long correlationId,
-            OutcomeHandler handler) {
-        return threads.calls().read(freshness, query, offset, length, timeout.toNanos(), correlationId, handler);
-    }
-
-    @Override
-    public CompletableFuture<Outcome> whatBecameOf(CommandId id, Duration timeout) {
-        return threads.calls().session().whatBecameOf(id, timeout.toNanos());
-    }
-
-    @Override
-    public CompletableFuture<CommandId> reserveId(Duration timeout) {
-        return threads.calls().session().reserveId(timeout.toNanos());
-    }
-
-    @Override
-    public CompletableFuture<Outcome> submit(CommandId id, byte[] command, Duration timeout) {
-        return threads.calls().session().submit(id, command, timeout.toNanos());
-    }
-
-    @Override
-    public Outcome submitAndWait(CommandId id, byte[] command, Duration timeout) {
-        return threads.calls().session().submitAndWait(id, command, timeout.toNanos());
-    }
-
-    @Override
-    public boolean submit(CommandId id, byte[] command, Duration timeout, long correlationId, OutcomeHandler handler) {
-        return threads.calls().session().submit(id, command, timeout.toNanos(), correlationId, handler);
-    }
-
-    @Override
-    public boolean query(DirectBuffer query, int offset, int length, long correlationId, OutcomeHandler handler) {
-        return threads.calls().call(QUERY, query, offset, length, correlationId, handler);
-    }
-
-    @Override
-    public boolean query(
-            DirectBuffer query, int offset, int length, Duration timeout, long correlationId, OutcomeHandler handler) {
-        return threads.calls().call(QUERY, query, offset, length, timeout.toNanos(), correlationId, handler);
-    }
-
-    @Override
-    public CommandFeed tail(long from) {
-        return threads.calls().feeds().tail(from);
-    }
-
-    @Override
-    public CommandFeed tail(String cursor) {
-        return threads.calls().feeds().tail(cursor);
-    }
-
-    @Override
-    public CommandFeed tail(String cursor, long from) {
-        return threads.calls().feeds().tail(cursor, from);
-    }
-
-    @Override
-    public CommandFeed tail(CommandFeed.Checkpoint from) {
-        return threads.calls().feeds().tail(from);
-    }
-
-    @Override
-    public CommandFeed tail(String cursor, CommandFeed.Checkpoint from) {
-        return threads.calls().feeds().tail(cursor, from);
-    }
-
-    @Override
-    public CompletableFuture<Map<String, Long>> cursors(Duration timeout) {
-        return threads.calls().feeds().cursors(timeout);
-    }
-
-    @Override
-    public CompletableFuture<Void> deleteCursor(String cursor, Duration timeout) {
-        return threads.calls().feeds().delete(cursor, timeout);
-    }
-
-    @Override
-    public CompletableFuture<ClusterOutcome> members(Duration timeout) {
-        return cluster.members(timeout);
-    }
-
-    @Override
-    public CompletableFuture<ClusterOutcome> changeMembers(MembershipChange change, Duration timeout) {
-        return cluster.change(change, timeout);
-    }
-
-    @Override
-    public CompletableFuture<ClusterOutcome> transferLeadership(int nodeId, Duration timeout) {
-        return cluster.transfer(nodeId, timeout);
-    }
-
-    @Override
-    public CompletableFuture<ClusterOutcome> readmit(int nodeId, Duration timeout) {
-        return cluster.readmit(nodeId, timeout);
-    }
-
-    @Override
-    public CompletableFuture<ClusterOutcome> resetClusterTime(boolean keepDeadlines, Duration timeout) {
-        return cluster.resetTime(keepDeadlines, timeout);
     }
 
     /** The node's status, captured consistently during the call. After the node has stopped, its last status. */

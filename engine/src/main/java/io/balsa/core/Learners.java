@@ -3,6 +3,7 @@ package io.balsa.core;
 import io.balsa.api.ClusterRefusal;
 import io.balsa.api.Member;
 import io.balsa.config.RaftConfig;
+import io.balsa.internal.wire.Features;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -102,7 +103,7 @@ final class Learners {
 
     /** It would listen to lives that were retired, and as a leader drop the learners. */
     private boolean isTooEarly(Progress peer) {
-        return needLaterRelease && wasHeard(peer) && peer.version < Members.GENERATIONS_FROM;
+        return needLaterRelease && wasHeard(peer) && peer.version < Features.GENERATIONS;
     }
 
     /** It would stop at the first entry that defines a caller (Rule 42). */

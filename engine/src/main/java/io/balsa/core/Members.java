@@ -9,6 +9,7 @@ import io.balsa.codec.BooleanType;
 import io.balsa.codec.ReadmissionDecoder;
 import io.balsa.codec.ReadmissionReplyDecoder;
 import io.balsa.internal.membership.ChangeState;
+import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.MessageCheck;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.Plausible;
@@ -20,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 public final class Members {
     /** In place of a successor: whoever is best. */
     public static final int ANYBODY = Transfer.ANYBODY;
-
-    /** Version of the schema from which on a node knows generations, and learners that stay. */
-    public static final int GENERATIONS_FROM = 4;
 
     private final ReadmissionDecoder readmission = new ReadmissionDecoder();
     private final ReadmissionReplyDecoder reply = new ReadmissionReplyDecoder();
@@ -93,7 +91,7 @@ public final class Members {
         return state.configurations.generationOf(id);
     }
 
-    /** Whether the configuration in force has what only nodes from {@link #GENERATIONS_FROM} on know. Then every member knows it. */
+    /** Whether the configuration in force has what only nodes from {@link Features#GENERATIONS} on know. Then every member knows it. */
     public boolean needLaterRelease() {
         return state.configurations.needLaterRelease();
     }

@@ -2,12 +2,10 @@ package io.balsa.core;
 
 import io.balsa.api.PeerState;
 import io.balsa.api.RoleName;
+import io.balsa.internal.wire.Features;
 
 /** How far a leader's entries got, and how fast; -1 on any other node, unless noted. Called as {@link Raft} is. */
 public final class Replication {
-    /** Version of the schema from which on a member copes with the offer of a snapshot that it does not need. */
-    private static final int OPTIONAL_SNAPSHOTS_FROM = 6;
-
     private final Roles roles;
 
     Replication(Roles roles) {
@@ -35,7 +33,7 @@ public final class Replication {
      */
     public long bytesSparedBySnapshot(int member, long index) {
         Progress peer = isLeader() ? roles.leader.progress().find(member) : null;
-        return peer == null || peer.state() != PeerState.REPLICATE || peer.version < OPTIONAL_SNAPSHOTS_FROM
+        return peer == null || peer.state() != PeerState.REPLICATE || peer.version < Features.OPTIONAL_SNAPSHOTS
                 ? 0
                 : peer.cold().estimateBytes(Math.max(0, index + 1 - peer.nextIndex()));
     }

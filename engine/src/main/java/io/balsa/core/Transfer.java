@@ -3,6 +3,7 @@ package io.balsa.core;
 import io.balsa.api.ClusterRefusal;
 import io.balsa.api.PeerState;
 import io.balsa.internal.membership.Quorum;
+import io.balsa.internal.wire.Features;
 import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
 
@@ -15,9 +16,6 @@ import org.jspecify.annotations.Nullable;
 final class Transfer {
     /** In place of a member: whoever is best. */
     static final int ANYBODY = 0;
-
-    /** Version of the schema from which on a node surely knows {@code CampaignNow}, and the request for a vote that follows it. */
-    private static final int KNOWN_FROM = 2;
 
     /** Far less than the 250 ms after which a client gives up the answers that it is owed here, and follows the name. */
     private static final long EXPECTED_NS = 50_000_000;
@@ -156,14 +154,14 @@ final class Transfer {
         return peer.state() == PeerState.REPLICATE
                 && !peer.isPaused
                 && state.nowNs() - peer.heardAtNs() < state.config.electionTimeoutNs()
-                && peer.version >= KNOWN_FROM
+                && peer.version >= Features.LEADERSHIP_TRANSFER
                 && !state.isFenced(peer.id)
                 && state.quorum().reached(electors) >= 1;
     }
 
     private long elects(int id) {
         Progress peer = progress.find(id);
-        return peer == null || peer.version >= KNOWN_FROM ? 1 : 0;
+        return peer == null || peer.version >= Features.LEADERSHIP_TRANSFER ? 1 : 0;
     }
 
     /** Ends, whatever came of it. */

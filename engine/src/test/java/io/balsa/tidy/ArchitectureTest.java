@@ -35,6 +35,7 @@ class ArchitectureTest {
         core, api codec config spi internal.platform internal.membership internal.wire
         metrics, api
         internal.peer, api codec spi core internal.membership internal.wire
+        internal.client.feed, api codec spi internal.platform internal.eventloop internal.membership internal.wire
         internal.client, api codec config spi internal.platform internal.eventloop internal.membership internal.wire
         node, api internal.platform internal.client
         internal.statemachine, api codec config spi node internal.platform internal.eventloop internal.wire \

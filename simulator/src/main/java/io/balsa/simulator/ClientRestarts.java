@@ -5,8 +5,8 @@ import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.api.StateMachine.SessionEnd;
-import io.balsa.internal.client.ClientSettings;
 import io.balsa.internal.client.SessionCalls;
+import io.balsa.internal.client.SessionTerms;
 import io.balsa.internal.wire.SettledCommand;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.EventQueue;
@@ -75,8 +75,7 @@ public final class ClientRestarts {
         long lastMessage =
                 resumes && session != null && before != null && before.session() == session.id() ? before.number() : 0;
         simulation.note("client %d restarts%s", client.id(), resumes ? " and resumes its session" : "");
-        ClientSettings.Kept kept =
-                isKeptAlive ? new ClientSettings.Kept(timeoutMs, resumes ? session : null, lastMessage) : null;
+        SessionTerms kept = isKeptAlive ? new SessionTerms(timeoutMs, resumes ? session : null, lastMessage) : null;
         RemoteProcess next = replace(client, chance, kept, !isKeptAlive);
         Hearer hearer = next.hearer();
         if (hearer != null && session != null && lastMessage > 0) {
@@ -105,7 +104,7 @@ public final class ClientRestarts {
     }
 
     private RemoteProcess replace(
-            SimClient client, Chance chance, ClientSettings.@Nullable Kept kept, boolean readsFromFollowers) {
+            SimClient client, Chance chance, @Nullable SessionTerms kept, boolean readsFromFollowers) {
         RemoteProcess earlier = (RemoteProcess) client.caller();
         SessionCalls.Name session = earlier.keptSession();
         if (session != null) {

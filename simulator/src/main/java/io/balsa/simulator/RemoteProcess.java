@@ -6,11 +6,12 @@ import io.balsa.api.OutcomeHandler;
 import io.balsa.config.LoopConfig;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
-import io.balsa.internal.client.ClientLoop;
-import io.balsa.internal.client.ClientSettings;
 import io.balsa.internal.client.Completions;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.SessionCalls;
+import io.balsa.internal.client.SessionTerms;
+import io.balsa.internal.client.remote.ClientLoop;
+import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.eventloop.PolledLoop;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.Event;
@@ -34,7 +35,7 @@ final class RemoteProcess implements Caller {
     private final SimClientTransport transport;
     private final PendingCalls pendingCalls;
     private final IntSupplier loop;
-    private final ClientSettings.@Nullable Kept kept;
+    private final @Nullable SessionTerms kept;
     private final Turn turn = new Turn();
     private final ClientLoop own;
     private final String name;
@@ -53,7 +54,7 @@ final class RemoteProcess implements Caller {
             int id,
             EventQueue time,
             Chance chance,
-            ClientSettings.@Nullable Kept kept,
+            @Nullable SessionTerms kept,
             boolean readsFromFollowers) {
         this.kept = kept;
         this.simulation = simulation;

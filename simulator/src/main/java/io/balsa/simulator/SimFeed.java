@@ -1,8 +1,8 @@
 package io.balsa.simulator;
 
 import io.balsa.api.CommandFeed;
-import io.balsa.internal.client.FeedCalls;
 import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.client.feed.FeedCalls;
 import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -6,6 +6,8 @@ import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.config.LimitsConfig;
+import io.balsa.internal.client.feed.FeedCalls;
+import io.balsa.internal.eventloop.Wakeup;
 import java.nio.ByteOrder;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The forms of a call, to a node and to a client, as {@link io.balsa.api.ReplicatedStateMachine} describes them. Each throws {@link
  * IndexOutOfBoundsException} when the payload is not within its buffer. Any thread.
  */
-public final class CallForms {
+public final class CallForms implements FeedCalls.Caller {
     /** A call for a command that takes effect once, however often it is sent. */
     public static final int SUBMIT = 1;
 
@@ -76,7 +78,7 @@ public final class CallForms {
         this.defaultTimeoutNs = limits.submitTimeoutNs();
         this.withSession = new CommandForms(this, queue, SUBMIT);
         this.withoutSession = new CommandForms(this, queue, PLAIN);
-        this.feeds = new FeedCalls(this, queue, clock, limits.feedLeaderTimeoutNs());
+        this.feeds = new FeedCalls(this, clock, limits.feedLeaderTimeoutNs());
         this.session = new SessionCalls(this, queue);
     }
 
@@ -163,7 +165,23 @@ public final class CallForms {
         return shown;
     }
 
+    @Override
+    public CompletableFuture<Outcome> callLeader(DirectBuffer request, long timeoutNs) {
+        return call(CLUSTER, request, 0, request.capacity(), timeoutNs);
+    }
+
+    @Override
+    public Wakeup wakeup() {
+        return queue.wakeup();
+    }
+
+    @Override
+    public boolean isClosed() {
+        return queue.isClosed();
+    }
+
     /** Of a call that names none. */
+    @Override
     public long defaultTimeoutNs() {
         return defaultTimeoutNs;
     }

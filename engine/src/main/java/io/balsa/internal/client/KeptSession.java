@@ -4,6 +4,7 @@ import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionReplyDecoder;
+import io.balsa.internal.wire.Features;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,7 @@ final class KeptSession implements OutcomeHandler {
 
     private final SessionReplyDecoder reply = new SessionReplyDecoder();
     private final OwnSession session;
-    private final ClientSettings.Kept wanted;
+    private final SessionTerms wanted;
 
     /** The id that the next request to resume replaces; 0 when there is nothing to resume. */
     private long replaced;
@@ -38,7 +39,7 @@ final class KeptSession implements OutcomeHandler {
     private long heardBefore;
     private boolean hasWarned;
 
-    KeptSession(OwnSession session, ClientSettings.Kept wanted) {
+    KeptSession(OwnSession session, SessionTerms wanted) {
         this.session = session;
         this.wanted = wanted;
         this.replaced = wanted.resumed() == null ? 0 : wanted.resumed().id();
@@ -64,7 +65,7 @@ final class KeptSession implements OutcomeHandler {
             return;
         }
         SessionCalls.Name resumed = wanted.resumed();
-        if (version < OwnSession.EVENTS_FROM) {
+        if (version < Features.SESSION_EVENTS) {
             warn();
         } else if (last != 0) {
             ask(SessionChange.KEEP_ALIVE, last, 0, session.name().check());

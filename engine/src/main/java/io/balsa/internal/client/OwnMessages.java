@@ -33,7 +33,7 @@ public final class OwnMessages {
     }
 
     /** @param heardBefore by an earlier process of that session; negative when the session that this one was to resume is gone */
-    void follow(long own, long heardBefore) {
+    public void follow(long own, long heardBefore) {
         if (taker == null) {
             return;
         }

@@ -8,6 +8,7 @@ import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionEntryEncoder;
 import io.balsa.codec.SessionTermsEncoder;
 import io.balsa.internal.client.UnknownOutcomes.Doubt;
+import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.SettledCommand;
 import io.balsa.spi.CommandNumber;
 import java.util.HashMap;
@@ -23,12 +24,6 @@ import org.jspecify.annotations.Nullable;
  * waits for it. Where the cluster has no sessions, or no room for another one, commands go without. Loop thread.
  */
 public final class OwnSession {
-    /** Schema version of the first nodes that know sessions. */
-    public static final int KNOWN_FROM = 2;
-
-    /** Schema version of the first nodes that know session events and terms, and reads with a freshness from clients. */
-    public static final int EVENTS_FROM = 8;
-
     private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
     static final long PATIENCE_NS = 1_000 * MS;
     static final long PAUSE_NS = 10 * MS;
@@ -76,12 +71,12 @@ public final class OwnSession {
     }
 
     /** The session has that timeout, and is kept alive. Before the first turn. */
-    void keepAlive(ClientSettings.Kept wanted) {
+    public void keepAlive(SessionTerms wanted) {
         kept = new KeptSession(this, wanted);
     }
 
     /** The session is closed after the last call of this process. Before the first turn. */
-    void closeAtEnd() {
+    public void closeAtEnd() {
         closing = new Closing();
     }
 
@@ -105,21 +100,21 @@ public final class OwnSession {
     }
 
     /** As {@link KeptSession#heardBefore}. */
-    long heardBefore() {
+    public long heardBefore() {
         return kept == null ? 0 : kept.heardBefore();
     }
 
-    boolean isKeptAlive() {
+    public boolean isKeptAlive() {
         return kept != null;
     }
 
     /** Whether this process ends, and closes its session or leaves it to its successor. */
-    boolean isClosing() {
+    public boolean isClosing() {
         return closing != null && calls.isClosed();
     }
 
     /** Whether the session is still to be closed. */
-    boolean isCloseDue() {
+    public boolean isCloseDue() {
         return closing != null
                 && calls.isClosed()
                 && !closing.isOver
@@ -127,7 +122,7 @@ public final class OwnSession {
                 && !calls.forms().session().staysOpen();
     }
 
-    SessionCalls.Name name() {
+    public SessionCalls.Name name() {
         return new SessionCalls.Name(publicId, check);
     }
 
@@ -242,8 +237,8 @@ public final class OwnSession {
             openAtNs = turnNs;
             settleAtNs = turnNs;
         }
-        isAnswered = version == 0 || version >= KNOWN_FROM;
-        mayProbe = version >= Sender.PROBES_FROM;
+        isAnswered = version == 0 || version >= Features.SESSIONS;
+        mayProbe = version >= Features.PROBES;
         if (id == 0 && !isAnswered && kept == null) {
             isWithout = true;
         }
@@ -252,7 +247,7 @@ public final class OwnSession {
             closing.poll(version);
         } else if (kept != null) {
             kept.poll(nowNs, version);
-        } else if (isWanted && id == 0 && !isOpening && version >= KNOWN_FROM && nowNs - openAtNs >= 0) {
+        } else if (isWanted && id == 0 && !isOpening && version >= Features.SESSIONS && nowNs - openAtNs >= 0) {
             open();
         }
         if (reservations != null) {
@@ -376,7 +371,7 @@ public final class OwnSession {
                 endNs = nowNs + PATIENCE_NS;
             }
             boolean waitsForLeader = version == 0 && kept != null;
-            isOver |= nowNs - endNs >= 0 || (version < EVENTS_FROM && !waitsForLeader);
+            isOver |= nowNs - endNs >= 0 || (version < Features.SESSION_EVENTS && !waitsForLeader);
             if (isCloseDue() && version != 0 && nowNs - askAtNs >= 0) {
                 ask(encode(SessionChange.CLOSE, id, lowestNumber(), check, 0), endNs - nowNs, 0, this);
             }

@@ -456,7 +456,7 @@ public final class PendingCalls {
 
     /** The oldest request; {@link Request#next} leads to the others. */
     @Nullable
-    Request first() {
+    public Request first() {
         return first;
     }
 

@@ -41,7 +41,7 @@ public final class Request implements CommandClaim.Owner {
     private static final int LONG_STEP = 64 * 1024;
 
     // Written by callers.
-    int kind;
+    public int kind;
     long calledAtNs;
     long firstDeadlineNs;
     long deadlineNs;
@@ -60,7 +60,7 @@ public final class Request implements CommandClaim.Owner {
 
     /** In the queue, among the pending requests, or in the pool. */
     @Nullable
-    Request next;
+    public Request next;
 
     // Written by the loop.
     @Nullable

@@ -28,9 +28,6 @@ import org.jspecify.annotations.Nullable;
  * have been lost. Loop thread.
  */
 public final class Sender {
-    /** Schema version of the first nodes that answer probes. */
-    static final int PROBES_FROM = 5;
-
     /** The lower half of a token is never negative, so no request has the correlation id of a probe. */
     private static final long PROBE_MARK = 0xFFFF_FFFFL;
 
@@ -137,7 +134,7 @@ public final class Sender {
     }
 
     /** The node takes only these kinds of calls, and the reads among {@code freshKinds} with their freshness. */
-    void limitKinds(int kinds, int freshKinds) {
+    public void limitKinds(int kinds, int freshKinds) {
         isStale |= kinds != takenKinds;
         takenKinds = kinds;
         frame.freshKinds = freshKinds;

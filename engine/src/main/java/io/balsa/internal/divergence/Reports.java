@@ -9,14 +9,12 @@ import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.Features;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Sends the checks of this replica to other members. A report may be lost: the next one repeats some of its checks. */
 final class Reports {
-    /** Version of the schema from which on a member knows {@code CheckReport}. */
-    private static final int KNOWN_FROM = 9;
-
     private static final int HEAD_LENGTH =
             Envelope.LENGTH + CheckReportEncoder.BLOCK_LENGTH + CheckReportEncoder.checksHeaderLength();
 
@@ -89,7 +87,8 @@ final class Reports {
     }
 
     private void sendRange(int member, int first, int count, boolean isReply) {
-        if (member == context.raft().envelope().nodeId() || versions.of(member, context.raft()) < KNOWN_FROM) {
+        if (member == context.raft().envelope().nodeId()
+                || versions.of(member, context.raft()) < Features.DIVERGENCE_CHECKS) {
             return;
         }
         context.pool().grow(frame, HEAD_LENGTH + count * Checks.LENGTH, 0);

@@ -1,8 +1,8 @@
 package io.balsa.internal.feed;
 
 import io.balsa.internal.client.CallForms;
-import io.balsa.internal.client.FeedCalls;
-import io.balsa.internal.client.FeedFetch;
+import io.balsa.internal.client.feed.FeedCalls;
+import io.balsa.internal.client.feed.FeedFetch;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.statemachine.Service;

@@ -6,7 +6,7 @@ import io.balsa.codec.FeedPageEncoder;
 import io.balsa.codec.FeedRequestDecoder;
 import io.balsa.codec.FeedStatus;
 import io.balsa.core.Raft;
-import io.balsa.internal.client.FeedFetch;
+import io.balsa.internal.client.feed.FeedFetch;
 import io.balsa.internal.request.FeedPositions;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.Requester;

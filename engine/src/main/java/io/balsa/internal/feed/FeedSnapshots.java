@@ -1,7 +1,7 @@
 package io.balsa.internal.feed;
 
 import io.balsa.codec.FeedStatus;
-import io.balsa.internal.client.FeedFetch;
+import io.balsa.internal.client.feed.FeedFetch;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;

@@ -2,7 +2,7 @@ package io.balsa.internal.feed;
 
 import io.balsa.codec.EntryType;
 import io.balsa.core.Raft;
-import io.balsa.internal.client.FeedFetch;
+import io.balsa.internal.client.feed.FeedFetch;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.statemachine.FeedState;
 import io.balsa.spi.EntryFrame;

@@ -5,12 +5,13 @@ import io.balsa.codec.FeedPageDecoder;
 import io.balsa.codec.FeedRequestEncoder;
 import io.balsa.codec.FeedStatus;
 import io.balsa.core.Raft;
-import io.balsa.internal.client.FeedFetch;
+import io.balsa.internal.client.feed.FeedFetch;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.Features;
 import java.util.ArrayDeque;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -62,7 +63,7 @@ final class Relay {
         unasked.clear();
         for (Member member : raft.membership().all()) {
             int version = versions.of(member.id(), raft);
-            if (member.id() == raft.envelope().nodeId() || version > 0 && version < FeedFetch.KNOWN_FROM) {
+            if (member.id() == raft.envelope().nodeId() || version > 0 && version < Features.FEED) {
                 continue;
             }
             if (member.id() == preferred) {

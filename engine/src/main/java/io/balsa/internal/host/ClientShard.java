@@ -1,8 +1,8 @@
 package io.balsa.internal.host;
 
 import io.balsa.codec.HostReportDecoder;
-import io.balsa.internal.client.ClientHandle;
-import io.balsa.internal.client.ClientSettings;
+import io.balsa.internal.client.remote.ClientHandle;
+import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.internal.eventloop.Loop;
 import io.balsa.internal.eventloop.LoopRunner;

@@ -2,10 +2,10 @@ package io.balsa.internal.host;
 
 import io.balsa.api.Reason;
 import io.balsa.internal.client.CallEvents;
-import io.balsa.internal.client.ClientHandle;
-import io.balsa.internal.client.ClientLoop;
-import io.balsa.internal.client.ClientSettings;
 import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.client.remote.ClientHandle;
+import io.balsa.internal.client.remote.ClientLoop;
+import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.eventloop.Wakeup;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.spi.ClientTransport;

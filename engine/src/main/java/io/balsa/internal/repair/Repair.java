@@ -7,6 +7,7 @@ import io.balsa.core.LogRepair;
 import io.balsa.core.Raft;
 import io.balsa.internal.repair.RepairMessages.Reply;
 import io.balsa.internal.repair.Shortage.Obstacle;
+import io.balsa.internal.wire.Features;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
@@ -31,8 +32,6 @@ import org.jspecify.annotations.Nullable;
 final class Repair {
     private static final System.Logger LOG = System.getLogger(Repair.class.getName());
 
-    /** Of the schema. A leader of an earlier one never sends entries again that a member has acknowledged. */
-    private static final int REPAIRS_FROM_VERSION = 9;
     /** Terms that one round asks about. */
     private static final int MOST_TERMS = 64;
     /** Election timeouts without progress after which the node says why, or covers a hole with a snapshot. */
@@ -153,7 +152,7 @@ final class Repair {
         if (floor.term() == raft.term() && askedTerms.add(floor.term())) {
             messages.ask(leader, new Range(raft.lastIndex() + 1, 0, floor.term()), 0);
         }
-        boolean isStuck = setup.versions().applyAsInt(leader) < REPAIRS_FROM_VERSION
+        boolean isStuck = setup.versions().applyAsInt(leader) < Features.REPAIR
                 && raft.term() == setup.journal().recovered().term()
                 && raft.verifiedIndex() == 0;
         if (isStuck && hasPassed(STALLED, progressAtNs)) {

@@ -6,6 +6,7 @@ import io.balsa.core.Raft;
 import io.balsa.internal.statemachine.Callers;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.CallerCodec;
+import io.balsa.internal.wire.Features;
 import org.agrona.collections.Object2IntHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,7 @@ final class CallerIds {
         if (index < 0) {
             return index;
         }
-        raft.members().requireVersion(Callers.KNOWN_FROM);
+        raft.members().requireVersion(Features.CALLERS);
         defined.put(caller, id);
         ids = defined;
         term = raft.term();
@@ -70,13 +71,13 @@ final class CallerIds {
         return service.hasCallers()
                 || context.transport().requiresTls()
                 || (raft.members().configurationIndex() <= raft.commitIndex()
-                        && versions.areAllFrom(Callers.KNOWN_FROM, raft));
+                        && versions.areAllFrom(Features.CALLERS, raft));
     }
 
     /** Once a turn. */
     void poll() {
         if (service.hasCallers()) {
-            raft.members().requireVersion(Callers.KNOWN_FROM);
+            raft.members().requireVersion(Features.CALLERS);
         }
     }
 }

@@ -7,11 +7,11 @@ import io.balsa.api.Reason;
 import io.balsa.codec.ClusterReplyEncoder;
 import io.balsa.codec.ClusterRequestDecoder;
 import io.balsa.codec.ClusterRequestKind;
-import io.balsa.core.Members;
 import io.balsa.core.Raft;
 import io.balsa.internal.membership.ChangeState;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.statemachine.ResultBuffer;
+import io.balsa.internal.wire.Features;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import org.agrona.DirectBuffer;
@@ -121,7 +121,7 @@ public final class ClusterRequests {
     /** Whether a member may pass over what is new in a configuration. {@code exempt} need not have been heard. */
     private boolean isAnyTooEarly(int exempt) {
         Raft raft = context.raft();
-        return versions.isAnyBefore(Members.GENERATIONS_FROM, raft)
+        return versions.isAnyBefore(Features.GENERATIONS, raft)
                 || !raft.members().needLaterRelease()
                         && raft.membership().voters().stream()
                                 .anyMatch(voter -> voter.id() != exempt && versions.of(voter.id(), raft) == 0);

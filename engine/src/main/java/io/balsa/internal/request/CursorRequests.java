@@ -4,13 +4,13 @@ import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.api.Reason;
 import io.balsa.codec.CursorChange;
 import io.balsa.core.Raft;
-import io.balsa.internal.client.FeedFetch;
 import io.balsa.internal.statemachine.Cursors;
 import io.balsa.internal.statemachine.Cursors.Cursor;
 import io.balsa.internal.statemachine.ResultBuffer;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.CursorRequest;
 import io.balsa.internal.wire.CursorRequest.Verdict;
+import io.balsa.internal.wire.Features;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
@@ -69,8 +69,8 @@ final class CursorRequests {
             return null;
         }
         boolean namesOwner = request.reader() != 0
-                && ((cursors != null && cursors.hasOwners()) || whyNotBegin(Cursors.OWNERS_FROM) == null);
-        context.raft().members().requireVersion(namesOwner ? Cursors.OWNERS_FROM : FeedFetch.KNOWN_FROM);
+                && ((cursors != null && cursors.hasOwners()) || whyNotBegin(Features.CURSOR_OWNERS) == null);
+        context.raft().members().requireVersion(namesOwner ? Features.CURSOR_OWNERS : Features.FEED);
         return namesOwner ? request : request.withoutClaim();
     }
 
@@ -106,7 +106,7 @@ final class CursorRequests {
             return cursors == null ? withoutCursors : null;
         }
         if (cursors == null) {
-            return whyNotBegin(FeedFetch.KNOWN_FROM);
+            return whyNotBegin(Features.FEED);
         }
         return cursors.has(request.name()) || cursors.size() < context.limits().maxClients() ? null : Verdict.TOO_MANY;
     }
@@ -135,7 +135,7 @@ final class CursorRequests {
     void poll() {
         Cursors cursors = service.feed().cursors();
         if (cursors != null) {
-            context.raft().members().requireVersion(cursors.hasOwners() ? Cursors.OWNERS_FROM : FeedFetch.KNOWN_FROM);
+            context.raft().members().requireVersion(cursors.hasOwners() ? Features.CURSOR_OWNERS : Features.FEED);
         }
     }
 }

@@ -12,9 +12,9 @@ import io.balsa.core.Raft;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.Request;
 import io.balsa.internal.client.Sender;
-import io.balsa.internal.statemachine.Callers;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.CursorRequest;
+import io.balsa.internal.wire.Features;
 import io.balsa.node.Counter;
 import io.balsa.node.DropReason;
 import io.balsa.spi.Checksum;
@@ -166,7 +166,7 @@ public final class Proposals implements Sender.LocalLeader {
                 || request.kind() == RequestKind.PROBE
                 || isNew(request, seen)) {
             // Earlier clients take a code that they do not know for a lost leader.
-            answers.notAppended(from, version < Callers.KNOWN_FROM ? Reason.FAILED : denial);
+            answers.notAppended(from, version < Features.CALLERS ? Reason.FAILED : denial);
         }
     }
 

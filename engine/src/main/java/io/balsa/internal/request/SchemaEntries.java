@@ -5,6 +5,7 @@ import io.balsa.codec.EntryType;
 import io.balsa.core.Raft;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.statemachine.StoredSchemas;
+import io.balsa.internal.wire.Features;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -58,7 +59,7 @@ final class SchemaEntries {
         if (appended > 0) {
             return append(own.text());
         }
-        if (!schemas.hasAny() && versions.isAnyBefore(StoredSchemas.KNOWN_FROM, raft)) {
+        if (!schemas.hasAny() && versions.isAnyBefore(Features.SCHEMAS, raft)) {
             return 0;
         }
         if (!hasAppliedEarlierTerms() && !isFirstLeader() && !schemas.hasOwn()) {
@@ -77,7 +78,7 @@ final class SchemaEntries {
     /** Once a turn, so that an idle cluster stores its schema too. */
     void poll() {
         if (schemas.hasAny()) {
-            raft.members().requireVersion(StoredSchemas.KNOWN_FROM);
+            raft.members().requireVersion(Features.SCHEMAS);
         }
         if (schemas.own() != null && raft.takesCommands() && hasAppliedEarlierTerms()) {
             beforeRequest();
@@ -92,11 +93,11 @@ final class SchemaEntries {
         boolean isNewLog = isNewLog();
         return (isNewLog && (own.isRequired() || hasWaited()))
                 || ((isNewLog || raft.members().configurationIndex() <= raft.commitIndex())
-                        && versions.areAllFrom(StoredSchemas.KNOWN_FROM, raft));
+                        && versions.areAllFrom(Features.SCHEMAS, raft));
     }
 
     private boolean isNewLog() {
-        return isFirstLeader() || service.begunWith() >= StoredSchemas.KNOWN_FROM;
+        return isFirstLeader() || service.begunWith() >= Features.SCHEMAS;
     }
 
     private boolean isFirstLeader() {
@@ -126,7 +127,7 @@ final class SchemaEntries {
             if (index < 0) {
                 return index;
             }
-            raft.members().requireVersion(StoredSchemas.KNOWN_FROM);
+            raft.members().requireVersion(Features.SCHEMAS);
             appended += length;
         }
         return 0;

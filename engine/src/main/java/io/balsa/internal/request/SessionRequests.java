@@ -7,8 +7,8 @@ import io.balsa.codec.SessionEntryEncoder;
 import io.balsa.codec.SessionTermsDecoder;
 import io.balsa.codec.SessionTermsEncoder;
 import io.balsa.core.Raft;
-import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.statemachine.Service;
+import io.balsa.internal.wire.Features;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -78,7 +78,7 @@ final class SessionRequests {
         boolean needsEvents = raw >= SessionChange.BEGIN.value();
         boolean hasEvents = mayUseEvents(needsEvents && raw != SessionChange.CLOSE.value());
         if (needsEvents && !hasEvents) {
-            boolean mayWait = raw != SessionChange.CLOSE.value() && mayHearSoon(OwnSession.EVENTS_FROM);
+            boolean mayWait = raw != SessionChange.CLOSE.value() && mayHearSoon(Features.SESSION_EVENTS);
             return mayWait ? Reason.BUSY : Reason.FAILED;
         }
         SessionChange change = hasEvents ? withEvents(request.change()) : request.change();
@@ -105,7 +105,7 @@ final class SessionRequests {
                 if (mayOpen()) {
                     yield null;
                 }
-                yield service.mayOpen() && mayHearSoon(OwnSession.KNOWN_FROM) ? Reason.BUSY : Reason.FAILED;
+                yield service.mayOpen() && mayHearSoon(Features.SESSIONS) ? Reason.BUSY : Reason.FAILED;
             }
             case SETTLE, RESOLVE ->
                 service.maySettle(request.session(), request.command(), change == SessionChange.RESOLVE)
@@ -134,7 +134,7 @@ final class SessionRequests {
                         change == SessionChange.RESOLVE
                                 ? service.sessionConfig().maxResultBytes()
                                 : service.sessionConfig().maxOpen());
-        raft.members().requireVersion(OwnSession.EVENTS_FROM);
+        raft.members().requireVersion(Features.SESSION_EVENTS);
     }
 
     /**
@@ -146,10 +146,10 @@ final class SessionRequests {
             return true;
         }
         if ((isAskedFor || service.wantsSessionEvents()) && isFirstLeader()) {
-            return !versions.isAnyBefore(OwnSession.EVENTS_FROM, raft);
+            return !versions.isAnyBefore(Features.SESSION_EVENTS, raft);
         }
         return raft.members().configurationIndex() <= raft.commitIndex()
-                && versions.areAllFrom(OwnSession.EVENTS_FROM, raft);
+                && versions.areAllFrom(Features.SESSION_EVENTS, raft);
     }
 
     /** Versions are not stored, so a later leader cannot tell a member that never ran from an older one that is down. */
@@ -164,8 +164,8 @@ final class SessionRequests {
     private boolean mayOpen() {
         return service.mayOpen()
                 && (service.sessions() > 0
-                        || service.begunWith() >= OwnSession.KNOWN_FROM
-                        || versions.areAllFrom(OwnSession.KNOWN_FROM, raft));
+                        || service.begunWith() >= Features.SESSIONS
+                        || versions.areAllFrom(Features.SESSIONS, raft));
     }
 
     /** A new leader has not heard every member yet. One that is away for longer must not keep commands waiting. */
@@ -183,7 +183,7 @@ final class SessionRequests {
     /** Once a turn. */
     void poll() {
         if (service.hasSessionEvents()) {
-            raft.members().requireVersion(OwnSession.EVENTS_FROM);
+            raft.members().requireVersion(Features.SESSION_EVENTS);
         }
     }
 }

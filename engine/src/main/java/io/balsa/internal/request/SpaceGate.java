@@ -7,6 +7,7 @@ import io.balsa.core.DiskSpace;
 import io.balsa.internal.platform.BoundedBuffer;
 import io.balsa.internal.platform.ProcessErrors;
 import io.balsa.internal.statemachine.Service;
+import io.balsa.internal.wire.Features;
 import io.balsa.node.Counter;
 import io.balsa.spi.CommandBatch;
 import org.agrona.DirectBuffer;
@@ -15,9 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides which commands a leader refuses because no majority has room on its disk (Rule 47). Loop thread. */
 final class SpaceGate {
-    /** Schema version of the first nodes and clients that know {@link Reason#DISK_FULL}. */
-    private static final int KNOWN_FROM = 9;
-
     private static final System.Logger LOG = System.getLogger(SpaceGate.class.getName());
 
     private final LoopContext context;
@@ -36,7 +34,7 @@ final class SpaceGate {
 
     /** The refusal for a sender of that schema version. An earlier release would take an unknown code for a lost leader. */
     static Reason reasonFor(int version) {
-        return version < KNOWN_FROM ? Reason.BUSY : Reason.DISK_FULL;
+        return version < Features.DISK_FULL ? Reason.BUSY : Reason.DISK_FULL;
     }
 
     /** Whether a command, or a valid batch as a whole, is refused. */

@@ -3,6 +3,7 @@ package io.balsa.internal.request;
 import io.balsa.api.ClusterRefusal;
 import io.balsa.api.Reason;
 import io.balsa.core.Raft;
+import io.balsa.internal.wire.Features;
 import io.balsa.spi.TimeStamps;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Requests to set a cluster time that stands in the future back to the majority's clock. The leader answers once that is committed. Loop thread. */
 final class TimeResets {
-    /** The first version of the schema with eras in time stamps. */
-    private static final int FROM_VERSION = 5;
-
     private final List<TrackedRequest> waiting = new ArrayList<>();
     private final LoopContext context;
     private final Answers answers;
@@ -65,7 +63,7 @@ final class TimeResets {
         if (!raft.takesCommands()) {
             return ClusterRefusal.TRANSFER_UNDER_WAY;
         }
-        if (!versions.areAllFrom(FROM_VERSION, raft)) {
+        if (!versions.areAllFrom(Features.TIME_RESETS, raft)) {
             return ClusterRefusal.EARLIER_RELEASE;
         }
         if (!clocks.hasMajority()) {

@@ -8,6 +8,7 @@ import io.balsa.core.Raft;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.Features;
 import io.balsa.spi.SnapshotHead;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -19,9 +20,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class Backfill {
     private static final System.Logger LOG = System.getLogger("io.balsa.snapshot.Backfill");
-
-    /** Of the schema. An earlier leader does not answer. */
-    private static final int KNOWN_FROM = 10;
 
     /**
      * Election timeouts to wait for a leader while a majority is reachable. After damage to several journals, an election may need this log to
@@ -92,7 +90,7 @@ public final class Backfill {
         watchProgress(nowNs);
         if (raft.diskSpace().isFull()) {
             abandon("its disk is full");
-        } else if (raft.leaderId() != 0 && leaderVersion < KNOWN_FROM) {
+        } else if (raft.leaderId() != 0 && leaderVersion < Features.BACKFILL) {
             abandon("the leader runs an earlier release");
         } else if (raft.leaderId() != 0) {
             // Repeated to the end, because cursors move, logs are purged and leaders change.

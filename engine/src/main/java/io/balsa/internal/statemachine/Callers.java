@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
  * holds only the identities that wrote in one term. A part of the replicated state. Loop thread.
  */
 public final class Callers {
-    /** Schema version of the first nodes that know callers. */
-    public static final int KNOWN_FROM = 7;
-
     /** The highest id that an entry can hold. */
     public static final int MAX_ID = Character.MAX_VALUE;
 

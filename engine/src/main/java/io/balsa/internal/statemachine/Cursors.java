@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The named cursors of feed readers, each with the index at which it resumes. A part of the replicated state. Loop thread. */
 public final class Cursors {
-    /** Schema version of the first nodes whose cursors have owners. */
-    public static final int OWNERS_FROM = 10;
-
     private final TreeMap<String, Cursor> byName = new TreeMap<>();
     private final LongHashSet owners = new LongHashSet();
     private long lowest = Long.MAX_VALUE;

@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  * lets a starting node check its types without reading the log. Loop thread, except for restoring.
  */
 public final class StoredSchemas {
-    /** The first wire version with {@code SCHEMA} entries. */
-    public static final int KNOWN_FROM = 10;
-
     /** Flags in the first byte of an entry. A schema that is longer than a command takes several entries. */
     public static final int FIRST_PART = 1;
 

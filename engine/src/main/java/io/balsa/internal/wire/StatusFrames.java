@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  * need not know the cluster's name. A reply carries named values, so that a release can add some without a new schema version.
  */
 public final class StatusFrames {
-    /** The first schema version in which nodes answer. */
-    public static final int SINCE_VERSION = StatusRequestDecoder.nonceSinceVersion();
-
     public static final int REQUEST_LENGTH = Envelope.LENGTH + StatusRequestEncoder.BLOCK_LENGTH;
 
     /** The name of the value that is {@link #NODE} or {@link #HOST}. */
@@ -42,7 +39,7 @@ public final class StatusFrames {
         ReceivedFrame header = new ReceivedFrame();
         return header.wrap(frame, offset, length)
                 && header.isOfSchema()
-                && header.version() >= SINCE_VERSION
+                && header.version() >= Features.STATUS
                 && header.sender() == 0
                 && header.blockLength() >= StatusRequestDecoder.BLOCK_LENGTH;
     }
@@ -81,7 +78,7 @@ public final class StatusFrames {
         if (!header.wrap(frame, offset, length)
                 || !header.isOfSchema()
                 || header.template() != StatusReplyDecoder.TEMPLATE_ID
-                || header.version() < SINCE_VERSION
+                || header.version() < Features.STATUS
                 || header.blockLength() < StatusReplyDecoder.BLOCK_LENGTH) {
             return null;
         }

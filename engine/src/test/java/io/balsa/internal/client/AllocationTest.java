@@ -9,6 +9,8 @@ import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.codec.ReplyStatus;
 import io.balsa.config.LoopConfig;
 import io.balsa.internal.client.NodeFrames.Reply;
+import io.balsa.internal.client.remote.ClientLoop;
+import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.ClientTransport;
 import java.lang.management.ManagementFactory;

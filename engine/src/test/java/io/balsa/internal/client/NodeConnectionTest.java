@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.Reason;
 import io.balsa.internal.client.NodeFrames.Reply;
 import io.balsa.internal.client.NodeFrames.Request;
+import io.balsa.internal.client.remote.ClientSettings;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

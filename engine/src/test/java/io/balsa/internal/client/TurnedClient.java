@@ -8,6 +8,8 @@ import io.balsa.config.LimitsConfig;
 import io.balsa.config.LoopConfig;
 import io.balsa.internal.client.NodeFrames.Reply;
 import io.balsa.internal.client.NodeFrames.Request;
+import io.balsa.internal.client.remote.ClientLoop;
+import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.eventloop.PolledLoop;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import io.balsa.api.CommandFeed;
 import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
-import io.balsa.internal.client.FeedCalls;
+import io.balsa.internal.client.feed.FeedCalls;
 import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.node.Counter;
 import io.balsa.testing.MemoryNetwork;

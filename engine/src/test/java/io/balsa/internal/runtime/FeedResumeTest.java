@@ -15,7 +15,7 @@ import io.balsa.codec.CursorChange;
 import io.balsa.config.SecurityConfig.Mode;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallForms;
-import io.balsa.internal.client.FeedCalls;
+import io.balsa.internal.client.feed.FeedCalls;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.internal.wire.CursorRequest;
 import io.balsa.internal.wire.CursorRequest.Claim;

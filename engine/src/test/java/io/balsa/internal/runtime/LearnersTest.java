@@ -8,8 +8,8 @@ import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
 import io.balsa.config.SnapshotConfig;
-import io.balsa.core.Members;
 import io.balsa.internal.runtime.TurnedCluster.Node;
+import io.balsa.internal.wire.Features;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -175,7 +175,7 @@ class LearnersTest {
     @Test
     void thereIsNoLearnerBesideAnEarlierRelease() {
         Node follower = cluster.follower();
-        cluster.aroundTransports = EarlierRelease.speaking(Members.GENERATIONS_FROM - 1);
+        cluster.aroundTransports = EarlierRelease.speaking(Features.GENERATIONS - 1);
         cluster.join(4);
         assertRefused(ClusterRefusal.EARLIER_RELEASE, change -> change.putLearner(FOUR));
         cluster.kill(follower);

@@ -7,9 +7,9 @@ import io.balsa.api.ClusterRefusal;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Reason;
 import io.balsa.config.SnapshotConfig;
-import io.balsa.core.Members;
 import io.balsa.internal.membership.Generations;
 import io.balsa.internal.runtime.TurnedCluster.Node;
+import io.balsa.internal.wire.Features;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -236,7 +236,7 @@ class ReadmissionTest {
     void nobodyIsReadmittedBesideAnEarlierReleaseAndNoneJoinsAfterwards() {
         int lost = followers().getFirst();
         int other = followers().getLast();
-        cluster.aroundTransports = EarlierRelease.speaking(Members.GENERATIONS_FROM - 1);
+        cluster.aroundTransports = EarlierRelease.speaking(Features.GENERATIONS - 1);
         restart(other);
         cluster.join(4);
         cluster.aroundTransports = transport -> transport;

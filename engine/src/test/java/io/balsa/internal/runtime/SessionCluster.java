@@ -6,11 +6,12 @@ import io.balsa.config.LoopConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
-import io.balsa.internal.client.ClientLoop;
-import io.balsa.internal.client.ClientSettings;
 import io.balsa.internal.client.Heard;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.SessionCalls;
+import io.balsa.internal.client.SessionTerms;
+import io.balsa.internal.client.remote.ClientLoop;
+import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.testing.MemoryClientTransport;
 import io.balsa.testing.MemoryNetwork;
@@ -39,7 +40,7 @@ final class SessionCluster {
         private final PendingCalls pending;
         private final ClientLoop loop;
 
-        private Remote(ClientSettings.@Nullable Kept kept, int firstNode, boolean readsFromFollowers) {
+        private Remote(@Nullable SessionTerms kept, int firstNode, boolean readsFromFollowers) {
             ClientSettings settings = new ClientSettings(
                     "test",
                     0,
@@ -114,11 +115,11 @@ final class SessionCluster {
     }
 
     Remote keptAlive() {
-        return new Remote(new ClientSettings.Kept(SESSION_MS, null, 0), 1, false);
+        return new Remote(new SessionTerms(SESSION_MS, null, 0), 1, false);
     }
 
     Remote resume(SessionCalls.Name session, long lastMessage) {
-        return new Remote(new ClientSettings.Kept(SESSION_MS, session, lastMessage), 1, false);
+        return new Remote(new SessionTerms(SESSION_MS, session, lastMessage), 1, false);
     }
 
     Remote reader(Node first) {

@@ -5,6 +5,7 @@ import io.balsa.codec.ClientHelloEncoder;
 import io.balsa.codec.ElsewhereDecoder;
 import io.balsa.codec.WelcomeDecoder;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.StatusFrames;
 import io.balsa.server.cluster.Inquiry.Outcome;
@@ -138,9 +139,7 @@ public final class StatusProbe implements AutoCloseable {
             return;
         }
         ReceivedFrame header = new ReceivedFrame();
-        if (header.wrap(frame, offset, length)
-                && header.isOfSchema()
-                && header.version() < StatusFrames.SINCE_VERSION) {
+        if (header.wrap(frame, offset, length) && header.isOfSchema() && header.version() < Features.STATUS) {
             String cluster = clusterOf(header, frame, length);
             if (cluster != null) {
                 answer = new NodeInfo(Map.ofEntries(

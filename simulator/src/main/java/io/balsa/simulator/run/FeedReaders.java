@@ -6,7 +6,7 @@ import io.balsa.api.CommandFeed.CursorLostException;
 import io.balsa.api.CommandFeed.FeedException;
 import io.balsa.api.CommandFeed.GapException;
 import io.balsa.api.CommandFeed.LogChangedException;
-import io.balsa.internal.client.FeedCalls;
+import io.balsa.internal.client.feed.FeedCalls;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.SimFeed;

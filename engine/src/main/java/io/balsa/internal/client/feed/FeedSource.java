@@ -1,4 +1,4 @@
-package io.balsa.internal.client;
+package io.balsa.internal.client.feed;
 
 import io.balsa.api.CommandFeed.FeedException;
 import java.util.concurrent.CompletableFuture;

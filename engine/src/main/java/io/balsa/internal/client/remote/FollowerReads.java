@@ -1,5 +1,8 @@
-package io.balsa.internal.client;
+package io.balsa.internal.client.remote;
 
+import io.balsa.internal.client.OwnSession;
+import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.client.Request;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,10 +1,10 @@
-package io.balsa.internal.client;
+package io.balsa.internal.client.feed;
 
 import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.api.CommandFeed.FeedException;
 import io.balsa.api.CommandFeed.LogChangedException;
 import io.balsa.codec.CursorChange;
-import io.balsa.internal.client.FeedCalls.Opened;
+import io.balsa.internal.client.feed.FeedCalls.Opened;
 import io.balsa.internal.wire.CursorRequest;
 import io.balsa.internal.wire.CursorRequest.Claim;
 import io.balsa.internal.wire.CursorRequest.Verdict;

@@ -1,9 +1,12 @@
-package io.balsa.internal.client;
+package io.balsa.internal.client.remote;
 
 import io.balsa.codec.FeedPageDecoder;
 import io.balsa.codec.FeedRequestEncoder;
 import io.balsa.codec.FeedStatus;
+import io.balsa.internal.client.feed.FeedCalls;
+import io.balsa.internal.client.feed.FeedFetch;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.FrameSink;
 import io.balsa.internal.wire.ReceivedFrame;
 import java.util.ArrayList;
@@ -82,7 +85,7 @@ final class RemoteFetches {
             FeedFetch fetch = entry.fetch;
             if (fetch.isCancelled()) {
                 open.remove(i);
-            } else if (leaderVersion > 0 && leaderVersion < FeedFetch.KNOWN_FROM) {
+            } else if (leaderVersion > 0 && leaderVersion < Features.FEED) {
                 open.remove(i);
                 fetch.clear();
                 fetch.complete();

@@ -1,4 +1,4 @@
-package io.balsa.internal.client;
+package io.balsa.internal.client.remote;
 
 import io.balsa.spi.Plausible;
 import io.balsa.spi.RestoredTerms;

@@ -1,12 +1,11 @@
-package io.balsa.internal.client;
+package io.balsa.internal.client.remote;
 
 import io.balsa.api.MessageListener;
 import io.balsa.config.Address;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.LoopConfig;
-import java.time.Duration;
+import io.balsa.internal.client.SessionTerms;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +29,7 @@ public record ClientSettings(
         LoopConfig loop,
         Times times,
         @Nullable Messages messages,
-        @Nullable Kept kept,
+        @Nullable SessionTerms kept,
         boolean readsFromFollowers) {
     /** @throws IllegalArgumentException when there is no address, or a malformed one */
     public ClientSettings {
@@ -51,25 +50,6 @@ public record ClientSettings(
             LoopConfig loop,
             Times times) {
         this(clusterName, groupId, addresses, limits, loop, times, null, null, false);
-    }
-
-    /**
-     * A session that the client keeps alive.
-     *
-     * @param timeoutMs it ends after so long without a sign of the client
-     * @param resumed null for a new session
-     * @param lastMessage number of the last message to the resumed session that an earlier process received
-     */
-    public record Kept(long timeoutMs, SessionCalls.@Nullable Name resumed, long lastMessage) {
-        /** @return null without a timeout */
-        public static @Nullable Kept of(
-                @Nullable Duration timeout, SessionCalls.@Nullable Name resumed, long lastMessage) {
-            if (timeout == null && resumed != null) {
-                throw new IllegalArgumentException(
-                        "only a session with a timeout can be resumed: call .sessionTimeout(...) in both processes");
-            }
-            return timeout == null ? null : new Kept(TimeUnit.MILLISECONDS.convert(timeout), resumed, lastMessage);
-        }
     }
 
     /** {@code queueBytes}: of messages that wait for the listener; a power of two. */

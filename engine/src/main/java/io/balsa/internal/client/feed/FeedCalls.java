@@ -1,4 +1,4 @@
-package io.balsa.internal.client;
+package io.balsa.internal.client.feed;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -10,6 +10,7 @@ import io.balsa.api.CommandFeed.LogChangedException;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.codec.CursorChange;
+import io.balsa.internal.eventloop.Wakeup;
 import io.balsa.internal.wire.CursorRequest;
 import io.balsa.internal.wire.CursorRequest.Verdict;
 import java.nio.BufferUnderflowException;
@@ -36,13 +37,24 @@ import org.jspecify.annotations.Nullable;
 public final class FeedCalls {
     private final ConcurrentLinkedQueue<FeedFetch> fetches = new ConcurrentLinkedQueue<>();
     private final AtomicLong lastReader = new AtomicLong();
-    private final CallForms calls;
-    private final CallQueue queue;
+    private final Caller calls;
     private final NanoClock clock;
     private final long leaderTimeoutNs;
     private int process;
     /** Created on first use, because most groups of a host have no reader. */
     private volatile @Nullable FeedSource source;
+
+    /** The node or client that the feeds belong to. */
+    public interface Caller {
+        /** Sends an administrative request to the leader. */
+        CompletableFuture<Outcome> callLeader(DirectBuffer request, long timeoutNs);
+
+        long defaultTimeoutNs();
+
+        Wakeup wakeup();
+
+        boolean isClosed();
+    }
 
     /** A request about a cursor has failed. */
     static final class Refusal extends FeedException {
@@ -68,15 +80,14 @@ public final class FeedCalls {
      */
     record Opened(@Nullable Checkpoint at, long ownerSince) {}
 
-    FeedCalls(CallForms calls, CallQueue queue, NanoClock clock, long leaderTimeoutNs) {
+    public FeedCalls(Caller calls, NanoClock clock, long leaderTimeoutNs) {
         this.calls = calls;
-        this.queue = queue;
         this.clock = clock;
         this.leaderTimeoutNs = leaderTimeoutNs;
     }
 
     /** Before any feed is opened: a random number, which tells this process's readers from those of others. */
-    void seed(int random) {
+    public void seed(int random) {
         process = random;
     }
 
@@ -168,14 +179,12 @@ public final class FeedCalls {
     /** Every request about a cursor is idempotent, so it is repeated when the leader changes. */
     private CompletableFuture<Outcome> send(DirectBuffer payload, long timeoutNs) {
         long beganNs = clock.nanoTime();
-        return calls.call(CallForms.CLUSTER, payload, 0, payload.capacity(), timeoutNs)
-                .thenCompose(outcome -> {
-                    long leftNs = timeoutNs - (clock.nanoTime() - beganNs);
-                    boolean isLost = outcome instanceof Outcome.Unknown unknown
-                                    && unknown.reason() == Reason.LEADER_LOST
-                            || outcome instanceof Outcome.NotAppended refused && refused.reason() == Reason.SUPERSEDED;
-                    return isLost && leftNs > 0 ? send(payload, leftNs) : CompletableFuture.completedFuture(outcome);
-                });
+        return calls.callLeader(payload, timeoutNs).thenCompose(outcome -> {
+            long leftNs = timeoutNs - (clock.nanoTime() - beganNs);
+            boolean isLost = outcome instanceof Outcome.Unknown unknown && unknown.reason() == Reason.LEADER_LOST
+                    || outcome instanceof Outcome.NotAppended refused && refused.reason() == Reason.SUPERSEDED;
+            return isLost && leftNs > 0 ? send(payload, leftNs) : CompletableFuture.completedFuture(outcome);
+        });
     }
 
     private static <T> T read(CursorRequest request, byte[] result, Function<ByteBuffer, T> reader) {
@@ -287,15 +296,15 @@ public final class FeedCalls {
     }
 
     void wakeLoop() {
-        queue.wakeup().wake();
+        calls.wakeup().wake();
     }
 
     void checkMayWait() {
-        queue.wakeup().checkMayWait();
+        calls.wakeup().checkMayWait();
     }
 
     boolean isClosed() {
-        return queue.isClosed();
+        return calls.isClosed();
     }
 
     long nowNs() {

@@ -1,4 +1,4 @@
-package io.balsa.internal.client;
+package io.balsa.internal.client.remote;
 
 import io.balsa.api.Reason;
 import io.balsa.codec.FeedPageDecoder;
@@ -7,6 +7,11 @@ import io.balsa.codec.MessagesDecoder;
 import io.balsa.codec.MessagesDecoder.MessageDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.WelcomeDecoder;
+import io.balsa.internal.client.OwnMessages;
+import io.balsa.internal.client.OwnSession;
+import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.client.Sender;
+import io.balsa.internal.client.SessionMessage;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.ReceivedFrame.Speaker;

@@ -1,4 +1,4 @@
-package io.balsa.internal.client;
+package io.balsa.internal.client.remote;
 
 import io.balsa.codec.ElsewhereDecoder;
 import io.balsa.internal.wire.Envelope;

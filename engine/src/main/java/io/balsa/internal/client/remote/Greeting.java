@@ -1,8 +1,9 @@
-package io.balsa.internal.client;
+package io.balsa.internal.client.remote;
 
 import io.balsa.codec.ClientHelloEncoder;
 import io.balsa.codec.ElsewhereEncoder;
 import io.balsa.codec.GoodbyeEncoder;
+import io.balsa.internal.client.OwnMessages;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.NodeIdentity;

@@ -1,8 +1,12 @@
-package io.balsa.internal.client;
+package io.balsa.internal.client.remote;
 
 import static java.lang.System.Logger.Level.ERROR;
 import static java.lang.System.Logger.Level.WARNING;
 
+import io.balsa.internal.client.CallEvents;
+import io.balsa.internal.client.Completer;
+import io.balsa.internal.client.MessageThread;
+import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.eventloop.LoopRunner;
 import io.balsa.internal.eventloop.PolledLoop;
 import io.balsa.internal.platform.Interrupts;

@@ -1,4 +1,4 @@
-package io.balsa.internal.client;
+package io.balsa.internal.client.feed;
 
 import io.balsa.codec.FeedPageDecoder;
 import io.balsa.codec.FeedPageEncoder;
@@ -20,9 +20,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  * does no harm, and needs no request id.
  */
 public final class FeedFetch {
-    /** Schema version of the first nodes that have a feed. */
-    public static final int KNOWN_FROM = 8;
-
     /** In place of {@link #wantedSnapshot}: the request is for commands. */
     public static final long COMMANDS = 0;
 

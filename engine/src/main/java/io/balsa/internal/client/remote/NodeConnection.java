@@ -1,7 +1,9 @@
-package io.balsa.internal.client;
+package io.balsa.internal.client.remote;
 
 import io.balsa.api.Reason;
+import io.balsa.internal.client.Sender;
 import io.balsa.internal.membership.HistoryId;
+import io.balsa.internal.wire.Features;
 import io.balsa.spi.ClientTransport;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -124,7 +126,7 @@ final class NodeConnection implements Sender.Listener {
 
     /** Whether the node at the other end, leader or not, may be sent reads with their freshness now. */
     boolean takesReads() {
-        return state == State.OPEN && !isMoving && !isUnsure && !isOfOtherHistory && version >= OwnSession.EVENTS_FROM;
+        return state == State.OPEN && !isMoving && !isUnsure && !isOfOtherHistory && version >= Features.SESSION_EVENTS;
     }
 
     /** Before {@link #drive}. */
@@ -147,7 +149,7 @@ final class NodeConnection implements Sender.Listener {
                 && search.leaderId() != 0
                 && !isLeaving
                 && !isOfOtherHistory
-                && version >= OwnSession.EVENTS_FROM;
+                && version >= Features.SESSION_EVENTS;
     }
 
     /** Whether the node answered, and leads as far as it knows. */

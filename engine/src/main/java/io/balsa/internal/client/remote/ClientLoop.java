@@ -1,6 +1,14 @@
-package io.balsa.internal.client;
+package io.balsa.internal.client.remote;
 
 import io.balsa.api.Reason;
+import io.balsa.internal.client.CallForms;
+import io.balsa.internal.client.MessageTaker;
+import io.balsa.internal.client.OwnMessages;
+import io.balsa.internal.client.OwnSession;
+import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.client.Request;
+import io.balsa.internal.client.Sender;
+import io.balsa.internal.client.SessionCalls;
 import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.internal.eventloop.Loop;
 import io.balsa.internal.wire.Envelope;

@@ -1,4 +1,6 @@
-package io.balsa.internal.client;
+package io.balsa.internal.client.remote;
+
+import io.balsa.internal.client.PendingCalls;
 
 /** What a {@code RaftClient} needs of a running client, which has a loop of its own or is one group of a client of hosts. */
 public interface ClientHandle extends AutoCloseable {

@@ -1,0 +1,57 @@
+package io.balsa.internal.wire;
+
+/**
+ * The schema version that introduced each protocol feature. A peer supports a feature if the version in its frames is at least that. The
+ * versions of single fields are in {@code balsa.xml}.
+ */
+public final class Features {
+    /** {@code CampaignNow}, and the vote request that follows it. */
+    public static final int LEADERSHIP_TRANSFER = 2;
+
+    /** Sessions, which deduplicate retried commands. */
+    public static final int SESSIONS = 2;
+
+    /** Readmission, and permanent learners. */
+    public static final int GENERATIONS = 4;
+
+    /** Probes for lost requests. */
+    public static final int PROBES = 5;
+
+    /** Eras in time stamps. */
+    public static final int TIME_RESETS = 5;
+
+    /** A member can decline a snapshot that it does not need. */
+    public static final int OPTIONAL_SNAPSHOTS = 6;
+
+    /** Callers in entries, and refusals for a missing role. */
+    public static final int CALLERS = 7;
+
+    /** Status requests on the Raft port. */
+    public static final int STATUS = 8;
+
+    /** Session events and timeouts, and stale reads from clients. */
+    public static final int SESSION_EVENTS = 8;
+
+    /** The feed and its cursors. */
+    public static final int FEED = 8;
+
+    /** {@code CheckReport}. */
+    public static final int DIVERGENCE_CHECKS = 9;
+
+    /** A leader resends entries that a member has acknowledged and then lost. */
+    public static final int REPAIR = 9;
+
+    /** The reason {@code DISK_FULL}. */
+    public static final int DISK_FULL = 9;
+
+    /** Requests for the log before a snapshot. */
+    public static final int BACKFILL = 10;
+
+    /** Owners of cursors. */
+    public static final int CURSOR_OWNERS = 10;
+
+    /** {@code SCHEMA} entries. */
+    public static final int SCHEMAS = 10;
+
+    private Features() {}
+}
