@@ -8,7 +8,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Received frames that wait for the turn of their group. Its buffers are borrowed only while there are any. */
-final class FrameInbox {
+public final class FrameInbox {
     private static final int KIND_OFFSET = 4;
     private static final int LINK_OFFSET = 8;
     private static final int HEADER_LENGTH = 16;
@@ -25,17 +25,17 @@ final class FrameInbox {
 
     /** Hands a frame to a handler of that type. The buffer is valid during the call. */
     @FunctionalInterface
-    interface Delivery<H> {
+    public interface Delivery<H> {
         void deliver(H handler, FrameInbox inbox, DirectBuffer buffer, int offset, int length);
     }
 
-    FrameInbox(BufferPool pool, int maxBytes) {
+    public FrameInbox(BufferPool pool, int maxBytes) {
         this.pool = pool;
         this.maxBytes = maxBytes;
     }
 
     /** @return false when the inbox is full: the frame is lost, as on a network. An empty one always fits */
-    boolean offer(int kind, long link, DirectBuffer frame, int offset, int length) {
+    public boolean offer(int kind, long link, DirectBuffer frame, int offset, int length) {
         int end = filled + BitUtil.align(HEADER_LENGTH + length, Long.BYTES);
         if (filled > 0 && length > 0 && end > maxBytes) {
             return false;
@@ -58,12 +58,12 @@ final class FrameInbox {
         return true;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return filling == null && reading == null;
     }
 
     /** @return how many frames were delivered */
-    <H> int poll(H handler, int limit, Delivery<H> delivery) {
+    public <H> int poll(H handler, int limit, Delivery<H> delivery) {
         int count = 0;
         for (; count < limit && !isEmpty(); count++) {
             if (reading == null) {
@@ -86,17 +86,17 @@ final class FrameInbox {
     }
 
     /** Of the frame that is being delivered. */
-    int kind() {
+    public int kind() {
         return Objects.requireNonNull(reading).getInt(readAt + KIND_OFFSET);
     }
 
     /** Of the frame that is being delivered. */
-    long link() {
+    public long link() {
         return Objects.requireNonNull(reading).getLong(readAt + LINK_OFFSET);
     }
 
     /** Drops the frames that are not being read. Their buffer is left to the garbage collector, because the pool's thread may have ended. */
-    void discard() {
+    public void discard() {
         filling = null;
         filled = 0;
     }

@@ -1,9 +1,8 @@
 package io.balsa.internal.host;
 
 import io.balsa.api.Member;
-import io.balsa.api.Membership;
 import io.balsa.api.NodeStatus;
-import io.balsa.core.Raft;
+import io.balsa.internal.host.catalogue.GroupSpec;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -30,16 +29,17 @@ public record HostReport(
         long commands,
         Tls tls,
         Snapshots snapshots) {
+    public static final byte VERSION = 1;
     /** Names in one {@link Groups}. */
-    static final int NAMES = 20;
+    public static final int NAMES = 20;
 
     /** How many groups are in some state, and the names of a few. */
     public record Groups(int count, List<String> names) {
-        static Groups of(int count, List<String> names) {
+        public static Groups of(int count, List<String> names) {
             return new Groups(count, names.stream().limit(NAMES).sorted().toList());
         }
 
-        static Groups of(List<String> all) {
+        public static Groups of(List<String> all) {
             return of(all.size(), all);
         }
 
@@ -63,7 +63,7 @@ public record HostReport(
 
     /** The security mode, and who uses plain text in spite of it: all such hosts, and the addresses of a few clients. */
     public record Tls(String mode, List<Integer> plainTextHosts, Groups plainTextClients) {
-        private static Tls of(NodeStatus.Security links) {
+        public static Tls of(NodeStatus.Security links) {
             return new Tls(links.mode(), links.plainTextMembers(), Groups.of(links.plainTextClients()));
         }
 
@@ -134,37 +134,10 @@ public record HostReport(
      * @param failed the groups that got no snapshot
      */
     public record Snapshots(long requestIndex, Groups failed) {
-        static final Snapshots NONE = new Snapshots(0, Groups.of(List.of()));
+        public static final Snapshots NONE = new Snapshots(0, Groups.of(List.of()));
     }
 
-    /** @param raft of the catalogue's replica */
-    static HostReport of(Shard shard, Raft raft) {
-        HostSummary now = shard.summarize();
-        Membership hosts = raft.membership();
-        Catalogue catalogue = shard.catalogue;
-        return new HostReport(
-                shard.hosts.self(),
-                new CatalogueView(
-                        raft.leaderId(),
-                        raft.members().configurationIndex(),
-                        hosts.all(),
-                        now.groups(),
-                        catalogue.drained(),
-                        catalogue.successors()),
-                now.replicas(),
-                now.asleep(),
-                Groups.of(now.leaders(), now.someLeaders()),
-                Groups.of(now.moving(), now.someMoving()),
-                Groups.of(now.leaderless()),
-                Groups.of(now.blocked()),
-                Groups.of(now.stopped()),
-                now.hostsDown(),
-                now.totals().commands(),
-                Tls.of(shard.setup.transport().security()),
-                shard.snapshots);
-    }
-
-    void writeTo(DataOutput out) throws IOException {
+    public void writeTo(DataOutput out) throws IOException {
         out.writeInt(id);
         catalogue.writeTo(out);
         out.writeInt(replicas);
@@ -179,7 +152,7 @@ public record HostReport(
         snapshots.failed().writeTo(out);
     }
 
-    static HostReport readFrom(DataInput in) throws IOException {
+    public static HostReport readFrom(DataInput in) throws IOException {
         return new HostReport(
                 in.readInt(),
                 CatalogueView.readFrom(in),

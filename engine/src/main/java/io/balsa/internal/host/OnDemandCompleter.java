@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Completes the futures of one group, on a thread that exists only while there are any. */
-final class OnDemandCompleter implements Completions.Consumer {
+public final class OnDemandCompleter implements Completions.Consumer {
     /** Turns that resolved calls since the thread began; 0 while there is none. */
     private final AtomicInteger unseenTurns = new AtomicInteger();
 
@@ -20,7 +20,7 @@ final class OnDemandCompleter implements Completions.Consumer {
      * @param maxSpares further threads while chains of futures block the first
      * @param mayWait whether {@code threads} are real ones, and not the simulator's
      */
-    OnDemandCompleter(Completions completions, Executor threads, int maxSpares, boolean mayWait) {
+    public OnDemandCompleter(Completions completions, Executor threads, int maxSpares, boolean mayWait) {
         this.completions = completions;
         this.threads = threads;
         this.maxSpares = maxSpares;

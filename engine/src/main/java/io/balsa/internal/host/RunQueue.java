@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * turn grows: if that wait reached the election timeout, no election could succeed and no group would fall asleep again. Nothing is
  * allocated in steady state. Shard thread, except {@link #signal}.
  */
-final class RunQueue<T extends RunQueue.Item> {
+public final class RunQueue<T extends RunQueue.Item> {
     private static final long SECOND_NS = 1_000_000_000;
     /** Most paced wake-ups that are saved up, as a time. */
     private static final long BURST_NS = 20_000_000;
@@ -42,7 +42,7 @@ final class RunQueue<T extends RunQueue.Item> {
     private boolean isTimedNext;
 
     /** The links of a group in these structures. */
-    static class Item {
+    public static class Item {
         private final AtomicBoolean isSignalled = new AtomicBoolean();
         private @Nullable Item nextSignalled;
         private boolean isReady;
@@ -93,7 +93,7 @@ final class RunQueue<T extends RunQueue.Item> {
     }
 
     /** A queue that never counts as overloaded. */
-    RunQueue(int wakeRate, long nowNs) {
+    public RunQueue(int wakeRate, long nowNs) {
         this(wakeRate, Long.MAX_VALUE, nowNs);
     }
 
@@ -101,7 +101,7 @@ final class RunQueue<T extends RunQueue.Item> {
      * @param wakeRate most paced wake-ups a second
      * @param overloadNs the wait for a turn from which the shard counts as overloaded
      */
-    RunQueue(int wakeRate, long overloadNs, long nowNs) {
+    public RunQueue(int wakeRate, long overloadNs, long nowNs) {
         this.overloadNs = overloadNs;
         overloadedUntilNs = nowNs;
         paceNs = SECOND_NS / wakeRate;
@@ -110,7 +110,7 @@ final class RunQueue<T extends RunQueue.Item> {
     }
 
     /** As {@link #add}, from any thread. @return false when an earlier signal still waits */
-    boolean signal(T group) {
+    public boolean signal(T group) {
         Item item = group;
         if (item.isSignalled.get() || !item.isSignalled.compareAndSet(false, true)) {
             return false;
@@ -124,7 +124,7 @@ final class RunQueue<T extends RunQueue.Item> {
     }
 
     /** The group gets a turn after those that are ready already. */
-    void add(T group) {
+    public void add(T group) {
         Item item = group;
         if (!item.isReady) {
             item.isReady = true;
@@ -134,7 +134,7 @@ final class RunQueue<T extends RunQueue.Item> {
     }
 
     /** If the group is ready, it is the next. Takes time in proportion to the groups behind it, so it is for one that was added lately. */
-    boolean moveToFront(T group) {
+    public boolean moveToFront(T group) {
         Item item = group;
         if (item.isReady && ready.removeLastOccurrence(group)) {
             ready.addFirst(group);
@@ -143,12 +143,12 @@ final class RunQueue<T extends RunQueue.Item> {
     }
 
     /** The group gets a turn when the shard has time for it. */
-    void addPaced(T group) {
+    public void addPaced(T group) {
         woken.add(group);
     }
 
     /** The group gets a turn at that time at the latest. Replaces its earlier timer. */
-    void addAt(T group, long dueNs) {
+    public void addAt(T group, long dueNs) {
         cancelTimer(group);
         Item item = group;
         item.dueNs = dueNs;
@@ -160,12 +160,12 @@ final class RunQueue<T extends RunQueue.Item> {
     }
 
     /** As {@link #addPaced}, at that time. Replaces its earlier timer. */
-    void addPacedAt(T group, long dueNs) {
+    public void addPacedAt(T group, long dueNs) {
         addAt(group, dueNs);
         ((Item) group).isTimerPaced = true;
     }
 
-    void cancelTimer(Item item) {
+    public void cancelTimer(Item item) {
         int index = item.heapIndex;
         if (index >= 0) {
             item.heapIndex = -1;
@@ -180,7 +180,7 @@ final class RunQueue<T extends RunQueue.Item> {
 
     /** A round begins: groups that were signalled or are due become ready, and so do paced ones. */
     @SuppressWarnings("unchecked") // only a T is ever added
-    void collect(long nowNs) {
+    public void collect(long nowNs) {
         if (nowNs - pacedUntilNs > BURST_NS) {
             pacedUntilNs = nowNs - BURST_NS;
         }
@@ -217,21 +217,21 @@ final class RunQueue<T extends RunQueue.Item> {
     }
 
     /** How many groups are ready. */
-    int size() {
+    public int size() {
         return ready.size();
     }
 
     /** Whether the present turn of a group overtakes paced ones. */
-    boolean overtakes(Item item) {
+    public boolean overtakes(Item item) {
         return !item.isPacedTurn && hasPaced();
     }
 
-    boolean hasPaced() {
+    public boolean hasPaced() {
         return !woken.groups.isEmpty() || !timed.groups.isEmpty();
     }
 
     /** The next group that is ready, of which there is one. */
-    T next() {
+    public T next() {
         T group = ready.removeFirst();
         Item item = group;
         item.isReady = false;

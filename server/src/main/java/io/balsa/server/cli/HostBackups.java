@@ -1,9 +1,9 @@
 package io.balsa.server.cli;
 
 import io.balsa.config.ClusterConfig;
-import io.balsa.internal.host.Catalogue;
-import io.balsa.internal.host.HostRestore;
-import io.balsa.internal.host.Shard;
+import io.balsa.internal.host.catalogue.Catalogue;
+import io.balsa.internal.host.restore.HostRestore;
+import io.balsa.internal.host.server.Shard;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.chronicle.NewDirectory;

@@ -1,7 +1,7 @@
 package io.balsa.simulator.hosts;
 
 import io.balsa.api.Outcome;
-import io.balsa.internal.host.GroupSpec;
+import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.simulator.hosts.HostFailure.Check;
 import java.util.ArrayList;
 import java.util.List;

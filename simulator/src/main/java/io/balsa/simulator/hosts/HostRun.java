@@ -3,7 +3,7 @@ package io.balsa.simulator.hosts;
 import static io.balsa.simulator.hosts.HostCluster.SECOND;
 
 import io.balsa.api.Outcome;
-import io.balsa.internal.host.Catalogue;
+import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.simulator.hosts.HostFailure.Check;
 import io.balsa.simulator.machine.Chance;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.codec.EntryType;
-import io.balsa.internal.host.Catalogue;
+import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.journal.JournalConfig;

@@ -1,0 +1,464 @@
+package io.balsa.internal.host.catalogue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.api.Command;
+import io.balsa.api.ResultWriter;
+import io.balsa.api.StateMachine;
+import io.balsa.api.StateSnapshot;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Int2IntCounterMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine of the catalogue group, which every host is a member of: which groups exist, where their replicas belong, and which hosts
+ * are drained or replaced. Only it creates groups, and it never uses an id twice. {@link CatalogueCalls} has its commands. Shard thread.
+ */
+public final class Catalogue implements StateMachine {
+    /** The group id of the catalogue, and of frames between hosts. */
+    public static final int GROUP_ID = Integer.MAX_VALUE;
+
+    static final byte CREATE = 1;
+    static final byte DELETE = 2;
+    static final byte DRAIN = 3;
+    static final byte REPLACE = 4;
+    static final byte FIND = 5;
+    static final byte LIST = 6;
+    /** Only a query, because hosts may answer it differently. */
+    static final byte DEFAULTS = 7;
+    /** Only a command. It changes nothing, but each host that applies it takes snapshots. */
+    static final byte SNAPSHOT = 8;
+    /** First byte of a result. What follows is that of the command. */
+    static final byte DONE = 0;
+    /** First byte of a result. The reason follows. */
+    public static final byte REFUSED = 1;
+
+    private static final int SNAPSHOT_VERSION = 1;
+    /** Groups in one answer to {@link #LIST}. */
+    private static final int PAGE = 256;
+    /** Group ids that a restore skips, unless few are left. */
+    private static final int IDS_AFTER_BACKUP = 10_000_000;
+
+    private State state = new State();
+    private Listener listener = new Listener() {};
+    /** Of the last command. */
+    private long index;
+
+    private @Nullable Supplier<Defaults> defaults;
+
+    /** @param hosts where the replicas belong by now: the founders, or the hosts that replaced them */
+    public record Entry(GroupSpec spec, List<Integer> hosts) {}
+
+    /** What the answering host would create a group with. A client puts it into its command, so that all replicas decide alike. */
+    public record Defaults(int maxGroups, int replicas, List<Integer> hosts) {}
+
+    /** Hears of changes, while a command is applied. */
+    public interface Listener {
+        /** A group was created, or its replicas belong elsewhere. */
+        default void onPlaced(Entry group) {}
+
+        default void onDeleted(int groupId) {}
+
+        /** A host was drained, returned to service or replaced. */
+        default void onHostChanged(int host) {}
+
+        /** @param index of the command */
+        default void onSnapshotsRequested(long index, long timeoutNs) {}
+
+        /** The whole state was replaced by a snapshot. */
+        default void onRestored() {}
+    }
+
+    private static final class State {
+        final TreeMap<Integer, Entry> byId = new TreeMap<>();
+        final Map<String, Entry> byName = new HashMap<>();
+        final TreeSet<Integer> drained = new TreeSet<>();
+        final TreeMap<Integer, Integer> successors = new TreeMap<>();
+        // By host; they follow from the entries.
+        final Int2IntCounterMap replicas = new Int2IntCounterMap(0);
+        final Int2IntCounterMap preferred = new Int2IntCounterMap(0);
+        int nextId = 1;
+        /** Groups with lower ids began with a backup. */
+        int firstFoundedId;
+        /** Tells the backups of different clusters apart; 0 before the first command. */
+        long origin;
+
+        Entry add(GroupSpec spec) {
+            Entry entry = new Entry(
+                    spec,
+                    successors.isEmpty()
+                            ? spec.founders()
+                            : spec.founders().stream().map(this::successorOf).toList());
+            byId.put(spec.id(), entry);
+            byName.put(spec.name(), entry);
+            count(entry, 1);
+            return entry;
+        }
+
+        void remove(Entry entry) {
+            byId.remove(entry.spec().id());
+            byName.remove(entry.spec().name());
+            count(entry, -1);
+        }
+
+        private void count(Entry entry, int change) {
+            entry.hosts().forEach(host -> replicas.addAndGet(host, change));
+            preferred.addAndGet(entry.hosts().getFirst(), change);
+        }
+
+        int successorOf(int host) {
+            Integer next = successors.isEmpty() ? null : successors.get(host);
+            return next == null ? host : successorOf(next);
+        }
+    }
+
+    /** A command that cannot be carried out. It has changed nothing. */
+    private static final class Refused extends Exception {
+        private static final long serialVersionUID = 1;
+
+        Refused(String reason) {
+            super(reason, null, false, false);
+        }
+    }
+
+    public void listen(Listener events) {
+        listener = events;
+    }
+
+    public void answerDefaults(Supplier<Defaults> ofThisHost) {
+        defaults = ofThisHost;
+    }
+
+    public int size() {
+        return state.byId.size();
+    }
+
+    public List<Integer> drained() {
+        return List.copyOf(state.drained);
+    }
+
+    /** By the id of each replaced host. */
+    public Map<Integer, Integer> successors() {
+        return new TreeMap<>(state.successors);
+    }
+
+    /** The groups, by rising id. */
+    public Iterable<Entry> groups() {
+        return state.byId.values();
+    }
+
+    @Nullable
+    public Entry find(int groupId) {
+        return state.byId.get(groupId);
+    }
+
+    /** Whether the group was created, and deleted since. */
+    public boolean isDeleted(int groupId) {
+        return groupId < state.nextId && !state.byId.containsKey(groupId);
+    }
+
+    public boolean isDrained(int host) {
+        return !state.drained.isEmpty() && state.drained.contains(host);
+    }
+
+    /** The host that takes the place of this one in all groups; the same one unless it was replaced. */
+    public int successorOf(int host) {
+        return state.successorOf(host);
+    }
+
+    /**
+     * What a host that has no replica of a group starts one with; null if it starts none. A restored group is never founded again: a host
+     * that was not restored waits for the state from the others.
+     */
+    @Nullable
+    public GroupSpec specOfEmptyReplica(Entry group, int host) {
+        GroupSpec spec = group.spec();
+        if (!group.hosts().contains(host)) {
+            return null;
+        }
+        if (spec.id() >= state.firstFoundedId) {
+            return spec;
+        }
+        List<Integer> others = spec.founders().stream().filter(id -> id != host).toList();
+        return others.isEmpty() ? null : new GroupSpec(spec.id(), spec.name(), spec.type(), others);
+    }
+
+    public long origin() {
+        return state.origin;
+    }
+
+    public void setOrigin(long origin) {
+        state.origin = origin;
+    }
+
+    /**
+     * The catalogue of a cluster that begins with backups of these groups. They stay where they were if the hosts have the same ids as before,
+     * and are otherwise placed as new groups are. No host is drained or replaced.
+     */
+    public Catalogue forNewCluster(List<Entry> groups, List<Integer> hosts, List<Integer> oldHosts, int replicas) {
+        Catalogue next = new Catalogue();
+        // The old cluster may have gone on, and its hosts and clients must not take a new group for one that they know.
+        next.state.nextId = state.nextId + Math.min(IDS_AFTER_BACKUP, (GROUP_ID - state.nextId) / 16);
+        next.state.firstFoundedId = next.state.nextId;
+        boolean areSame = hosts.equals(oldHosts);
+        for (Entry group : groups) {
+            GroupSpec spec = group.spec();
+            boolean stays = areSame && hosts.containsAll(group.hosts());
+            next.state.add(new GroupSpec(
+                    spec.id(), spec.name(), spec.type(), stays ? group.hosts() : next.choose(replicas, hosts)));
+        }
+        return next;
+    }
+
+    @Override
+    public void apply(Command command, ResultWriter result) {
+        if (state.origin == 0) {
+            state.origin = command.clusterTimeMs();
+        }
+        index = command.index();
+        answer(command.buffer(), command.offset(), command.length(), result, true);
+    }
+
+    @Override
+    public boolean freesSpace(DirectBuffer command, int offset, int length) {
+        return length > 0 && command.getByte(offset) == DELETE;
+    }
+
+    @Override
+    public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
+        answer(query, offset, length, result, false);
+    }
+
+    private void answer(DirectBuffer buffer, int offset, int length, ResultWriter result, boolean mayChange) {
+        byte[] request = new byte[length];
+        buffer.getBytes(offset, request);
+        DataInput in = new DataInputStream(new ByteArrayInputStream(request));
+        ByteArrayOutputStream done = new ByteArrayOutputStream();
+        done.write(DONE);
+        byte[] answer;
+        try {
+            run(in, new DataOutputStream(done), mayChange);
+            answer = done.toByteArray();
+        } catch (Refused e) {
+            answer = CatalogueCalls.encode(
+                    REFUSED, out -> out.write(String.valueOf(e.getMessage()).getBytes(UTF_8)));
+        } catch (IOException e) {
+            answer = CatalogueCalls.encode(
+                    REFUSED, out -> out.write("the request to the catalogue is damaged".getBytes(UTF_8)));
+        }
+        result.putBytes(answer, 0, answer.length);
+    }
+
+    private void run(DataInput in, DataOutput out, boolean mayChange) throws IOException, Refused {
+        byte code = in.readByte();
+        require(mayChange || code >= FIND, "a query cannot change the catalogue");
+        switch (code) {
+            case CREATE ->
+                write(create(in.readUTF(), in.readUTF(), in.readInt(), in.readInt(), GroupSpec.readIds(in)), out);
+            case DELETE -> out.writeBoolean(delete(in.readUTF()));
+            case DRAIN -> drain(in.readInt(), in.readBoolean());
+            case REPLACE -> replace(in.readInt(), in.readInt());
+            case FIND -> write(existing(in.readUTF()), out);
+            case LIST -> list(in.readInt(), out);
+            case DEFAULTS -> writeDefaults(out, mayChange);
+            case SNAPSHOT -> requestSnapshots(in.readLong(), out, mayChange);
+            default -> throw new Refused("the catalogue has no command " + code);
+        }
+    }
+
+    /** @param replicas 0 for exactly the candidates, with the first as the preferred leader */
+    private Entry create(String name, String type, int maxGroups, int replicas, List<Integer> candidates)
+            throws Refused {
+        Entry known = state.byName.get(name);
+        if (known != null) {
+            require(
+                    known.spec().type().equals(type),
+                    "group " + name + " exists with the type \"" + known.spec().type()
+                            + "\"; delete it first, or choose another name");
+            return known;
+        }
+        require(
+                state.byId.size() < maxGroups,
+                "there are " + maxGroups + " groups already; raise balsa.host.max-groups");
+        require(state.nextId < GROUP_ID, "all group ids are used up");
+        List<Integer> hosts = replicas == 0 ? candidates : choose(replicas, candidates);
+        require(
+                !hosts.isEmpty() && new TreeSet<>(hosts).size() == hosts.size() && Collections.min(hosts) > 0,
+                "a group needs hosts, each named once; was " + hosts);
+        for (int host : hosts) {
+            require(
+                    successorOf(host) == host,
+                    "host " + host + " was replaced by host " + successorOf(host) + "; name that one");
+        }
+        Entry entry = state.add(new GroupSpec(state.nextId++, name, type, hosts));
+        listener.onPlaced(entry);
+        return entry;
+    }
+
+    /** The hosts with the fewest replicas, led by the one that is preferred least often. A drained host is the last choice. */
+    private List<Integer> choose(int replicas, List<Integer> candidates) {
+        List<Integer> hosts = new ArrayList<>(candidates.stream()
+                .filter(host -> successorOf(host) == host)
+                .sorted(Comparator.comparing(this::isDrained)
+                        .thenComparingInt(state.replicas::get)
+                        .thenComparingInt(state.preferred::get))
+                .limit(Math.max(0, replicas))
+                .toList());
+        hosts.sort(Comparator.comparingInt(state.preferred::get));
+        return hosts;
+    }
+
+    private boolean delete(String name) {
+        Entry entry = state.byName.get(name);
+        if (entry != null) {
+            state.remove(entry);
+            listener.onDeleted(entry.spec().id());
+        }
+        return entry != null;
+    }
+
+    private void drain(int host, boolean isDrained) {
+        if (isDrained ? state.drained.add(host) : state.drained.remove(host)) {
+            listener.onHostChanged(host);
+        }
+    }
+
+    private void replace(int host, int successor) throws Refused {
+        if (state.successors.getOrDefault(host, 0) == successor) {
+            return;
+        }
+        require(host != successor && host > 0 && successor > 0, "name two different hosts");
+        for (int named : List.of(host, successor)) {
+            require(
+                    successorOf(named) == named,
+                    "host " + named + " was replaced already, by host " + successorOf(named));
+        }
+        List<Entry> moving = state.byId.values().stream()
+                .filter(entry -> entry.hosts().contains(host))
+                .toList();
+        for (Entry entry : moving) {
+            require(
+                    !entry.hosts().contains(successor),
+                    "host " + successor + " has a replica of group "
+                            + entry.spec().name() + " already; add a new host, and name that one");
+        }
+        state.successors.put(host, successor);
+        for (Entry entry : moving) {
+            state.remove(entry);
+            listener.onPlaced(state.add(entry.spec()));
+        }
+        listener.onHostChanged(host);
+    }
+
+    private void requestSnapshots(long timeoutNs, DataOutput out, boolean isCommand) throws IOException, Refused {
+        require(isCommand, "a query cannot request snapshots");
+        listener.onSnapshotsRequested(index, timeoutNs);
+        out.writeLong(index);
+    }
+
+    private Entry existing(String name) throws Refused {
+        Entry entry = state.byName.get(name);
+        if (entry == null) {
+            throw new Refused("there is no group " + name + "; create it first");
+        }
+        return entry;
+    }
+
+    private void list(int afterId, DataOutput out) throws IOException {
+        List<Entry> page =
+                state.byId.tailMap(afterId, false).values().stream().limit(PAGE).toList();
+        out.writeInt(page.size());
+        for (Entry entry : page) {
+            write(entry, out);
+        }
+    }
+
+    private void writeDefaults(DataOutput out, boolean isCommand) throws IOException, Refused {
+        if (isCommand || defaults == null) {
+            throw new Refused("only a query to a running host can ask for its defaults");
+        }
+        Defaults now = defaults.get();
+        out.writeInt(now.maxGroups());
+        out.writeInt(now.replicas());
+        GroupSpec.writeIds(now.hosts(), out);
+    }
+
+    private static void write(Entry entry, DataOutput out) throws IOException {
+        entry.spec().writeTo(out);
+        GroupSpec.writeIds(entry.hosts(), out);
+    }
+
+    private static void require(boolean condition, String reason) throws Refused {
+        if (!condition) {
+            throw new Refused(reason);
+        }
+    }
+
+    @Override
+    public StateSnapshot snapshot() {
+        int nextId = state.nextId;
+        int firstFoundedId = state.firstFoundedId;
+        long origin = state.origin;
+        List<Integer> drained = List.copyOf(state.drained);
+        List<Integer> replaced = List.copyOf(state.successors.keySet());
+        List<Integer> successors = List.copyOf(state.successors.values());
+        List<Entry> groups = List.copyOf(state.byId.values());
+        return stream -> {
+            DataOutputStream out = new DataOutputStream(stream);
+            out.writeInt(SNAPSHOT_VERSION);
+            out.writeInt(nextId);
+            out.writeInt(firstFoundedId);
+            out.writeLong(origin);
+            GroupSpec.writeIds(drained, out);
+            GroupSpec.writeIds(replaced, out);
+            GroupSpec.writeIds(successors, out);
+            out.writeInt(groups.size());
+            for (Entry group : groups) {
+                group.spec().writeTo(out);
+            }
+            out.flush();
+        };
+    }
+
+    @Override
+    public Runnable restore(InputStream stream) throws IOException {
+        DataInputStream in = new DataInputStream(stream);
+        if (in.readInt() != SNAPSHOT_VERSION) {
+            throw new IOException("a newer release wrote the catalogue's snapshot; upgrade this host");
+        }
+        State read = new State();
+        read.nextId = in.readInt();
+        read.firstFoundedId = in.readInt();
+        read.origin = in.readLong();
+        read.drained.addAll(GroupSpec.readIds(in));
+        List<Integer> replaced = GroupSpec.readIds(in);
+        List<Integer> successors = GroupSpec.readIds(in);
+        for (int i = 0; i < replaced.size(); i++) {
+            read.successors.put(replaced.get(i), successors.get(i));
+        }
+        for (int left = in.readInt(); left > 0; left--) {
+            read.add(GroupSpec.readFrom(in));
+        }
+        return () -> {
+            state = read;
+            listener.onRestored();
+        };
+    }
+}

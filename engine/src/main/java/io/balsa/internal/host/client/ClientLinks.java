@@ -1,0 +1,154 @@
+package io.balsa.internal.host.client;
+
+import io.balsa.internal.eventloop.ClosingSteps;
+import io.balsa.spi.Arrivals;
+import io.balsa.spi.ClientTransport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** A client's links, one for each host that it talks to, shared by all groups. Loop thread, except {@link #wake}. */
+final class ClientLinks implements Arrivals {
+    private static final int FRAMES_PER_POLL = 256;
+    /** Each attempt to connect gets twice the time of the one before, up to so many timeouts, because a busy host needs long for each. */
+    private static final int MAX_BACKOFF = 8;
+
+    private final List<Link> links = new ArrayList<>();
+    private final Supplier<? extends ClientTransport> opener;
+    private final Receiver receiver;
+    private final long connectNs;
+    private final int maxFrameLength;
+    /** Opened before any address is known, to learn the longest frame. The first link takes it. */
+    private @Nullable ClientTransport spare;
+    /** The one link, while there is exactly one. */
+    private volatile @Nullable ClientTransport only;
+
+    @FunctionalInterface
+    interface Receiver {
+        void onFrame(Link link, DirectBuffer frame, int offset, int length);
+    }
+
+    final class Link implements ClientTransport.FrameHandler {
+        final String address;
+        final ClientTransport transport;
+        /** Rises when the link breaks: the host then knows nothing of this client any more. */
+        long generation;
+        /** Groups that use it. */
+        int users;
+
+        private boolean wasConnected;
+        private long connectAtNs;
+        private int backoff = 1;
+
+        private Link(String address, ClientTransport transport, long nowNs) {
+            this.address = address;
+            this.transport = transport;
+            this.connectAtNs = nowNs;
+        }
+
+        @Override
+        public void onFrame(DirectBuffer frame, int offset, int length) {
+            receiver.onFrame(this, frame, offset, length);
+        }
+
+        private int poll(long nowNs) {
+            boolean isConnected = transport.isConnected();
+            if (wasConnected && !isConnected) {
+                generation++;
+            }
+            wasConnected = isConnected;
+            backoff = isConnected ? 1 : backoff;
+            if (!isConnected && users > 0 && nowNs - connectAtNs >= 0) {
+                connectAtNs = nowNs + backoff * connectNs;
+                backoff = Math.min(2 * backoff, MAX_BACKOFF);
+                transport.connect(address);
+            }
+            return transport.poll(this, FRAMES_PER_POLL);
+        }
+    }
+
+    /** @param connectNs after which a link that is not up is first begun anew */
+    ClientLinks(Supplier<? extends ClientTransport> opener, long connectNs, Receiver receiver) {
+        this.opener = opener;
+        this.connectNs = connectNs;
+        this.receiver = receiver;
+        ClientTransport first = opener.get();
+        this.spare = first;
+        this.maxFrameLength = first.maxFrameLength();
+    }
+
+    int maxFrameLength() {
+        return maxFrameLength;
+    }
+
+    /** The link to an address, opened if there is none. */
+    Link to(String address, long nowNs) {
+        for (int i = 0; i < links.size(); i++) {
+            if (links.get(i).address.equals(address)) {
+                return links.get(i);
+            }
+        }
+        Link link = new Link(address, spare != null ? spare : opener.get(), nowNs);
+        spare = null;
+        links.add(link);
+        onChanged();
+        return link;
+    }
+
+    /** Closes the links that no group uses, unless they lead to a host. */
+    void closeUnused(Predicate<String> isHost) {
+        for (int i = links.size() - 1; i >= 0; i--) {
+            if (links.get(i).users == 0 && !isHost.test(links.get(i).address)) {
+                Link unused = links.remove(i);
+                onChanged();
+                unused.transport.close();
+            }
+        }
+    }
+
+    private void onChanged() {
+        only = links.size() == 1 ? links.getFirst().transport : null;
+    }
+
+    int poll(long nowNs) {
+        int work = 0;
+        for (int i = 0; i < links.size(); i++) {
+            work += links.get(i).poll(nowNs);
+        }
+        return work;
+    }
+
+    int flush() {
+        int work = 0;
+        for (int i = 0; i < links.size(); i++) {
+            work += links.get(i).transport.flush();
+        }
+        return work;
+    }
+
+    /** Each link has its own sockets, so with several the loop polls between short sleeps. */
+    @Override
+    public boolean await(long ns) {
+        ClientTransport one = only;
+        return one != null && one.await(ns);
+    }
+
+    @Override
+    public void wake() {
+        ClientTransport one = only;
+        if (one != null) {
+            one.wake();
+        }
+    }
+
+    void close(ClosingSteps ending) {
+        only = null;
+        links.forEach(link -> ending.step("close a link", link.transport::close));
+        if (spare != null) {
+            ending.step("close a link", spare::close);
+        }
+    }
+}

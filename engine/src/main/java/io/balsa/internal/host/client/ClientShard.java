@@ -1,0 +1,296 @@
+package io.balsa.internal.host.client;
+
+import io.balsa.codec.HostReportDecoder;
+import io.balsa.internal.client.remote.ClientHandle;
+import io.balsa.internal.client.remote.ClientSettings;
+import io.balsa.internal.eventloop.ClosingSteps;
+import io.balsa.internal.eventloop.Loop;
+import io.balsa.internal.eventloop.LoopRunner;
+import io.balsa.internal.eventloop.Wakeup;
+import io.balsa.internal.host.HostReport;
+import io.balsa.internal.host.RunQueue;
+import io.balsa.internal.host.catalogue.Catalogue;
+import io.balsa.internal.host.catalogue.GroupSpec;
+import io.balsa.internal.platform.BufferPool;
+import io.balsa.internal.platform.Interrupts;
+import io.balsa.internal.wire.ReceivedFrame;
+import io.balsa.spi.Arrivals;
+import io.balsa.spi.ClientTransport;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemNanoClock;
+import org.jspecify.annotations.Nullable;
+
+/** The event loop of a client of hosts. It turns the clients of those groups that have work, over one link for each host. */
+public final class ClientShard implements Loop {
+    private static final System.Logger LOG = System.getLogger("io.balsa.client");
+    private static final long LIVELY_NS = 20_000_000;
+    private static final long TIDY_NS = 1_000_000_000;
+    /** Close timeouts that {@link #close} waits: for calls in flight, the links, and one more. */
+    private static final int STEPS_OF_CLOSE = 3;
+
+    final NanoClock clock = SystemNanoClock.INSTANCE;
+    final Executor completers = Thread::startVirtualThread;
+    final BufferPool pool;
+    final RunQueue<GroupClient> queue;
+
+    private final Int2ObjectHashMap<GroupClient> groups = new Int2ObjectHashMap<>();
+    private final ConcurrentLinkedQueue<Runnable> posted = new ConcurrentLinkedQueue<>();
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final ReceivedFrame header = new ReceivedFrame();
+    private final ClientSettings settings;
+    private final ClientLinks links;
+    private final ReportQuestions reports;
+    private final GroupClient catalogue;
+    private final LoopRunner runner;
+    private volatile boolean isClosed;
+    private long workedAtNs;
+    private long tidiedAtNs;
+
+    private ClientShard(ClientSettings settings, Supplier<? extends ClientTransport> transports) {
+        this.settings = settings;
+        workedAtNs = clock.nanoTime();
+        tidiedAtNs = workedAtNs;
+        pool = new BufferPool(settings.limits().submitRingBytes());
+        queue = new RunQueue<>(1, workedAtNs);
+        reports = new ReportQuestions(settings.clusterName(), completers);
+        links = new ClientLinks(transports, settings.times().connectNs(), this::onFrame);
+        try {
+            catalogue = add(Catalogue.GROUP_ID, settings.addresses());
+        } catch (RuntimeException e) {
+            links.close(new ClosingSteps());
+            throw e;
+        }
+        runner = new LoopRunner(
+                "balsa-host-client",
+                this,
+                settings.loop(),
+                clock,
+                settings.limits().closeTimeoutNs(),
+                settings.times().keepAliveNs(),
+                this::afterLoop);
+    }
+
+    /** @param transports opens a link's transport; called on the loop for all but the first */
+    public static ClientShard start(ClientSettings settings, Supplier<? extends ClientTransport> transports) {
+        ClientShard shard = new ClientShard(settings, transports);
+        shard.runner.start();
+        return shard;
+    }
+
+    public ClientHandle catalogue() {
+        return catalogue;
+    }
+
+    /** The client of a group, the same one until it is closed. Any thread. */
+    public CompletableFuture<ClientHandle> group(Catalogue.Entry entry) {
+        CompletableFuture<ClientHandle> found = new CompletableFuture<>();
+        Runnable task = () -> {
+            GroupClient client = isClosed ? null : open(entry);
+            completers.execute(() -> {
+                if (client == null) {
+                    found.completeExceptionally(new IllegalStateException("the client is closed"));
+                } else {
+                    found.complete(client);
+                }
+            });
+        };
+        post(task);
+        return found;
+    }
+
+    /** The report of the host at an address. It is asked until the future is complete, so the caller must set a timeout. Any thread. */
+    public CompletableFuture<HostReport> report(String address) {
+        CompletableFuture<HostReport> answer = new CompletableFuture<>();
+        post(() -> {
+            if (isClosed) {
+                reports.refuse(answer);
+            } else {
+                workedAtNs = clock.nanoTime();
+                reports.ask(links.to(address, workedAtNs), answer, workedAtNs);
+            }
+        });
+        return answer;
+    }
+
+    private void post(Runnable task) {
+        posted.add(task);
+        runner.wake();
+        if (isClosed && posted.remove(task)) {
+            task.run();
+        }
+    }
+
+    /** The preferred leader is asked first. The other hosts come last, in case all of the group's are replaced. */
+    private GroupClient open(Catalogue.Entry entry) {
+        GroupClient known = groups.get(entry.spec().id());
+        if (known != null) {
+            return known;
+        }
+        Set<Integer> hosts = new LinkedHashSet<>(entry.hosts());
+        hosts.addAll(catalogue.loop.memberIds());
+        return add(
+                entry.spec().id(),
+                hosts.stream().map(host -> GroupSpec.member(host, 0).address()).toList());
+    }
+
+    private GroupClient add(int groupId, List<String> addresses) {
+        GroupClient client = new GroupClient(
+                this,
+                new ClientSettings(
+                        settings.clusterName(),
+                        groupId,
+                        addresses,
+                        settings.limits(),
+                        settings.loop(),
+                        settings.times()),
+                ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
+        groups.put(groupId, client);
+        return client;
+    }
+
+    /** The link to an address, or to the host that a group's member is named after. Null for a host that the catalogue has not reported. */
+    ClientLinks.@Nullable Link linkTo(String member) {
+        int host = GroupSpec.hostOf(member);
+        String address = host == 0 ? member : catalogue.loop.addressOf(host);
+        if (address == null) {
+            // Its next hello brings the present hosts.
+            queue.add(catalogue);
+            return null;
+        }
+        return links.to(address, clock.nanoTime());
+    }
+
+    int maxFrameLength() {
+        return links.maxFrameLength();
+    }
+
+    void signal(GroupClient client) {
+        if (queue.signal(client)) {
+            runner.wake();
+        }
+    }
+
+    Wakeup wakeup() {
+        return runner;
+    }
+
+    boolean isOnLoop() {
+        return runner.isOnLoop();
+    }
+
+    private void onFrame(ClientLinks.Link link, DirectBuffer frame, int offset, int length) {
+        if (!header.wrap(frame, offset, length)) {
+            return;
+        }
+        if (header.template() == HostReportDecoder.TEMPLATE_ID) {
+            reports.onFrame(link, header, frame, length);
+        } else {
+            GroupClient client = groups.get(header.groupId());
+            if (client != null) {
+                client.onFrame(link, frame, offset, length);
+            }
+        }
+    }
+
+    @Override
+    public int turn() {
+        long nowNs = clock.nanoTime();
+        int work = links.poll(nowNs) + runPosted() + reports.poll(nowNs);
+        if (nowNs - tidiedAtNs >= TIDY_NS) {
+            tidiedAtNs = nowNs;
+            links.closeUnused(catalogue.loop::isMemberAddress);
+        }
+        queue.collect(nowNs);
+        for (int left = queue.size(); left > 0; left--) {
+            GroupClient client = queue.next();
+            if (!client.hasEnded() && !client.turn(nowNs)) {
+                groups.remove(client.groupId);
+            }
+            workedAtNs = nowNs;
+            work++;
+        }
+        return work + links.flush();
+    }
+
+    private int runPosted() {
+        int count = 0;
+        for (Runnable task = posted.poll(); task != null; task = posted.poll()) {
+            task.run();
+            count++;
+        }
+        return count;
+    }
+
+    @Override
+    public boolean isLively() {
+        return clock.nanoTime() - workedAtNs < LIVELY_NS;
+    }
+
+    @Override
+    public Arrivals arrivals() {
+        return links;
+    }
+
+    @Override
+    public void refuseCalls() {
+        isClosed = true;
+    }
+
+    @Override
+    public void onStopping() {
+        groups.values().forEach(GroupClient::stop);
+    }
+
+    @Override
+    public boolean isQuiet() {
+        return groups.isEmpty();
+    }
+
+    @Override
+    public void finish(boolean inGoodOrder) {
+        isClosed = true;
+        ClosingSteps ending = new ClosingSteps();
+        for (GroupClient client : new ArrayList<>(groups.values())) {
+            ending.step("end the client of a group", () -> client.finish(inGoodOrder));
+        }
+        ending.step("answer the last questions", this::runPosted);
+        ending.step("end the questions to hosts", reports::close);
+        links.close(ending);
+        ending.done();
+    }
+
+    private void afterLoop() {
+        stopped.countDown();
+        Throwable failure = runner.failure();
+        if (failure != null) {
+            LOG.log(
+                    System.Logger.Level.ERROR,
+                    "the client of " + settings.clusterName() + " has stopped: " + failure.getMessage(),
+                    failure);
+        }
+    }
+
+    /** Closes the clients of all groups and the links, and waits for that a bounded time. Any thread. */
+    public void close() {
+        runner.stop();
+        if (!runner.isOnLoop()
+                && !Interrupts.await(stopped, STEPS_OF_CLOSE * settings.limits().closeTimeoutNs())) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the client of {0} does not stop: its loop is held up, perhaps by an outcome handler",
+                    settings.clusterName());
+        }
+    }
+}

@@ -1,0 +1,206 @@
+package io.balsa.internal.host.client;
+
+import io.balsa.api.Reason;
+import io.balsa.internal.client.CallEvents;
+import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.client.remote.ClientHandle;
+import io.balsa.internal.client.remote.ClientLoop;
+import io.balsa.internal.client.remote.ClientSettings;
+import io.balsa.internal.eventloop.Wakeup;
+import io.balsa.internal.host.FrameInbox;
+import io.balsa.internal.host.OnDemandCompleter;
+import io.balsa.internal.host.RunQueue;
+import io.balsa.internal.platform.Interrupts;
+import io.balsa.spi.ClientTransport;
+import java.util.concurrent.CountDownLatch;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The client of one group within a {@link ClientShard}: an ordinary client loop on the shared links. While it has no calls it gets no turns
+ * and sends nothing, and it remembers its leader and its session.
+ */
+final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
+    private static final long TICK_NS = 1_000_000;
+    /** Close timeouts that {@link #close} waits: for calls in flight, and one more. */
+    private static final int STEPS_OF_CLOSE = 2;
+
+    final int groupId;
+    final ClientLoop loop;
+    private final ClientShard shard;
+    private final PendingCalls calls;
+    private final OnDemandCompleter completer;
+    private final FrameInbox inbox;
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final long closeTimeoutNs;
+    private volatile boolean mustStop;
+    private boolean isStopping;
+    private long stopByNs;
+    private ClientLinks.@Nullable Link link;
+    /** Of the link, when it was first found up; -1 before. */
+    private long generation = -1;
+
+    GroupClient(ClientShard shard, ClientSettings settings, long id) {
+        this.shard = shard;
+        this.groupId = settings.groupId();
+        this.closeTimeoutNs = settings.limits().closeTimeoutNs();
+        calls = new PendingCalls(settings.limits(), shard.clock, (int) id, CallEvents.logged(), shard.pool);
+        completer = new OnDemandCompleter(
+                calls.completions(),
+                shard.completers,
+                settings.limits().backlogs().maxCompleterThreads(),
+                true);
+        inbox = new FrameInbox(shard.pool, settings.limits().submitRingBytes());
+        loop = new ClientLoop(settings, new SharedLink(), calls, shard.clock, id);
+        calls.connect(this, completer);
+    }
+
+    void onFrame(ClientLinks.Link from, DirectBuffer frame, int offset, int length) {
+        if (from == link && inbox.offer(0, 0, frame, offset, length)) {
+            shard.queue.add(this);
+        }
+    }
+
+    /** @return false after the last turn */
+    boolean turn(long nowNs) {
+        int work = loop.turn();
+        if (mustStop && !isStopping) {
+            isStopping = true;
+            stopByNs = nowNs + closeTimeoutNs;
+        }
+        if (isStopping && (loop.isQuiet() || nowNs - stopByNs >= 0)) {
+            finish(true);
+            return false;
+        }
+        if (work > 0) {
+            shard.queue.add(this);
+        } else if (loop.isIdle()) {
+            loop.releaseBuffers();
+            shard.queue.cancelTimer(this);
+        } else {
+            shard.queue.addAt(this, nowNs + TICK_NS);
+        }
+        return true;
+    }
+
+    void finish(boolean inGoodOrder) {
+        shard.queue.cancelTimer(this);
+        try {
+            loop.refuseCalls();
+            loop.finish(inGoodOrder);
+        } finally {
+            completer.end();
+            stopped.countDown();
+        }
+    }
+
+    boolean hasEnded() {
+        return stopped.getCount() == 0;
+    }
+
+    /** Takes no more calls, and ends once those in flight have. Any thread. */
+    void stop() {
+        loop.refuseCalls();
+        mustStop = true;
+        wake();
+    }
+
+    @Override
+    public void wake() {
+        shard.signal(this);
+    }
+
+    @Override
+    public void checkMayWait() {
+        shard.wakeup().checkMayWait();
+    }
+
+    @Override
+    public PendingCalls pendingCalls() {
+        return calls;
+    }
+
+    @Override
+    public int poll() {
+        throw new IllegalStateException("the client of a group has a thread already, and is not polled");
+    }
+
+    @Override
+    public int poll(long ns) {
+        return poll();
+    }
+
+    @Override
+    public void close() {
+        stop();
+        if (!shard.isOnLoop()) {
+            Interrupts.await(stopped, STEPS_OF_CLOSE * closeTimeoutNs);
+        }
+    }
+
+    /** The group's view of whichever link it uses. */
+    private final class SharedLink implements ClientTransport {
+        @Override
+        public void connect(String address) {
+            close();
+            link = shard.linkTo(address);
+            if (link != null) {
+                link.users++;
+            }
+        }
+
+        @Override
+        public boolean isConnected() {
+            if (link == null || !link.transport.isConnected()) {
+                return false;
+            }
+            generation = generation < 0 ? link.generation : generation;
+            return generation == link.generation;
+        }
+
+        @Override
+        public boolean isHandshaking() {
+            return link != null && link.transport.isHandshaking();
+        }
+
+        @Override
+        public @Nullable Reason refusal() {
+            return link == null ? null : link.transport.refusal();
+        }
+
+        @Override
+        public int poll(FrameHandler handler, int limit) {
+            return inbox.poll(handler, limit, (to, unused, frame, offset, length) -> to.onFrame(frame, offset, length));
+        }
+
+        @Override
+        public boolean hasRoom() {
+            return isConnected() && link != null && link.transport.hasRoom();
+        }
+
+        @Override
+        public boolean send(DirectBuffer frame, int offset, int length) {
+            return isConnected() && link != null && link.transport.send(frame, offset, length);
+        }
+
+        @Override
+        public int flush() {
+            return 0;
+        }
+
+        @Override
+        public int maxFrameLength() {
+            return shard.maxFrameLength();
+        }
+
+        @Override
+        public void close() {
+            if (link != null) {
+                link.users--;
+            }
+            link = null;
+            generation = -1;
+            inbox.discard();
+        }
+    }
+}

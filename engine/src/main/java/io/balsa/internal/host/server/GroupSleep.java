@@ -1,0 +1,170 @@
+package io.balsa.internal.host.server;
+
+import io.balsa.api.Member;
+import io.balsa.api.RoleName;
+import io.balsa.codec.AppendEntriesDecoder;
+import io.balsa.codec.AppendReplyDecoder;
+import io.balsa.codec.CheckReportDecoder;
+import io.balsa.codec.ClockNoticeDecoder;
+import io.balsa.codec.ReadIndexReplyDecoder;
+import io.balsa.codec.VoteRequestDecoder;
+import io.balsa.core.Quiescence;
+import io.balsa.core.Raft;
+import io.balsa.internal.runtime.NodeLoop;
+import java.util.function.IntPredicate;
+
+/**
+ * Decides when a replica needs no turns (Rule 39).
+ *
+ * <p>A leader with nothing to replicate tells its followers, and the group is <em>quiescent</em>: it has no heartbeats, and those between the
+ * hosts move its timers instead. A quiescent replica may still be turned, say for a stale read, without waking the others. The leader's next
+ * append ends that for all. Every doubt ends it too, and then Raft's own timers decide.
+ */
+final class GroupSleep {
+    private final NodeLoop loop;
+    private final Raft raft;
+    private final Quiescence core;
+    private final HostLinks hosts;
+    private final long sleepAfterNs;
+    private final IntPredicate hasCaughtUp = this::hasCaughtUp;
+
+    private boolean isQuiescent;
+    /** Leader: a member or a host needs to hear from it. */
+    private boolean isCalled;
+
+    private long busyAtNs;
+    // Follower: what the leader said when it went to sleep. 0 for no leader.
+    private int leader;
+    private long leaderIncarnation;
+    private long term;
+    private long index;
+
+    GroupSleep(NodeLoop loop, HostLinks hosts, long sleepAfterNs, long nowNs) {
+        this.loop = loop;
+        this.raft = loop.raft();
+        this.core = raft.quiescence(hosts);
+        this.hosts = hosts;
+        this.sleepAfterNs = sleepAfterNs;
+        this.busyAtNs = nowNs;
+    }
+
+    /** A frame from a member is put into the inbox. */
+    void onFrame(int template) {
+        switch (template) {
+            case AppendEntriesDecoder.TEMPLATE_ID, VoteRequestDecoder.TEMPLATE_ID -> {
+                leader = 0;
+                isCalled = true;
+            }
+            case AppendReplyDecoder.TEMPLATE_ID,
+                    ReadIndexReplyDecoder.TEMPLATE_ID,
+                    ClockNoticeDecoder.TEMPLATE_ID,
+                    CheckReportDecoder.TEMPLATE_ID -> {}
+            default -> isCalled = true;
+        }
+    }
+
+    /** A leader says that it sleeps. Frames that it sent before may still be in the inbox. */
+    void onLeaderAsleep(int host, long incarnation, long itsTerm, long lastIndex) {
+        // What stood in for heartbeats so far counts for the leader that was named so far.
+        resumeFollower();
+        isQuiescent &= raft.role() == RoleName.LEADER;
+        leader = host;
+        leaderIncarnation = incarnation;
+        term = itsTerm;
+        index = lastIndex;
+    }
+
+    /** A host has no running replica of this group any more. @return whether that was the sleeping leader */
+    boolean onGivenUp(int host) {
+        boolean wasLeader = leader == host;
+        if (wasLeader) {
+            leader = 0;
+            leaderIncarnation = 0;
+        }
+        return wasLeader;
+    }
+
+    /** The host of a member has changed. @return whether this replica needs a turn for that */
+    boolean onHostChanged(int host) {
+        if (!isQuiescent) {
+            return true;
+        }
+        if (raft.role() != RoleName.LEADER) {
+            return host == raft.leaderId();
+        }
+        // A member that is back may have missed appends, or the leader's sleep.
+        isCalled |= hosts.isUp(host) && !core.isLeaderSettledFor(host);
+        return true;
+    }
+
+    /** @param isHeld whether it only answers in this turn: it neither campaigns nor asks silent members whether they are there */
+    void beforeTurn(long nowNs, boolean isHeld) {
+        loop.onResumed(nowNs);
+        core.holdCampaigns(isHeld);
+        if (isQuiescent && raft.role() == RoleName.LEADER) {
+            core.resumeLeader(nowNs, !isCalled);
+        }
+        resumeFollower();
+        if (isQuiescent || isHeld) {
+            loop.onHostsHeard(hosts);
+        }
+        isCalled = false;
+    }
+
+    private void resumeFollower() {
+        if (isQuiescent
+                && raft.role() == RoleName.FOLLOWER
+                && hosts.incarnationOf(raft.leaderId()) == leaderIncarnation) {
+            core.resumeFollower();
+        }
+    }
+
+    /**
+     * @param hasSentAppend in this turn
+     * @param isWanted whether the host has a reason of its own to keep a leader awake
+     * @return whether the replica needs no turn until something happens
+     */
+    boolean afterTurn(long nowNs, boolean hasSentAppend, boolean isWanted) {
+        loop.endSnapshotTransfers(hasCaughtUp);
+        boolean isIdle = loop.isIdle();
+        if (raft.role() == RoleName.LEADER) {
+            return afterLeaderTurn(nowNs, isIdle && !isWanted, hasSentAppend);
+        }
+        busyAtNs = nowNs;
+        // A follower with a call in flight needs its own timer: it is the one that notices a leader that does not
+        // answer.
+        isQuiescent = leader != 0
+                && hosts.isUp(leader)
+                && hosts.incarnationOf(leader) == leaderIncarnation
+                && core.isFollowerSettled(leader, term, index)
+                && loop.pendingCalls().isQuiet();
+        return isIdle && (isQuiescent || (raft.leaderId() == 0 && (!core.isQuorumUp() || core.isPassive())));
+    }
+
+    /** How long a leader that is awake needs no turn, because it only waits for a heartbeat or for its sleep; else 0 or less. */
+    long leaderRestNs(long nowNs) {
+        return loop.isIdle() && core.isLeaderSettled() ? core.nextHeartbeatNs(busyAtNs + sleepAfterNs) - nowNs : 0;
+    }
+
+    /** A former leader knows it from the sleep of its successor. */
+    private boolean hasCaughtUp(int member) {
+        return raft.role() == RoleName.LEADER ? core.isLeaderSettledFor(member) : isQuiescent;
+    }
+
+    private boolean afterLeaderTurn(long nowNs, boolean isIdle, boolean hasSentAppend) {
+        boolean isSettled = isIdle && core.isLeaderSettled();
+        if (!isSettled || (isQuiescent && hasSentAppend) || (!isQuiescent && loop.isLively())) {
+            busyAtNs = nowNs;
+            isQuiescent = false;
+        } else if (!isQuiescent && nowNs - busyAtNs >= sleepAfterNs) {
+            isQuiescent = true;
+            core.pauseSilentMembers();
+            for (Member member : raft.membership().all()) {
+                if (member.id() != hosts.self()) {
+                    hosts.sendSleep(member.id(), raft.envelope().groupId(), raft.term(), raft.lastIndex());
+                }
+            }
+        }
+        return isQuiescent;
+    }
+}

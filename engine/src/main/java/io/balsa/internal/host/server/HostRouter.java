@@ -1,0 +1,117 @@
+package io.balsa.internal.host.server;
+
+import io.balsa.codec.GroupSleepDecoder;
+import io.balsa.codec.HostHeartbeatDecoder;
+import io.balsa.internal.request.Principal;
+import io.balsa.internal.wire.ReceivedFrame;
+import io.balsa.spi.TransportHandler;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.IntHashSet;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Puts each received frame into the inbox of its group, which validates it. No frame creates a group. Shard thread. */
+final class HostRouter implements TransportHandler {
+    private static final UnsafeBuffer NOTHING = new UnsafeBuffer(new byte[0]);
+
+    private final ReceivedFrame header = new ReceivedFrame();
+    private final GroupSleepDecoder asleep = new GroupSleepDecoder();
+    private final Long2ObjectHashMap<Client> clients = new Long2ObjectHashMap<>();
+
+    private final Shard shard;
+    private long dropped;
+
+    private static final class Client {
+        /** That it has sent to, which must hear when its link is gone. */
+        final IntHashSet groups = new IntHashSet();
+        /** Of its last frame; null for plain text. */
+        @Nullable
+        Principal principal;
+    }
+
+    HostRouter(Shard shard) {
+        this.shard = shard;
+    }
+
+    /** Frames that were damaged, for no replica of this host, or beyond its inbox. */
+    long dropped() {
+        return dropped;
+    }
+
+    @Override
+    public void onPeerFrame(DirectBuffer frame, int offset, int length) {
+        boolean isTaken = header.wrap(frame, offset, length)
+                && switch (header.template()) {
+                    case HostHeartbeatDecoder.TEMPLATE_ID ->
+                        isFromHost() && shard.hosts.onHeartbeat(header, frame, length);
+                    case GroupSleepDecoder.TEMPLATE_ID -> onSleep(frame, length);
+                    default -> toGroup(frame, offset, length);
+                };
+        dropped += isTaken ? 0 : 1;
+    }
+
+    private boolean isFromHost() {
+        return shard.hosts.isOfCluster(header) && !shard.security.isShutOut(header.sender());
+    }
+
+    private boolean toGroup(DirectBuffer frame, int offset, int length) {
+        Replica replica = shard.find(header.groupId());
+        if (replica == null
+                || !replica.transport.isOpenTo(header.sender())
+                || !replica.transport.offer(GroupTransport.PEER, 0, frame, offset, length)) {
+            return false;
+        }
+        GroupSleep sleep = replica.sleep();
+        if (sleep != null) {
+            sleep.onFrame(header.template());
+        }
+        shard.queue.add(replica);
+        return true;
+    }
+
+    private boolean onSleep(DirectBuffer frame, int length) {
+        if (!isFromHost() || !HostLinks.hasBlock(header, GroupSleepDecoder.BLOCK_LENGTH, length)) {
+            return false;
+        }
+        asleep.wrap(frame, header.bodyOffset(), header.blockLength(), header.version());
+        Replica replica = shard.find(asleep.groupId());
+        GroupSleep sleep = replica == null ? null : replica.sleep();
+        if (replica == null || sleep == null) {
+            return false;
+        }
+        sleep.onLeaderAsleep(header.sender(), header.senderIncarnation(), asleep.term(), asleep.index());
+        shard.queue.add(replica);
+        return true;
+    }
+
+    @Override
+    public void onClientFrame(long link, DirectBuffer frame, int offset, int length) {
+        Replica replica = header.wrap(frame, offset, length) ? shard.find(header.groupId()) : null;
+        Client client = clients.computeIfAbsent(link, (long unused) -> new Client());
+        Principal principal = Principal.of(shard.setup.transport(), link, client.principal);
+        client.principal = principal;
+        // Whether that member was removed is not known yet. The client asks again.
+        boolean isTooEarly = principal != null && principal.member() != 0 && !shard.security.knowsHosts();
+        if (replica == null || isTooEarly || !replica.transport.offerClient(link, principal, frame, offset, length)) {
+            dropped++;
+            return;
+        }
+        client.groups.add(header.groupId());
+        replica.hasClientFrame = true;
+        shard.queue.add(replica);
+    }
+
+    @Override
+    public void onClientGone(long link) {
+        Client client = clients.remove(link);
+        if (client != null) {
+            client.groups.forEachInt(groupId -> {
+                Replica replica = shard.find(groupId);
+                if (replica != null && replica.transport.offer(GroupTransport.CLIENT_GONE, link, NOTHING, 0, 0)) {
+                    shard.queue.addPaced(replica);
+                }
+            });
+        }
+    }
+}

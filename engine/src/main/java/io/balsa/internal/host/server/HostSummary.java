@@ -1,0 +1,154 @@
+package io.balsa.internal.host.server;
+
+import io.balsa.api.Member;
+import io.balsa.api.NodeStatus.Divergence.State;
+import io.balsa.internal.host.HostReport;
+import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.node.Counter;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The state of a host's replicas at one moment, without the catalogue's. {@code RaftHost.Status} explains the components. Names are not
+ * sorted, because the shard waits for this.
+ *
+ * @param groups in the catalogue
+ * @param someLeaders the names of a few of the {@code leaders}; {@code someMoving} likewise
+ */
+public record HostSummary(
+        int groups,
+        int replicas,
+        int leaders,
+        List<String> someLeaders,
+        int asleep,
+        int moving,
+        List<String> someMoving,
+        List<String> leaderless,
+        List<String> blocked,
+        List<String> stopped,
+        List<Integer> hostsDown,
+        boolean isDrained,
+        long turns,
+        long framesDropped,
+        Totals totals,
+        int fenced,
+        int disputed) {
+
+    /** Counters summed over all replicas since the start, also over those that are gone. */
+    public record Totals(long commands, long applied, long elections, long divergences, long repairs) {
+        static final Totals NONE = new Totals(0, 0, 0, 0, 0);
+
+        Totals plus(Replica replica) {
+            NodeLoop loop = replica.loop();
+            return loop == null
+                    ? this
+                    : new Totals(
+                            commands + loop.counters().get(Counter.COMMANDS),
+                            applied + loop.counters().get(Counter.APPLIED),
+                            elections + loop.counters().get(Counter.ELECTIONS),
+                            divergences + loop.counters().get(Counter.DIVERGENCES),
+                            repairs + loop.counters().get(Counter.DIVERGENCE_REPAIRS));
+        }
+    }
+
+    /** @param erased of the replicas that are gone */
+    static HostSummary of(Shard shard, Totals erased, long turns, long framesDropped) {
+        Tally tally = new Tally(shard, erased);
+        for (Replica replica : shard.replicas()) {
+            tally.addDivergence(replica);
+            if (!replica.isCatalogue()) {
+                tally.add(replica);
+            }
+        }
+        return new HostSummary(
+                shard.catalogue.size(),
+                tally.replicas,
+                tally.leaders,
+                tally.someLeaders,
+                tally.asleep,
+                tally.moving,
+                tally.someMoving,
+                tally.leaderless,
+                tally.blocked,
+                tally.stopped,
+                shard.hosts.down().stream()
+                        .filter(shard.memberHosts()::contains)
+                        .toList(),
+                shard.catalogue.isDrained(shard.hosts.self()),
+                turns,
+                framesDropped,
+                tally.totals,
+                tally.fenced,
+                tally.disputed);
+    }
+
+    private static final class Tally {
+        final List<String> someLeaders = new ArrayList<>();
+        final List<String> someMoving = new ArrayList<>();
+        final List<String> leaderless = new ArrayList<>();
+        final List<String> blocked = new ArrayList<>();
+        final List<String> stopped = new ArrayList<>();
+        final Shard shard;
+        final boolean isAnyReplaced;
+        Totals totals;
+        int replicas;
+        int leaders;
+        int asleep;
+        int moving;
+        int fenced;
+        int disputed;
+
+        Tally(Shard shard, Totals erased) {
+            this.shard = shard;
+            this.isAnyReplaced = !shard.catalogue.successors().isEmpty();
+            this.totals = erased;
+        }
+
+        /** The catalogue counts here too. */
+        void addDivergence(Replica replica) {
+            NodeLoop loop = replica.loop();
+            State state = loop == null || replica.hasEnded()
+                    ? State.NONE
+                    : loop.divergence().state();
+            fenced += state == State.FENCED ? 1 : 0;
+            disputed += state == State.DISPUTED ? 1 : 0;
+        }
+
+        void add(Replica replica) {
+            String name = replica.spec.name();
+            replicas++;
+            asleep += replica.isAsleep() ? 1 : 0;
+            totals = totals.plus(replica);
+            if (replica.leads() && ++leaders <= HostReport.NAMES) {
+                someLeaders.add(name);
+            }
+            if (isAnyReplaced && isMoving(replica) && ++moving <= HostReport.NAMES) {
+                someMoving.add(name);
+            }
+            if (replica.isBlocked && replica.thread().isBlockReported()) {
+                blocked.add(name);
+            }
+            if (replica.hasEnded()) {
+                stopped.add(name);
+            } else if (!hasLeader(replica)) {
+                leaderless.add(name);
+            }
+        }
+
+        /** A sleeping follower names its leader until its paced turn comes, also when the leader's host is down. */
+        private boolean hasLeader(Replica replica) {
+            NodeLoop loop = replica.loop();
+            return loop != null
+                    && loop.raft().leaderId() != 0
+                    && shard.hosts.isUp(loop.raft().leaderId());
+        }
+
+        private boolean isMoving(Replica replica) {
+            NodeLoop loop = replica.loop();
+            List<Integer> members = loop == null
+                    ? replica.spec.founders()
+                    : loop.raft().membership().all().stream().map(Member::id).toList();
+            return members.stream().anyMatch(host -> shard.catalogue.successorOf(host) != host);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.balsa.internal.host.server;
+
+import io.balsa.api.Member;
+import io.balsa.api.MembershipChange;
+import io.balsa.core.Raft;
+import io.balsa.internal.host.catalogue.Catalogue;
+import io.balsa.internal.host.catalogue.GroupSpec;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the leader of a group does for its hosts: it moves replicas off a replaced host, and leadership off a host that should not lead or
+ * back to the preferred one. Each leader acts on its own host's view of the catalogue. Replacements are never taken back, so a stale view
+ * only delays them.
+ */
+final class Placement {
+    private final Catalogue catalogue;
+    private final HostLinks hosts;
+
+    Placement(Catalogue catalogue, HostLinks hosts) {
+        this.catalogue = catalogue;
+        this.hosts = hosts;
+    }
+
+    /** Whether the leader of this group has a step to take. */
+    boolean isDue(Raft raft) {
+        return replaced(raft) != null || nextLeader(raft) != 0;
+    }
+
+    /** Begins that step. The core refuses while the group is not ready for it, so the caller tries again. */
+    void step(Raft raft) {
+        Member old = replaced(raft);
+        int next = nextLeader(raft);
+        if (next != 0) {
+            raft.members().transfer(next);
+        } else if (old != null) {
+            raft.members()
+                    .change(MembershipChange.from(raft.members().configurationIndex())
+                            .put(GroupSpec.member(catalogue.successorOf(old.id()), old.priority()))
+                            .remove(old.id()));
+        }
+    }
+
+    /** A voter on a replaced host whose successor is up. */
+    private @Nullable Member replaced(Raft raft) {
+        List<Member> voters = raft.membership().voters();
+        for (int i = 0; i < voters.size(); i++) {
+            int successor = catalogue.successorOf(voters.get(i).id());
+            if (successor != voters.get(i).id() && hosts.isFit(successor)) {
+                return voters.get(i);
+            }
+        }
+        return null;
+    }
+
+    /**
+     * The voter that should lead instead of this one; 0 for none. A host that closes, or whose disk hangs, may be unable to bring an eligible
+     * voter up to date. It then hands over to a drained or replaced host, which does that and hands over in turn.
+     */
+    private int nextLeader(Raft raft) {
+        int next = bestVoter(raft, false);
+        return next != 0 || hosts.isFit(hosts.self()) ? next : bestVoter(raft, true);
+    }
+
+    private int bestVoter(Raft raft, boolean takesAnyFitHost) {
+        List<Member> voters = raft.membership().voters();
+        boolean mayStay = mayLead(hosts.self());
+        int best = 0;
+        int bestPriority = mayStay ? priorityOfSelf(voters) : -1;
+        // Each group begins elsewhere, so that the leaderships of one host go to all others evenly.
+        int start = Math.floorMod(
+                Integer.rotateLeft(raft.envelope().groupId() * 0x9E3779B9, 16), Math.max(1, voters.size() - 1));
+        int self = indexOfSelf(voters);
+        for (int i = 0; i < voters.size() - 1; i++) {
+            Member voter = voters.get((self + 1 + (start + i) % (voters.size() - 1)) % voters.size());
+            boolean isReady = (takesAnyFitHost ? hosts.isFit(voter.id()) : mayLead(voter.id()))
+                    && (!mayStay || hosts.isSteady(voter.id()))
+                    && raft.members().mayFollow(voter.id());
+            if (isReady && voter.priority() > bestPriority) {
+                best = voter.id();
+                bestPriority = voter.priority();
+            }
+        }
+        return best;
+    }
+
+    private boolean mayLead(int host) {
+        return hosts.isFit(host) && !catalogue.isDrained(host) && catalogue.successorOf(host) == host;
+    }
+
+    private int priorityOfSelf(List<Member> voters) {
+        return voters.get(indexOfSelf(voters)).priority();
+    }
+
+    /** 0 for a leader that is being removed. */
+    private int indexOfSelf(List<Member> voters) {
+        for (int i = 0; i < voters.size(); i++) {
+            if (voters.get(i).id() == hosts.self()) {
+                return i;
+            }
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,436 @@
+package io.balsa.internal.host.server;
+
+import io.balsa.api.Identity.Role;
+import io.balsa.api.Membership;
+import io.balsa.api.RoleName;
+import io.balsa.api.StateMachine;
+import io.balsa.config.BalsaConfig;
+import io.balsa.config.DivergenceConfig;
+import io.balsa.config.LimitsConfig;
+import io.balsa.core.Raft;
+import io.balsa.internal.eventloop.LoopControl;
+import io.balsa.internal.eventloop.LoopThread;
+import io.balsa.internal.host.OnDemandCompleter;
+import io.balsa.internal.host.RunQueue;
+import io.balsa.internal.host.catalogue.Catalogue;
+import io.balsa.internal.host.catalogue.GroupSpec;
+import io.balsa.internal.runtime.LoopSetup;
+import io.balsa.internal.runtime.NodeHandle;
+import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.snapshot.SnapshotRestore;
+import io.balsa.internal.snapshot.SnapshotSetup;
+import io.balsa.internal.statemachine.Service;
+import io.balsa.spi.Journal;
+import io.balsa.spi.NodeIdentity;
+import io.balsa.spi.SnapshotStore;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** This host's replica of one group, from its start to its end. Shard thread and its own, which never run at the same time. */
+public final class Replica extends RunQueue.Item {
+    private static final long FIRST_TICK_NS = 250_000;
+    /** Ticks in a heartbeat interval while the replica is awake and has no work. */
+    private static final int TICKS_PER_HEARTBEAT = 4;
+    /** A sleeping leader looks at its wall clock this often while a timer is set, because the clock may jump. */
+    private static final long LONGEST_TIMER_SLEEP_MS = 60_000;
+
+    private static final long NS_PER_MS = 1_000_000;
+
+    enum State {
+        /** Waits for its first, paced turn. */
+        NEW,
+        /** Its state machine is made and restored in the background. */
+        RESTORING,
+        RUNNING,
+        ENDED
+    }
+
+    final GroupSpec spec;
+    final GroupTransport transport;
+    /** Completed when the loop exists, and exceptionally if it never will. */
+    final CompletableFuture<NodeHandle> started = new CompletableFuture<>();
+
+    private final Shard shard;
+    private final Journal journal;
+    private final Membership initialMembers;
+    private final Supplier<StateMachine> stateMachine;
+    private State state = State.NEW;
+    private @Nullable Restored restored;
+    private @Nullable LoopThread thread;
+    private @Nullable NodeLoop loop;
+    private @Nullable NodeHandle handle;
+    private @Nullable GroupSleep sleep;
+    private @Nullable Throwable failure;
+    private boolean areNotesDurable;
+    private boolean mustEnd;
+    private boolean isStopping;
+
+    private boolean isAsleep;
+    /** Whether the other hosts are told that this leader is blocked. */
+    private boolean isGivenUp;
+
+    private long tickNs;
+    private long placeAtNs;
+    private int work;
+    /** Set by the shard while a turn is blocked. */
+    boolean isBlocked;
+    /** How often the shard has found it blocked for long. */
+    long longBlocks;
+    /** Set by the router until the next turn. */
+    boolean hasClientFrame;
+
+    /** What the background makes of the snapshots. */
+    private record Restored(Service service, @Nullable SnapshotSetup snapshots) {}
+
+    Replica(
+            Shard shard,
+            GroupSpec spec,
+            Journal journal,
+            Membership initialMembers,
+            Supplier<StateMachine> stateMachine) {
+        this.shard = shard;
+        this.spec = spec;
+        this.journal = journal;
+        this.initialMembers = initialMembers;
+        this.stateMachine = stateMachine;
+        this.transport = new GroupTransport(
+                shard.setup.transport(),
+                shard.pool,
+                shard.hostConfig.maxInboxBytes(),
+                isCatalogue() ? shard.hosts::connect : members -> {},
+                shard.security,
+                isCatalogue());
+    }
+
+    public GroupSpec spec() {
+        return spec;
+    }
+
+    /** Null until it has started. */
+    public @Nullable NodeLoop loop() {
+        return loop;
+    }
+
+    public boolean isAsleep() {
+        return isAsleep;
+    }
+
+    public boolean hasEnded() {
+        return state == State.ENDED;
+    }
+
+    /** What ended it; null while it runs, or when it was closed. */
+    public @Nullable Throwable failure() {
+        return failure;
+    }
+
+    boolean isCatalogue() {
+        return spec.id() == Catalogue.GROUP_ID;
+    }
+
+    /** Whether it runs, and leads. */
+    boolean leads() {
+        return state == State.RUNNING && loop != null && loop.raft().role() == RoleName.LEADER;
+    }
+
+    @Nullable
+    GroupSleep sleep() {
+        return state == State.RUNNING ? sleep : null;
+    }
+
+    LoopThread thread() {
+        return Objects.requireNonNull(thread);
+    }
+
+    /** Takes the next step. @return false when its turn is blocked */
+    boolean resume() {
+        Restored ready = restored;
+        if (ready != null) {
+            restored = null;
+            begin(ready);
+        }
+        if (state == State.NEW && !mustEnd) {
+            state = State.RESTORING;
+            SnapshotStore store = journal.snapshots();
+            shard.tasks.submit(() -> restore(store), this::onRestored, this::endUnstarted);
+        } else if (state == State.NEW) {
+            endUnstarted(null);
+        }
+        return state != State.RUNNING && !isBlocked || resumeTurn();
+    }
+
+    /** A leader can block in a read that woke no follower. They must replace it after an election timeout, as if they were awake. */
+    private boolean resumeTurn() {
+        boolean hasEndedTurn = thread().resume();
+        if (hasEndedTurn && isGivenUp) {
+            isGivenUp = false;
+            shard.hosts.forget(spec.id());
+        } else if (!hasEndedTurn && !isGivenUp && leads()) {
+            long leftNs = shard.groupConfig.electionTimeoutNs() - thread().blockedNs();
+            if (leftNs > 0) {
+                shard.queue.addAt(this, shard.nowNs() + leftNs);
+            } else {
+                isGivenUp = shard.hosts.giveUp(spec.id());
+            }
+        }
+        return hasEndedTurn;
+    }
+
+    /** For the simulator: see {@link LoopThread#suspend}. The replica has started. */
+    public void suspend(boolean suspends) {
+        thread().suspend(suspends);
+        shard.signal(this);
+    }
+
+    /** In the background: this runs the embedder's code, and reads a file. */
+    private Restored restore(@Nullable SnapshotStore store) {
+        BalsaConfig config = shard.setup.config();
+        Service service = Service.of(stateMachine.get(), config.sessions());
+        if (store == null) {
+            return new Restored(service, null);
+        }
+        var head = SnapshotRestore.newest(store, journal.recovered().firstIndex(), service);
+        return new Restored(service, new SnapshotSetup(store, head, config.snapshots(), shard.setup.background()));
+    }
+
+    /** Making a loop takes as long as many turns, so it waits in the queue like one. */
+    private void onRestored(Restored result) {
+        restored = result;
+        shard.queue.add(this);
+    }
+
+    private void begin(Restored parts) {
+        if (mustEnd) {
+            endUnstarted(null);
+            return;
+        }
+        try {
+            loop = newLoop(parts);
+            loop.divergence().start(shard.setup.config().section(DivergenceConfig.class), shard.hashBudget);
+        } catch (RuntimeException e) {
+            endUnstarted(e);
+            return;
+        }
+        loop.authorizer().useRules(isCatalogue() ? Role.OPERATE : Role.WRITE, shard.security::isShutOut);
+        long nowNs = shard.nowNs();
+        sleep = new GroupSleep(loop, shard.hosts, shard.hostConfig.sleepAfterNs(), nowNs);
+        placeAtNs = nowNs;
+        String name = isCatalogue() ? "balsa-catalogue" : "balsa-group-" + spec.name();
+        Control control = new Control();
+        thread = new LoopThread(
+                shard.setup.isVirtual(), name, loop, shard.setup.clocks().monotonic(), control);
+        LimitsConfig limits = shard.setup.config().limits();
+        OnDemandCompleter completer = new OnDemandCompleter(
+                loop.pendingCalls().completions(),
+                shard.setup.completers(),
+                limits.backlogs().maxCompleterThreads(),
+                shard.setup.isVirtual());
+        NodeHandle made = new NodeHandle(identity(), loop, control, completer, limits.closeTimeoutNs());
+        handle = made;
+        state = State.RUNNING;
+        shard.queue.add(this);
+        shard.setup.completers().execute(() -> started.complete(made));
+    }
+
+    private NodeIdentity identity() {
+        return new NodeIdentity(shard.setup.config().cluster().name(), spec.id(), shard.hosts.self());
+    }
+
+    private NodeLoop newLoop(Restored parts) {
+        BalsaConfig config = shard.setup.config();
+        return new NodeLoop(new LoopSetup(
+                        identity(),
+                        initialMembers,
+                        isCatalogue() ? config.raft() : shard.groupConfig,
+                        config.limits(),
+                        journal,
+                        transport,
+                        parts.service(),
+                        shard.setup.listeners().apply(spec.id()),
+                        shard.setup.clocks(),
+                        parts.snapshots())
+                .withPool(shard.pool));
+    }
+
+    private void turn(NodeLoop running, GroupSleep sleeping, long nowNs) {
+        // If each frame could begin a campaign or a probe, whose frames begin others, a busy host would never catch up.
+        boolean isHeld = shard.queue.overtakes(this) && !isCatalogue() && !hasClientFrame && running.isIdle();
+        hasClientFrame = false;
+        sleeping.beforeTurn(nowNs, isHeld);
+        work = running.turn();
+        Raft raft = running.raft();
+        boolean isMisplaced = !isCatalogue() && raft.takesCommands() && shard.placement.isDue(raft);
+        if (isMisplaced && nowNs - placeAtNs >= 0) {
+            shard.placement.step(raft);
+            // Commands wait during a transfer, so one that fails is not repeated at once.
+            boolean hasBegun = !raft.takesCommands();
+            placeAtNs = nowNs
+                    + (hasBegun ? 4 * shard.groupConfig.electionTimeoutNs() : shard.groupConfig.heartbeatIntervalNs());
+            work++;
+        }
+        boolean hasSentAppend = transport.takeSentAppend();
+        isAsleep = !isCatalogue()
+                && !isStopping
+                && !transport.hasFrames()
+                && sleeping.afterTurn(nowNs, hasSentAppend, isMisplaced);
+        if (isAsleep) {
+            running.divergence().beforeSleep();
+            running.releaseBuffers();
+        }
+        shard.onTurn(running.isLively());
+        schedule(running, nowNs, isHeld);
+    }
+
+    private void schedule(NodeLoop running, long nowNs, boolean isHeld) {
+        if (isAsleep) {
+            long timerMs = running.msUntilTimer();
+            if (timerMs == Long.MAX_VALUE) {
+                shard.queue.cancelTimer(this);
+            } else {
+                shard.queue.addAt(this, nowNs + Math.clamp(timerMs, 1, LONGEST_TIMER_SLEEP_MS) * NS_PER_MS);
+            }
+        } else if (transport.hasFrames() || !rest(running, nowNs, isHeld)) {
+            tick(running, nowNs);
+        }
+    }
+
+    /** Sets the timer of a replica that only waits for a known time. @return false for any other */
+    private boolean rest(NodeLoop running, long nowNs, boolean isHeld) {
+        if (isStopping || !running.isIdle()) {
+            return false;
+        }
+        long intervalNs = shard.groupConfig.heartbeatIntervalNs();
+        boolean leads = running.raft().role() == RoleName.LEADER;
+        // A candidate asks again before its timer ends.
+        long longestNs =
+                running.raft().role() == RoleName.CANDIDATE ? 2 * intervalNs : shard.groupConfig.electionTimeoutNs();
+        long restNs = leads
+                ? Math.min(Objects.requireNonNull(sleep).leaderRestNs(nowNs), intervalNs)
+                : Math.min(running.raft().candidacy().patienceNs(), longestNs);
+        if ((restNs <= 0 && (leads || !isHeld)) || running.msUntilTimer() <= restNs / NS_PER_MS) {
+            return false;
+        }
+        tickNs = 0;
+        if (leads || isCatalogue()) {
+            shard.queue.addAt(this, nowNs + restNs);
+        } else {
+            // No caller waits, so a campaign begins only when the host has time to finish it.
+            shard.queue.addPacedAt(this, nowNs + restNs);
+        }
+        return true;
+    }
+
+    private void tick(NodeLoop running, long nowNs) {
+        if (work > 0 && running.isLively() || transport.hasFrames()) {
+            tickNs = 0;
+            shard.queue.add(this);
+        } else {
+            long longestNs = shard.groupConfig.heartbeatIntervalNs() / TICKS_PER_HEARTBEAT;
+            tickNs = work > 0 && !running.isIdle()
+                    ? FIRST_TICK_NS
+                    : Math.clamp(4 * tickNs, Math.min(FIRST_TICK_NS, longestNs), longestNs);
+            shard.queue.addAt(this, nowNs + tickNs);
+        }
+    }
+
+    /** Hands leadership over and finishes the calls in flight, within the close timeout; then ends. */
+    public void stop() {
+        if (loop == null) {
+            abort();
+        } else if (!isStopping && state == State.RUNNING) {
+            isStopping = true;
+            thread().stop(shard.setup.config().limits().closeTimeoutNs());
+            shard.queue.add(this);
+        }
+    }
+
+    /** Ends with the next turn. */
+    void abort() {
+        mustEnd = true;
+        if (thread != null) {
+            thread.abort(true);
+        }
+        shard.queue.add(this);
+    }
+
+    /** The host ends: no step follows this one. */
+    void endWithHost(@Nullable Throwable cause) {
+        mustEnd = true;
+        if (state == State.RUNNING) {
+            failure = cause;
+            thread().abort(cause == null);
+        }
+        if (state == State.RESTORING) {
+            endUnstarted(null);
+        } else if (!resume()) {
+            transport.close();
+            journal.close();
+            thread().abandon();
+        }
+    }
+
+    private void endUnstarted(@Nullable Throwable cause) {
+        if (state == State.ENDED) {
+            return;
+        }
+        failure = cause;
+        state = State.ENDED;
+        transport.close();
+        journal.close();
+        Throwable why = cause != null
+                ? cause
+                : new IllegalStateException("group " + spec.name() + " was deleted, or its host was closed");
+        shard.setup.completers().execute(() -> started.completeExceptionally(why));
+        shard.queue.add(this);
+    }
+
+    /** Connects the loop's thread and its callers to the shard. */
+    private final class Control implements LoopThread.Owner, LoopControl {
+        @Override
+        public void takeTurn() {
+            // Nothing is sent in an incarnation that a restart would not know.
+            areNotesDurable = areNotesDurable || journal.hasKeptNotes();
+            if (areNotesDurable) {
+                turn(Objects.requireNonNull(loop), Objects.requireNonNull(sleep), shard.nowNs());
+            }
+        }
+
+        @Override
+        public void onRunnable() {
+            wake();
+        }
+
+        @Override
+        public void onEnded(@Nullable Throwable cause) {
+            failure = failure == null ? cause : failure;
+            state = State.ENDED;
+            isAsleep = false;
+            Objects.requireNonNull(handle).onEnded(failure);
+        }
+
+        @Override
+        public void wake() {
+            shard.signal(Replica.this);
+        }
+
+        @Override
+        public void stop() {
+            shard.post(Replica.this::stop);
+        }
+
+        @Override
+        public boolean isOnLoop() {
+            return thread().isCurrent();
+        }
+
+        /** The simulator has one thread for everything, and waits for nothing. */
+        @Override
+        public void checkMayWait() {
+            if (shard.setup.isVirtual()) {
+                LoopControl.super.checkMayWait();
+            }
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.balsa.internal.host.server;
+
+import io.balsa.api.Member;
+import io.balsa.internal.host.journal.SharedJournal;
+import io.balsa.internal.runtime.NodeLoop;
+import java.util.List;
+
+/** Gives a turn to the replicas that an event of the journal or of another host concerns. Shard thread. */
+final class ReplicaWakeups implements SharedJournal.Events, HostLinks.Listener {
+    private final Shard shard;
+
+    ReplicaWakeups(Shard shard) {
+        this.shard = shard;
+    }
+
+    @Override
+    public void onProgress(int groupId) {
+        Replica replica = shard.find(groupId);
+        if (replica != null && replica.loop() != null) {
+            shard.queue.add(replica);
+        }
+    }
+
+    @Override
+    public void onSnapshotWanted(int groupId) {
+        Replica replica = shard.find(groupId);
+        NodeLoop loop = replica == null ? null : replica.loop();
+        if (replica != null && loop != null) {
+            loop.wantSnapshot();
+            shard.queue.addPaced(replica);
+        }
+    }
+
+    @Override
+    public void onHostChanged(int host) {
+        for (Replica replica : shard.replicas()) {
+            GroupSleep sleep = replica.sleep();
+            NodeLoop loop = replica.loop();
+            if (sleep != null
+                    && loop != null
+                    && concerns(loop.raft().membership().all(), host)
+                    && sleep.onHostChanged(host)) {
+                shard.queue.addPaced(replica);
+            }
+        }
+    }
+
+    private boolean concerns(List<Member> members, int host) {
+        for (int i = 0; i < members.size(); i++) {
+            if (members.get(i).id() == host
+                    || shard.catalogue.successorOf(members.get(i).id()) == host) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public void onGivenUp(int host, int groupId) {
+        Replica replica = shard.find(groupId);
+        GroupSleep sleep = replica == null ? null : replica.sleep();
+        if (replica != null && sleep != null && sleep.onGivenUp(host)) {
+            shard.queue.add(replica);
+        }
+    }
+}

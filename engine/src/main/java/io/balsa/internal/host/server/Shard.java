@@ -1,0 +1,359 @@
+package io.balsa.internal.host.server;
+
+import io.balsa.api.Member;
+import io.balsa.config.BalsaConfig;
+import io.balsa.config.DivergenceConfig;
+import io.balsa.config.HostConfig;
+import io.balsa.config.RaftConfig;
+import io.balsa.internal.divergence.HashBudget;
+import io.balsa.internal.eventloop.BackgroundTasks;
+import io.balsa.internal.eventloop.ClosingSteps;
+import io.balsa.internal.eventloop.Loop;
+import io.balsa.internal.host.HostReport;
+import io.balsa.internal.host.RunQueue;
+import io.balsa.internal.host.catalogue.Catalogue;
+import io.balsa.internal.host.journal.SharedJournal;
+import io.balsa.internal.platform.BufferPool;
+import io.balsa.internal.runtime.NodeHandle;
+import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.spi.Arrivals;
+import io.balsa.spi.NodeIdentity;
+import io.balsa.spi.Transport;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The event loop of a host. A round reads the transport and the journal, turns the groups that have work, and then writes one journal record,
+ * requests one sync and flushes the transport once for all of them. Its thread is the carrier of the groups' virtual threads.
+ */
+public final class Shard implements Loop {
+    static final String LOGGER = "io.balsa.host";
+
+    /** After so long a round ends although groups are ready, so that what they sent leaves and heartbeats are heard. */
+    private static final long ROUND_NS = 1_000_000;
+
+    private static final long LONGEST_ROUND_NS = 10_000_000;
+    /** Polls of the transport in a round. Each takes a few frames from every link. */
+    private static final int POLLS_PER_ROUND = 32;
+
+    private static final long LIVELY_NS = 20_000_000;
+
+    final HostSetup setup;
+    final HostConfig hostConfig;
+    /** Of all groups but the catalogue. */
+    final RaftConfig groupConfig;
+
+    final BufferPool pool;
+    final HashBudget hashBudget;
+    final BackgroundTasks tasks;
+    final RunQueue<Replica> queue;
+    final HostLinks hosts;
+    final Placement placement;
+    final Catalogue catalogue = new Catalogue();
+    final HostSecurity security = new HostSecurity(this);
+    final ReplicaWakeups wakeups = new ReplicaWakeups(this);
+    /** Set by {@link SnapshotRound}. */
+    HostReport.Snapshots snapshots = HostReport.Snapshots.NONE;
+
+    private final ConcurrentLinkedQueue<Runnable> posted = new ConcurrentLinkedQueue<>();
+
+    private final Replicas replicas;
+    private final BlockedReplicas blocked;
+    private final DiskWatchdog disk;
+    private final HostRouter router = new HostRouter(this);
+    private final ReportAnswers receiver = new ReportAnswers(this, router);
+    private final SharedJournal journal;
+    private final Transport transport;
+    private final Replica catalogueReplica;
+    private Runnable wakeup = () -> {};
+    private volatile boolean hasEnded;
+    private boolean isReconciled;
+    private boolean isStopping;
+    private long livelyAtNs;
+    private long turns;
+
+    public Shard(HostSetup setup) {
+        this.setup = setup;
+        journal = setup.journal();
+        transport = setup.transport();
+        hostConfig = setup.config().section(HostConfig.class);
+        groupConfig = ofGroups(setup.config().raft());
+        pool = new BufferPool(hostConfig.maxIdleBufferBytes());
+        hashBudget = new HashBudget(setup.config().section(DivergenceConfig.class));
+        tasks = new BackgroundTasks(setup.background());
+        long nowNs = nowNs();
+        livelyAtNs = nowNs;
+        disk = new DiskWatchdog(journal, groupConfig.journalStallNs(), nowNs);
+        blocked = new BlockedReplicas(groupConfig.heartbeatIntervalNs());
+        queue = new RunQueue<>(hostConfig.wakeRate(), groupConfig.electionTimeoutNs() / 4, nowNs);
+        hosts = new HostLinks(
+                identity(setup.config()),
+                setup.incarnation(),
+                transport,
+                setup.config().raft(),
+                nowNs,
+                wakeups);
+        placement = new Placement(catalogue, hosts);
+        catalogue.answerDefaults(
+                () -> new Catalogue.Defaults(hostConfig.maxGroups(), hostConfig.replicas(), memberHosts()));
+        replicas = new Replicas(this);
+        catalogueReplica = replicas.catalogueReplica;
+    }
+
+    /** Of the host's journal and transport. Its group id keeps a host and a single node out of each other's directories. */
+    public static NodeIdentity identity(BalsaConfig config) {
+        return new NodeIdentity(
+                config.cluster().name(), Catalogue.GROUP_ID, config.cluster().nodeId());
+    }
+
+    /** The limits of the journal that the groups share. */
+    public static SharedJournal.Settings journalSettings(HostConfig config) {
+        HostConfig.Journal limits = config.journal();
+        return new SharedJournal.Settings(
+                limits.groupRoundBytes(),
+                limits.roundBytes(),
+                limits.readBytes(),
+                limits.retainedBytes(),
+                limits.snapshotBytes());
+    }
+
+    /** {@link Placement} returns leadership to the preferred host, and the catalogue sees to it that a group is founded only once. */
+    private static RaftConfig ofGroups(RaftConfig config) {
+        RaftConfig.Changes changes = config.changes();
+        return config.toBuilder()
+                .changes(new RaftConfig.Changes(
+                        changes.learnerTimeoutNs(),
+                        changes.learnerSilenceNs(),
+                        0,
+                        changes.learnerStartNs(),
+                        changes.slowDiskNs(),
+                        0))
+                .build();
+    }
+
+    /** Sets what wakes the shard when it sleeps. Before the first round. */
+    public void onWork(Runnable wake) {
+        wakeup = wake;
+        tasks.onResult(wake);
+    }
+
+    @Override
+    public int turn() {
+        long nowNs = nowNs();
+        hosts.onTime(nowNs);
+        int work = receive() + journal.poll(wakeups) + tasks.poll() + runPosted();
+        hosts.poll(disk.poll(nowNs) && !isStopping);
+        queue.collect(nowNs);
+        // Its calls and its heartbeats must not wait for thousands of other groups.
+        if (queue.moveToFront(catalogueReplica)) {
+            run(queue.next());
+            work++;
+        }
+        work += runGroups(nowNs);
+        // The followers write while this host does.
+        work += transport.flushEarly();
+        work += journal.flush();
+        work += transport.flush();
+        blocked.report();
+        return work + queue.size();
+    }
+
+    private int receive() {
+        int work = 0;
+        int polled;
+        int polls = 0;
+        do {
+            polled = transport.poll(receiver, setup.config().limits().framesPerTurn());
+            work += polled;
+        } while (polled > 0 && ++polls < POLLS_PER_ROUND);
+        return work;
+    }
+
+    private int runPosted() {
+        int count = 0;
+        for (Runnable task = posted.poll(); task != null; task = posted.poll()) {
+            task.run();
+            count++;
+        }
+        return count;
+    }
+
+    private int runGroups(long roundNs) {
+        long beganNs = nowNs();
+        // The groups get as much time as the round has taken so far, or a busy catalogue would starve them.
+        long limitNs = Math.clamp(beganNs - roundNs, ROUND_NS, LONGEST_ROUND_NS);
+        int count = 0;
+        for (int left = queue.size(); left > 0 && (count == 0 || nowNs() - beganNs < limitNs); left--) {
+            run(queue.next());
+            count++;
+        }
+        if (!isReconciled && catalogueReplica.loop() != null) {
+            isReconciled = true;
+            catalogue.listen(replicas);
+            replicas.onRestored();
+        }
+        return count;
+    }
+
+    private void run(Replica replica) {
+        turns += replica.isCatalogue() ? 0 : 1;
+        boolean isBlocked = !replica.resume();
+        if (isBlocked != replica.isBlocked) {
+            blocked.onBlocked(replica, isBlocked);
+        }
+        if (replica.hasEnded() && !isBlocked) {
+            replicas.onEnded(replica);
+        }
+    }
+
+    /** This host's replica of a group; null when it has none. */
+    public @Nullable Replica find(int groupId) {
+        return replicas.find(groupId);
+    }
+
+    /** The members of the catalogue. Its leader keeps a link to a removed host for a while, so the links are not the measure. */
+    List<Integer> memberHosts() {
+        NodeLoop loop = catalogueReplica.loop();
+        return loop == null
+                ? List.of()
+                : loop.raft().membership().all().stream().map(Member::id).toList();
+    }
+
+    /** All replicas, the catalogue's too. */
+    public Collection<Replica> replicas() {
+        return replicas.all();
+    }
+
+    long nowNs() {
+        return setup.clocks().monotonic().nanoTime();
+    }
+
+    void onTurn(boolean isLively) {
+        if (isLively) {
+            livelyAtNs = hosts.nowNs();
+        }
+    }
+
+    /** Gives a replica a turn. Any thread. */
+    void signal(Replica replica) {
+        if (queue.signal(replica)) {
+            wakeup.run();
+        }
+    }
+
+    /** Runs something on the shard, between the turns of groups. Any thread. */
+    void post(Runnable task) {
+        posted.add(task);
+        wakeup.run();
+        if (hasEnded && posted.remove(task)) {
+            task.run();
+        }
+    }
+
+    private <T> CompletableFuture<T> ask(Supplier<T> question) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        post(() -> {
+            T value = question.get();
+            setup.completers().execute(() -> answer.complete(value));
+        });
+        return answer;
+    }
+
+    /** Completed once the catalogue's replica runs. Any thread. */
+    public CompletableFuture<NodeHandle> catalogueStarted() {
+        return catalogueReplica.started;
+    }
+
+    /** The id of the newest group of that name that has a replica here; 0 for none. Any thread. */
+    public CompletableFuture<Integer> idOf(String name) {
+        return ask(() -> replicas.idOf(name));
+    }
+
+    /** The replica of a group that the catalogue here has, which starts at once if it has not yet. Any thread. */
+    public CompletableFuture<NodeHandle> handle(int groupId) {
+        return ask(() -> {
+                    Replica replica = hasEnded ? null : find(groupId);
+                    if (replica == null) {
+                        return CompletableFuture.<NodeHandle>failedFuture(new IllegalStateException("host "
+                                + hosts.self() + " is closed, or has no replica of group " + groupId + " any more"));
+                    }
+                    queue.add(replica);
+                    return replica.started;
+                })
+                .thenCompose(started -> started);
+    }
+
+    /** Any thread. */
+    public CompletableFuture<HostSummary> summary() {
+        return ask(this::summarize);
+    }
+
+    /** Between rounds. */
+    public HostSummary summarize() {
+        return HostSummary.of(this, replicas.erased(), turns, router.dropped());
+    }
+
+    @Override
+    public boolean isLively() {
+        return queue.hasPaced() || hosts.nowNs() - livelyAtNs < LIVELY_NS;
+    }
+
+    @Override
+    public Arrivals arrivals() {
+        return transport;
+    }
+
+    /** Groups take calls while they hand over. */
+    @Override
+    public void refuseCalls() {}
+
+    /** This host is no longer fit, so its leaders hand over. */
+    @Override
+    public void onStopping() {
+        isStopping = true;
+        hosts.poll(false);
+        catalogueReplica.stop();
+    }
+
+    /** Whether every leadership that can be is handed over, and no call is in flight. */
+    @Override
+    public boolean isQuiet() {
+        if (queue.hasPaced() || !catalogueReplica.hasEnded()) {
+            return false;
+        }
+        for (Replica replica : replicas.all()) {
+            NodeLoop loop = replica.loop();
+            boolean isBusy = loop != null
+                    && !replica.hasEnded()
+                    && !replica.isAsleep()
+                    && (!loop.pendingCalls().isQuiet()
+                            || (replica.leads() && (!loop.raft().takesCommands() || placement.isDue(loop.raft()))));
+            if (isBusy) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public void finish(boolean inGoodOrder) {
+        ClosingSteps ending = new ClosingSteps();
+        Throwable cause = inGoodOrder ? null : new IllegalStateException("the host has failed; its log says why");
+        for (Replica replica : new ArrayList<>(replicas.all())) {
+            ending.step("end a group", () -> replica.endWithHost(cause));
+        }
+        if (inGoodOrder) {
+            ending.step("tell the clients", transport::flush);
+        }
+        ending.step("close the journal", journal::close);
+        ending.step("close the transport", transport::close);
+        hasEnded = true;
+        ending.step("answer the last questions", this::runPosted);
+        ending.done();
+    }
+}

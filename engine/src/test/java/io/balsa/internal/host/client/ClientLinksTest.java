@@ -1,0 +1,79 @@
+package io.balsa.internal.host.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.spi.ClientTransport;
+import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Test;
+
+class ClientLinksTest {
+    private static final long CONNECT_NS = 500;
+
+    private final SlowHost host = new SlowHost();
+    private final ClientLinks links = new ClientLinks(() -> host, CONNECT_NS, (link, frame, offset, length) -> {});
+    private long nowNs;
+
+    /** Every attempt costs a host new buffers, so clients that give up too early keep it too busy to answer in time. */
+    @Test
+    void aHostThatNeedsLongerThanTheTimeoutIsReached() {
+        host.handshakeNs = 3 * CONNECT_NS;
+        links.to("host:1", nowNs).users++;
+        pass(20 * CONNECT_NS);
+        assertThat(host.isConnected()).isTrue();
+        assertThat(host.attempts).isEqualTo(3);
+    }
+
+    @Test
+    void attemptsGoOnWhileAHostIsDown() {
+        host.handshakeNs = Long.MAX_VALUE;
+        links.to("host:1", nowNs).users++;
+        pass(800 * CONNECT_NS);
+        assertThat(host.attempts).isBetween(100, 105);
+    }
+
+    private void pass(long ns) {
+        for (long endNs = nowNs + ns; nowNs < endNs; nowNs += 10) {
+            links.poll(nowNs);
+        }
+    }
+
+    private final class SlowHost implements ClientTransport {
+        long handshakeNs;
+        int attempts;
+        private long beganNs;
+
+        @Override
+        public void connect(String address) {
+            attempts++;
+            beganNs = nowNs;
+        }
+
+        @Override
+        public boolean isConnected() {
+            return attempts > 0 && nowNs - beganNs >= handshakeNs;
+        }
+
+        @Override
+        public int poll(FrameHandler handler, int limit) {
+            return 0;
+        }
+
+        @Override
+        public boolean send(DirectBuffer frame, int offset, int length) {
+            return false;
+        }
+
+        @Override
+        public int flush() {
+            return 0;
+        }
+
+        @Override
+        public int maxFrameLength() {
+            return 1024;
+        }
+
+        @Override
+        public void close() {}
+    }
+}

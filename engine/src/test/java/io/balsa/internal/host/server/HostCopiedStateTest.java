@@ -1,0 +1,100 @@
+package io.balsa.internal.host.server;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.node.Counter;
+import io.balsa.spi.SnapshotHead;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Rule 53 in a group that sleeps after each command. Host 1 leads it. */
+@Timeout(60)
+class HostCopiedStateTest {
+    private final TurnedHosts hosts = new TurnedHosts(3, "balsa.host.sleep-after = 20ms", true);
+    private long commands;
+
+    @BeforeEach
+    void stopTheThirdHost() {
+        hosts.create(1);
+        add();
+        hosts.kill(3);
+    }
+
+    @Test
+    void aCopyDoesNotDecideADisputeWhichLastsUntilTheWrongSnapshotsAreDeleted() throws IOException {
+        count(1).value += 100;
+        copyToTheThirdHost();
+        assertThat(count(3).value).isEqualTo(commands + 100);
+        assertThat(count(2).value).isEqualTo(commands);
+
+        restartAll();
+        add();
+        add();
+        assertThat(count(2).value).isEqualTo(commands);
+        assertThat(hosts.up.values()).allMatch(host -> host.summary().disputed() == 1);
+        hosts.untilAsleep();
+
+        for (int id : new int[] {1, 3}) {
+            hosts.kill(id);
+            for (SnapshotHead head : hosts.store(id).ofGroup(1).list()) {
+                hosts.store(id).ofGroup(1).reject(head);
+            }
+        }
+        List.of(1, 3).forEach(hosts::start);
+        add();
+        add();
+        assertThat(hosts.up.values())
+                .allMatch(host -> host.summary().disputed() == 0 && count(host.id).value == commands);
+    }
+
+    @Test
+    void aConfirmedCopyVotesAlsoAfterARestart() {
+        copyToTheThirdHost();
+        restartAll();
+
+        count(2).value += 100;
+        add();
+        add();
+
+        assertThat(loop(2).counters().get(Counter.DIVERGENCE_REPAIRS)).isOne();
+        assertThat(count(2).value).isEqualTo(commands);
+    }
+
+    private void copyToTheThirdHost() {
+        for (int i = 0; i < 3; i++) {
+            hosts.up.keySet().forEach(id -> loop(id).wantSnapshot());
+            add();
+        }
+        hosts.start(3);
+        add();
+        add();
+        add();
+        assertThat(loop(3).counters().get(Counter.SNAPSHOTS_INSTALLED)).isOne();
+    }
+
+    private void restartAll() {
+        List.of(1, 2, 3).forEach(hosts::kill);
+        List.of(1, 2, 3).forEach(hosts::start);
+        hosts.pass(3_000);
+    }
+
+    private void add() {
+        assertThat(hosts.await(hosts.host(2).submit(1, TurnedHosts.ADD)).isApplied())
+                .isTrue();
+        commands++;
+        hosts.pass(1_500);
+    }
+
+    private TurnedHosts.Count count(int id) {
+        return requireNonNull(hosts.host(id).counts.get("g1"));
+    }
+
+    private NodeLoop loop(int id) {
+        return requireNonNull(requireNonNull(hosts.host(id).shard.find(1)).loop());
+    }
+}

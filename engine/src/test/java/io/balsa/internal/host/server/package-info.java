@@ -1,0 +1,5 @@
+/** Hosts that a test turns. */
+@NullMarked
+package io.balsa.internal.host.server;
+
+import org.jspecify.annotations.NullMarked;
