@@ -9,6 +9,7 @@ import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.api.StateMachine;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
+import io.balsa.config.DivergenceConfig;
 import io.balsa.internal.client.CallMethods;
 import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.platform.DirectMemory;
@@ -16,19 +17,15 @@ import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.JvmFlags;
 import io.balsa.internal.platform.WaitingThreads;
 import io.balsa.internal.runtime.ListenerThread;
-import io.balsa.internal.runtime.LoopSetup;
 import io.balsa.internal.runtime.NodeHandle;
 import io.balsa.internal.runtime.NodeThreads;
+import io.balsa.internal.runtime.ReplicaAssembly;
 import io.balsa.internal.runtime.ShardThreads;
-import io.balsa.internal.snapshot.SnapshotRestore;
-import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.metrics.NodeMetrics;
 import io.balsa.node.Counters;
 import io.balsa.spi.Journal;
 import io.balsa.spi.NodeIdentity;
-import io.balsa.spi.SnapshotHead;
-import io.balsa.spi.SnapshotStore;
 import io.balsa.spi.Transport;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -215,40 +212,28 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
         private RaftNode start(NodeIdentity identity, Journal opened, Transport connected, Service service) {
             ListenerThread events = ShardThreads.listener(identity, config, listener);
             Membership initial = config.cluster().initialMembers();
-            SnapshotSetup snapshots = snapshots(opened, service);
-            if (service.isUsed(used) && (snapshots == null || snapshots.restored() == null)) {
+            ReplicaAssembly setup = new ReplicaAssembly(
+                            identity,
+                            initial,
+                            config.raft(),
+                            config.limits(),
+                            opened,
+                            connected,
+                            service,
+                            Clocks.ofSystem())
+                    .listener(events)
+                    .divergenceChecks(config.section(DivergenceConfig.class), null)
+                    .restoreFrom(
+                            opened.snapshots(),
+                            config.snapshots(),
+                            WaitingThreads.named("balsa-snapshots-" + identity.nodeId()));
+            if (service.isUsed(used) && setup.restored() == null) {
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "this state machine has the state of the node that its builder started before, and the whole"
                                 + " log is applied to it again: give .stateMachine(...) a new one before each start()");
             }
-            LoopSetup setup = new LoopSetup(
-                    identity,
-                    initial,
-                    config.raft(),
-                    config.limits(),
-                    opened,
-                    connected,
-                    service,
-                    events,
-                    Clocks.ofSystem(),
-                    snapshots);
             return new RaftNode(NodeThreads.start(config, setup, events, messages));
-        }
-
-        /** Restores the newest snapshot: a node that starts applies only what came after it. */
-        private @Nullable SnapshotSetup snapshots(Journal opened, Service service) {
-            SnapshotStore store = opened.snapshots();
-            if (store == null) {
-                return null;
-            }
-            SnapshotHead restored =
-                    SnapshotRestore.newest(store, opened.recovered().firstIndex(), service);
-            return new SnapshotSetup(
-                    store,
-                    restored,
-                    config.snapshots(),
-                    WaitingThreads.named("balsa-snapshots-" + config.cluster().nodeId()));
         }
 
         private static <T> T required(@Nullable T part, String name) {

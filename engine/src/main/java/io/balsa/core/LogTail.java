@@ -72,7 +72,7 @@ final class LogTail {
     }
 
     boolean isElastic() {
-        return pool != BufferPool.NONE;
+        return pool.isElastic();
     }
 
     /** Below its limits the tail grows rather than drop this index or a later one. */

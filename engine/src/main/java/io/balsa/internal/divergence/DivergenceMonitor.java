@@ -8,7 +8,7 @@ import io.balsa.codec.CheckReportDecoder;
 import io.balsa.config.DivergenceConfig;
 import io.balsa.internal.divergence.Votes.Dissent;
 import io.balsa.internal.divergence.Votes.Peer;
-import io.balsa.internal.platform.BufferPool;
+import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.statemachine.GuardedStateMachine;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each replica sends its checks to all others, and judges only itself. A replica that has reached a check before replies if it
  * disagrees, so no report has to be stored. Loop thread.
  */
-public final class DivergenceMonitor {
+public final class DivergenceMonitor implements LoopPart {
     /** Name of the journal's note that keeps a node fenced across restarts. */
     public static final String NOTE = "diverged";
     /** That of a dispute, which {@link #isFenceNote} reads too. */
@@ -151,7 +151,7 @@ public final class DivergenceMonitor {
                 new Comparison(checks, votes, hasher, reports.digestFormat),
                 new Fence(journal, config.repairBackoffNs()));
         parts = on;
-        if (context.pool() == BufferPool.NONE) {
+        if (!context.pool().isElastic()) {
             checks.reserve();
         }
         beginInterval(on, appliedIndex, stamp);
@@ -388,6 +388,7 @@ public final class DivergenceMonitor {
     }
 
     /** Between turns: gives up memory that is not in use. */
+    @Override
     public void releaseBuffers() {
         if (parts != null) {
             parts.reports.releaseBuffers();
@@ -566,6 +567,7 @@ public final class DivergenceMonitor {
     }
 
     /** Whether it needs no turn until a report arrives or an entry is applied. */
+    @Override
     public boolean isIdle() {
         return !service.isFenced() && !awaitsVotes;
     }

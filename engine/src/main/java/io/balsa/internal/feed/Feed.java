@@ -3,6 +3,7 @@ package io.balsa.internal.feed;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.feed.FeedCalls;
 import io.balsa.internal.client.feed.FeedFetch;
+import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.statemachine.Service;
@@ -12,7 +13,7 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** A node's entrance to its feed. It has a {@link FeedServer} only while there are readers, because a host has very many loops. Loop thread. */
-public final class Feed {
+public final class Feed implements LoopPart {
     /** Token of the feed's reads from the journal. */
     public static final long READ_TOKEN = -1;
 
@@ -87,11 +88,13 @@ public final class Feed {
     }
 
     /** Whether only a request, new commands, the journal or a background task can give it work. */
+    @Override
     public boolean isIdle() {
         return server == null || server.isIdle();
     }
 
     /** Between turns: gives up memory that is not in use. */
+    @Override
     public void releaseBuffers() {
         if (server != null && server.releaseBuffers()) {
             server = null;

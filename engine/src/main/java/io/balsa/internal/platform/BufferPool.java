@@ -19,9 +19,10 @@ public final class BufferPool {
     private static final byte[] NO_BYTES = new byte[0];
 
     /** For loops that share nothing. It keeps nothing, so any thread may use it. */
-    public static final BufferPool NONE = new BufferPool(0);
+    public static final BufferPool NONE = new BufferPool(0, false);
 
     private final long maxIdleBytes;
+    private final boolean isElastic;
 
     /** By the binary logarithm of their bytes. */
     private final Stack[] idleByteArrays = stacks();
@@ -32,10 +33,20 @@ public final class BufferPool {
 
     /** @param maxIdleBytes most bytes of returned buffers that are kept for the next borrower */
     public BufferPool(long maxIdleBytes) {
+        this(maxIdleBytes, true);
+    }
+
+    private BufferPool(long maxIdleBytes, boolean isElastic) {
         if (maxIdleBytes < 0) {
             throw new IllegalArgumentException("maxIdleBytes is " + maxIdleBytes + ", and must not be negative");
         }
         this.maxIdleBytes = maxIdleBytes;
+        this.isElastic = isElastic;
+    }
+
+    /** Whether its loops borrow memory as their load needs it. Otherwise they allocate their largest buffers at the start. */
+    public boolean isElastic() {
+        return isElastic;
     }
 
     /** A buffer without capacity, for {@link #grow}. */

@@ -2,6 +2,7 @@ package io.balsa.internal.repair;
 
 import io.balsa.codec.RepairReplyDecoder;
 import io.balsa.codec.RepairRequestDecoder;
+import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.node.Counter;
@@ -10,7 +11,7 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Starts a {@link Repair} when the journal is damaged, and answers members that repair theirs. Allocates nothing until then. */
-public final class Repairer {
+public final class Repairer implements LoopPart {
     private final RepairSetup setup;
     private final JournalRepair journal;
     private final RepairMessages messages;
@@ -74,4 +75,12 @@ public final class Repairer {
             }
         }
     }
+
+    @Override
+    public boolean isIdle() {
+        return repair == null;
+    }
+
+    @Override
+    public void releaseBuffers() {}
 }

@@ -2,6 +2,7 @@ package io.balsa.internal.request;
 
 import io.balsa.api.Reason;
 import io.balsa.internal.client.Sender;
+import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.statemachine.ResultBuffer;
 import io.balsa.internal.wire.ResultBlock;
 import java.util.ArrayList;
@@ -10,7 +11,7 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Brings outcomes to whoever waits for them: a call of this process, a client, or the member that passed it on. Loop thread. */
-public final class Answers {
+public final class Answers implements LoopPart {
     private final Int2ObjectHashMap<ReplyBatch> members = new Int2ObjectHashMap<>();
     private final List<ReplyBatch> unsent = new ArrayList<>(0);
     private final LoopContext context;
@@ -104,6 +105,7 @@ public final class Answers {
     }
 
     /** Between turns: gives up the batches that have nothing to send. */
+    @Override
     public void releaseBuffers() {
         single.clear();
 
@@ -114,7 +116,8 @@ public final class Answers {
     }
 
     /** Whether every reply has left. */
-    public boolean isFlushed() {
+    @Override
+    public boolean isIdle() {
         return unsent.isEmpty();
     }
 

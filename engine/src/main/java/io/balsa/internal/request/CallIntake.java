@@ -5,12 +5,13 @@ import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.Request;
 import io.balsa.internal.client.Sender;
+import io.balsa.internal.eventloop.LoopPart;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.agrona.collections.LongArrayQueue;
 
 /** Takes the requests of this process: the node answers reads itself, and everything else goes to the sender. Loop thread. */
-public final class CallIntake {
+public final class CallIntake implements LoopPart {
     private final Requester requester = new Requester();
     private final Consumer<Request> taker = this::onRequest;
     private final LongConsumer forwarder = this::forward;
@@ -44,10 +45,16 @@ public final class CallIntake {
     }
 
     /** Gives up a queue that has grown, when it is empty. */
+    @Override
     public void releaseBuffers() {
         if (late.isEmpty() && late.capacity() > LongArrayQueue.MIN_CAPACITY) {
             late = new LongArrayQueue();
         }
+    }
+
+    @Override
+    public boolean isIdle() {
+        return calls.isQuiet() && calls.completions().isEmpty();
     }
 
     private void onRequest(Request request) {

@@ -7,6 +7,7 @@ import io.balsa.codec.ElsewhereEncoder;
 import io.balsa.codec.GoodbyeEncoder;
 import io.balsa.codec.MemberKind;
 import io.balsa.codec.WelcomeEncoder;
+import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.node.Counter;
@@ -18,7 +19,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The remote clients that said hello, at most {@code balsa.limits.max-clients} of them. Loop thread. */
-public final class Clients {
+public final class Clients implements LoopPart {
     /** Between two tries to answer those to whom there is no way yet: a way comes up in the driver's turns, not in ours. */
     private static final long RETRY_NS = 1_000_000;
     /** Least time between two replies to clients of other clusters. */
@@ -32,6 +33,7 @@ public final class Clients {
     private final GoodbyeEncoder goodbye = new GoodbyeEncoder();
     private final ElsewhereEncoder elsewhere = new ElsewhereEncoder();
     private final LoopContext context;
+    private final Service service;
     private long nextStrangerAtNs;
     private int toldLeader;
     private long toldTerm;
@@ -39,7 +41,8 @@ public final class Clients {
     private int owed;
     private long triedNs;
 
-    public Clients(LoopContext context) {
+    public Clients(LoopContext context, Service service) {
+        this.service = service;
         this.context = context;
         this.nextStrangerAtNs = context.clock().nowNs();
     }
@@ -75,7 +78,8 @@ public final class Clients {
     }
 
     /** Between turns: gives up the batches that have nothing to send, and what the filters need no more. */
-    public void releaseBuffers(Service service) {
+    @Override
+    public void releaseBuffers() {
         if (!seen.isEmpty()) {
             seen.forEachLong((link, filter) -> filter.shrink(service::hasReleased));
         }
@@ -150,7 +154,8 @@ public final class Clients {
     }
 
     /** Whether every hello is answered. */
-    public boolean areWelcomed() {
+    @Override
+    public boolean isIdle() {
         return owed == 0;
     }
 

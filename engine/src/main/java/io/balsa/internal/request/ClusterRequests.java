@@ -8,6 +8,7 @@ import io.balsa.codec.ClusterReplyEncoder;
 import io.balsa.codec.ClusterRequestDecoder;
 import io.balsa.codec.ClusterRequestKind;
 import io.balsa.core.Raft;
+import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.membership.ChangeState;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.statemachine.ResultBuffer;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Requests about the cluster itself: who is a member, a change of that, and another leader. The leader answers, or whoever led when the
  * request came. Loop thread.
  */
-public final class ClusterRequests {
+public final class ClusterRequests implements LoopPart {
     private static final int MOST_BYTES = 1 << 20;
     /** A sender repeats a request within an election timeout of its link's return: far fewer others come meanwhile. */
     private static final int MOST_REMEMBERED = 4096;
@@ -204,9 +205,13 @@ public final class ClusterRequests {
     }
 
     /** Whether nobody waits for the end of anything here. */
-    public boolean isQuiet() {
+    @Override
+    public boolean isIdle() {
         return changer == null && mover == null && resets.isQuiet();
     }
+
+    @Override
+    public void releaseBuffers() {}
 
     private void done(TrackedRequest to) {
         answer(to, 0);

@@ -5,13 +5,14 @@ import io.balsa.codec.RepliesDecoder;
 import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.Sender;
+import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.node.Counter;
 
 /**
  * Connects the {@link Sender} of a node to the leader that the node knows, which may be the node itself. It counts the epochs of that
  * connection, and decides when what is unanswered counts as lost. Loop thread.
  */
-public final class Forwards implements Sender.Listener {
+public final class Forwards implements Sender.Listener, LoopPart {
     /** After which a request that nobody answered is sent again to the same leader, if that answers no probes. */
     private static final int REPEAT_ELECTION_TIMEOUTS = 2;
     /** Each repetition in a row waits twice as long as the one before, up to so many times the first pause. */
@@ -181,5 +182,15 @@ public final class Forwards implements Sender.Listener {
     private void repeatLater(long nowNs) {
         repeatDueNs = nowNs
                 + repeatPause * REPEAT_ELECTION_TIMEOUTS * context.raftConfig().electionTimeoutNs();
+    }
+
+    @Override
+    public boolean isIdle() {
+        return !session.hasWork();
+    }
+
+    @Override
+    public void releaseBuffers() {
+        sender.releaseBuffers();
     }
 }

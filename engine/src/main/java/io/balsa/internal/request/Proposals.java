@@ -12,6 +12,7 @@ import io.balsa.core.Raft;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.Request;
 import io.balsa.internal.client.Sender;
+import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.CursorRequest;
 import io.balsa.internal.wire.Features;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * The leader's side of requests, from clients, from other members and from this process: it checks each, appends it as one entry, and notes who
  * waits for it. Any other node refuses them. Loop thread.
  */
-public final class Proposals implements Sender.LocalLeader {
+public final class Proposals implements Sender.LocalLeader, LoopPart {
 
     /** The id of a session is an index, and no log gets so long. */
     private static final long BEYOND_SESSIONS = 1L << 48;
@@ -361,11 +362,17 @@ public final class Proposals implements Sender.LocalLeader {
     }
 
     /** Between turns: gives up memory that is not in use. */
+    @Override
     public void releaseBuffers() {
         pending.releaseBuffers();
         if (!seenFrom.isEmpty()) {
             seenFrom.forEachInt((member, seen) -> seen.shrink(service::hasReleased));
         }
+    }
+
+    @Override
+    public boolean isIdle() {
+        return pending.size() == 0;
     }
 
     /** Appends the schema of a typed state machine, if it is due. */

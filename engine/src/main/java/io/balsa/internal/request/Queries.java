@@ -6,6 +6,7 @@ import io.balsa.codec.RequestsDecoder.RequestDecoder;
 import io.balsa.config.LimitsConfig;
 import io.balsa.core.Raft;
 import io.balsa.internal.client.RecordQueue;
+import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.eventloop.TimeBudget;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.statemachine.GuardedStateMachine;
@@ -25,7 +26,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * answer is there and applied, all of them are answered here, in several turns when that takes long. A question that gets no answer is asked
  * again, and whichever answer comes first counts: a read changes nothing, so that is always allowed. Loop thread.
  */
-public final class Queries {
+public final class Queries implements LoopPart {
     private static final int SOURCE_OFFSET = 0;
     private static final int CORRELATION_OFFSET = 8;
     private static final int DEADLINE_OFFSET = 16;
@@ -272,10 +273,16 @@ public final class Queries {
     }
 
     /** Between turns: gives up memory that is not in use. */
+    @Override
     public void releaseBuffers() {
         reads.releaseBuffers();
         questions.shrink();
         result.releaseBuffers();
+    }
+
+    @Override
+    public boolean isIdle() {
+        return waiting() == 0;
     }
 
     /** The loop has ended: drops the reads that still wait. */

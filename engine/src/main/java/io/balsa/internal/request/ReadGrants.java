@@ -1,6 +1,7 @@
 package io.balsa.internal.request;
 
 import io.balsa.codec.ReadIndexReplyEncoder;
+import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.peer.Introductions;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;
@@ -10,7 +11,7 @@ import org.agrona.ExpandableArrayBuffer;
  * The leader's side of reads on followers: each question waits for a round that confirms the leadership, and is answered
  * with the read index of the moment it came. Loop thread.
  */
-public final class ReadGrants {
+public final class ReadGrants implements LoopPart {
     private static final long NOT_LEADER = -1;
     private static final int NOBODY = 0;
 
@@ -82,6 +83,7 @@ public final class ReadGrants {
     }
 
     /** Gives up the arrays, when no question waits. */
+    @Override
     public void releaseBuffers() {
         if (oldest == next) {
             resize(0);
@@ -119,7 +121,8 @@ public final class ReadGrants {
     }
 
     /** Whether no question waits. */
-    public boolean isEmpty() {
+    @Override
+    public boolean isIdle() {
         return oldest == next;
     }
 }

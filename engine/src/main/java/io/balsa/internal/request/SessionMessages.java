@@ -4,6 +4,7 @@ import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.internal.client.OwnMessages;
 import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.SessionMessage;
+import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.statemachine.Outbox;
 import io.balsa.internal.statemachine.Service;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Brings messages of the state machine to those whose session they are for: this process, or a client that is linked to this node and said so.
  * Messages to anybody else are dropped here, as every other node has them too. Loop thread.
  */
-public final class SessionMessages implements Outbox {
+public final class SessionMessages implements Outbox, LoopPart {
     private final Long2ObjectHashMap<MessageBatch> bySession = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<MessageBatch> byLink = new Long2ObjectHashMap<>();
     private final List<MessageBatch> unsent = new ArrayList<>();
@@ -189,6 +190,7 @@ public final class SessionMessages implements Outbox {
     }
 
     /** Between turns: gives up memory that is not in use. */
+    @Override
     public void releaseBuffers() {
         if (!byLink.isEmpty()) {
             byLink.values().forEach(MessageBatch::releaseBuffers);
@@ -196,7 +198,8 @@ public final class SessionMessages implements Outbox {
     }
 
     /** Whether every message has left. */
-    public boolean isFlushed() {
+    @Override
+    public boolean isIdle() {
         return unsent.isEmpty();
     }
 

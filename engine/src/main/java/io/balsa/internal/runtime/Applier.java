@@ -3,6 +3,7 @@ package io.balsa.internal.runtime;
 import io.balsa.api.Reason;
 import io.balsa.core.Raft;
 import io.balsa.internal.divergence.DivergenceMonitor;
+import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.eventloop.TimeBudget;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.Answers;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Brings committed entries to the state machine, in order and each once, from memory or, after a restart, from the journal;
  * then tells whoever waits. An exception that leaves the state machine ends the node. Loop thread.
  */
-final class Applier {
+final class Applier implements LoopPart {
     /** Token of the applier's reads from the journal; peers use their ids. */
     static final long READ_TOKEN = 0;
 
@@ -126,11 +127,17 @@ final class Applier {
         return bytes;
     }
 
-    /** Between turns: gives up memory that is not in use, and lets go of the last read from the journal. */
-    void releaseBuffers() {
+    /** Applied entries leave the tail of the log, and are read from the journal if a peer needs them. */
+    @Override
+    public void releaseBuffers() {
+        context.raft().releaseBuffers(appliedIndex);
         entry.wrap(NOTHING, 0);
         machine.releaseBuffers();
-        divergence.releaseBuffers();
+    }
+
+    @Override
+    public boolean isIdle() {
+        return appliedIndex == context.raft().commitIndex() && service.isBetweenEntries();
     }
 
     /** The state machine has the state of a snapshot. What became of the commands that it passed over, nobody here knows. */

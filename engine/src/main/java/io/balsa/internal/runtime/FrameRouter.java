@@ -31,7 +31,6 @@ import io.balsa.internal.request.Authorizer;
 import io.balsa.internal.request.Clients;
 import io.balsa.internal.request.ClockMonitor;
 import io.balsa.internal.request.Forwards;
-import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.PendingEntries;
 import io.balsa.internal.request.Proposals;
 import io.balsa.internal.request.Queries;
@@ -77,42 +76,29 @@ final class FrameRouter implements TransportHandler {
     private final RemovedMembers removed;
     private final Authorizer authorizer;
     private final StatusAnswers status;
-    private @Nullable Repairer repairer;
+    private final @Nullable Repairer repairer;
 
-    FrameRouter(
-            LoopContext context,
-            Admission admission,
-            StatusAnswers status,
-            Proposals proposals,
-            Forwards forwards,
-            Queries queries,
-            ReadGrants grants,
-            Clients clients,
-            SessionMessages messages,
-            PendingEntries pending,
-            ClockMonitor clocks,
-            @Nullable NodeSnapshots snapshots,
-            Feed feed,
-            DivergenceMonitor divergence) {
-        this.raft = context.raft();
-        this.admission = admission;
+    FrameRouter(LoopParts parts, StatusAnswers status) {
+        this.raft = parts.raft;
+        this.admission = parts.admission;
         this.status = status;
         this.received = admission.admitted();
-        this.counters = context.counters();
-        this.proposals = proposals;
-        this.forwards = forwards;
-        this.queries = queries;
-        this.grants = grants;
-        this.clients = clients;
-        this.messages = messages;
-        this.pending = pending;
-        this.clocks = clocks;
-        this.snapshots = snapshots;
-        this.feed = feed;
-        this.divergence = divergence;
+        this.counters = parts.counters;
+        this.proposals = parts.proposals;
+        this.forwards = parts.forwards;
+        this.queries = parts.queries;
+        this.grants = parts.grants;
+        this.clients = parts.clients;
+        this.messages = parts.messages;
+        this.pending = parts.pending;
+        this.clocks = parts.clocks;
+        this.snapshots = parts.snapshots;
+        this.feed = parts.feed;
+        this.divergence = parts.applier.divergence;
         this.longFrames = new LongFrames(raft);
         this.removed = new RemovedMembers(raft);
-        this.authorizer = context.authorizer();
+        this.authorizer = parts.context.authorizer();
+        this.repairer = parts.repairer;
     }
 
     @Override
@@ -175,22 +161,6 @@ final class FrameRouter implements TransportHandler {
     @Override
     public void onClientProgress(long clientLink) {
         clients.onProgress(clientLink);
-    }
-
-    /** Lets the node repair its journal, if that supports it. Before the first turn. */
-    void repairWith(@Nullable Repairer newRepairer) {
-        repairer = newRepairer;
-    }
-
-    @Nullable
-    Repairer repairer() {
-        return repairer;
-    }
-
-    void pollRepair(long nowNs) {
-        if (repairer != null) {
-            repairer.poll(nowNs);
-        }
     }
 
     private void onRepair(DirectBuffer frame) {

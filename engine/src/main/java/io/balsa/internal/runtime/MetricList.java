@@ -202,10 +202,10 @@ final class MetricList {
         count("balsa.journal.damaged", "Damaged or missing parts of the journal found.", Counter.JOURNAL_DAMAGE_FOUND);
         count("balsa.journal.repaired", "Those that are repaired.", Counter.JOURNAL_DAMAGE_REPAIRED);
         gauge("balsa.journal.entries.lost", "", "Entries of which no member has a copy.", Counter.JOURNAL_ENTRIES_LOST);
-        count("balsa.scrub.passes", "Completed passes of the scrub.", NO_TAGS, loop.journal.scrubPasses());
+        count("balsa.scrub.passes", "Completed passes of the scrub.", NO_TAGS, loop.parts.journal.scrubPasses());
         String help = "Read by the scrub from the journal and the snapshots.";
         values.add(new Metric(
-                Metric.Kind.COUNTER, "balsa.scrub.read", "bytes", help, NO_TAGS, loop.journal.scrubbedBytes()));
+                Metric.Kind.COUNTER, "balsa.scrub.read", "bytes", help, NO_TAGS, loop.parts.journal.scrubbedBytes()));
     }
 
     private void turns() {
@@ -229,13 +229,13 @@ final class MetricList {
                     "balsa.command.stage",
                     "From a caller's call until its command reached a stage on the leader; sampled.",
                     Map.of("stage", name(stage)),
-                    loop.stages.of(stage).copy()));
+                    loop.parts.stages.of(stage).copy()));
         }
         durations.add(new Durations(
                 "balsa.journal.sync",
                 "Syncs of the journal.",
                 NO_TAGS,
-                loop.stages.syncs().copy()));
+                loop.parts.stages.syncs().copy()));
     }
 
     private void count(String name, String help, Counter counter) {

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
-/** The side of a running group that callers see, whether its host has one group or many. Any thread. */
+/** The side of a running replica that callers see, on a node or a host. Any thread. */
 public final class NodeHandle {
     private final NodeIdentity identity;
     private final NodeLoop loop;
@@ -43,8 +43,8 @@ public final class NodeHandle {
     public void onEnded(@Nullable Throwable cause) {
         failure = cause;
         stopped.countDown();
-        if (loop.snapshots != null) {
-            loop.snapshots.requests.end();
+        if (loop.parts.snapshots != null) {
+            loop.parts.snapshots.requests.end();
         }
         completer.end();
     }
@@ -76,7 +76,7 @@ public final class NodeHandle {
 
     /** Has a snapshot taken. @return its index, once it is durable */
     public CompletableFuture<Long> takeSnapshot(long timeoutNs) {
-        NodeSnapshots snapshots = loop.snapshots;
+        NodeSnapshots snapshots = loop.parts.snapshots;
         if (snapshots == null) {
             return CompletableFuture.failedFuture(new UnsupportedOperationException("the journal keeps no snapshots"));
         }

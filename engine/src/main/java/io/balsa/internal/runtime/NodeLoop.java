@@ -8,42 +8,16 @@ import io.balsa.core.Quiescence;
 import io.balsa.core.Raft;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.MessageTaker;
-import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.PendingCalls;
-import io.balsa.internal.client.Sender;
 import io.balsa.internal.divergence.DivergenceMonitor;
-import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.internal.eventloop.Loop;
 import io.balsa.internal.eventloop.LoopClock;
 import io.balsa.internal.eventloop.StatusBoard;
 import io.balsa.internal.feed.Feed;
-import io.balsa.internal.membership.NameSource;
-import io.balsa.internal.peer.CatchUp;
-import io.balsa.internal.peer.FailureDetector;
-import io.balsa.internal.peer.Introductions;
-import io.balsa.internal.peer.Links;
-import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.repair.Repairer;
-import io.balsa.internal.request.Answers;
 import io.balsa.internal.request.Authorizer;
-import io.balsa.internal.request.CallIntake;
-import io.balsa.internal.request.Clients;
-import io.balsa.internal.request.ClockMonitor;
-import io.balsa.internal.request.ClusterRequests;
-import io.balsa.internal.request.Forwards;
-import io.balsa.internal.request.LoopContext;
-import io.balsa.internal.request.PendingEntries;
-import io.balsa.internal.request.ProbeAnswers;
-import io.balsa.internal.request.Proposals;
-import io.balsa.internal.request.Queries;
-import io.balsa.internal.request.ReadGrants;
 import io.balsa.internal.request.Requester;
-import io.balsa.internal.request.SessionMessages;
-import io.balsa.internal.request.StageTimes;
-import io.balsa.internal.statemachine.GuardedStateMachine;
-import io.balsa.internal.statemachine.ResultBuffer;
-import io.balsa.internal.statemachine.Service;
 import io.balsa.metrics.NodeMetrics;
 import io.balsa.node.Counter;
 import io.balsa.node.Counters;
@@ -66,45 +40,16 @@ public final class NodeLoop implements Loop, JournalEvents {
     private static final long LIVELY_NS = 20_000_000;
     private static final UnsafeBuffer NO_PAYLOAD = new UnsafeBuffer(0, 0);
 
+    final LoopParts parts;
+
     private final Raft raft;
     private final LoopClock clock;
-    private final LoopCounters counters = new LoopCounters();
-    private final LoopContext context;
-    private final Introductions introductions = new Introductions();
-    private final FailureDetector failureDetector;
-    private final CatchUp catchUp;
-    private final PendingEntries pending = new PendingEntries();
+    private final LoopCounters counters;
     private final PendingCalls pendingCalls;
-    private final OwnSession session;
-    private final Sender sender;
-
-    final Clients clients;
-    private final Answers answers;
-    private final Proposals proposals;
-    final StageTimes stages;
-    private final ClusterRequests cluster;
-    private final Forwards forwards;
-    private final Queries queries;
-    private final ReadGrants grants;
-    private final ProbeAnswers probes;
-    private final Applier applier;
-    private final CallIntake intake;
-    final FrameRouter router;
-    private final StatusBoard statusBoard;
-    final @Nullable NodeSnapshots snapshots;
-    private final Departure departure;
-    private final Service service;
-    private final ClockMonitor clocks;
-    private final SessionMessages messages;
-    private final Resignation resignation;
-
-    @SuppressWarnings("NullAway.Init") // set by connect
-    private Feed feed;
-
-    private final Admission admission;
-    final Journal journal;
+    private final Journal journal;
     private final Transport transport;
     private final LimitsConfig limits;
+    private final StatusBoard statusBoard;
 
     /** In this turn: commands and reads that moved. */
     private int work;
@@ -115,90 +60,16 @@ public final class NodeLoop implements Loop, JournalEvents {
     private long workedAtNs;
     private boolean isFresh = true;
 
-    public NodeLoop(LoopSetup setup) {
-        limits = setup.limits();
-        journal = setup.journal();
-        transport = setup.transport();
-        service = setup.checkedService();
-        failureDetector = new FailureDetector(
-                setup.listener(), introductions, setup.raft().electionTimeoutNs());
-        catchUp = new CatchUp(setup.listener());
-        CoreEvents events = new CoreEvents(counters, setup.listener(), introductions, failureDetector);
-        long process = setup.clocks().random().getAsLong();
-        NameSource names = new NameSource(process);
-        raft = setup.newRaft(events, names);
-        clock = new LoopClock(setup.clocks().monotonic(), setup.clocks().wall());
-        context = newContext(setup);
-        admission = new Admission(raft.envelope(), counters, events);
-        pendingCalls = newPendingCalls(setup.clocks(), setup.pool());
-        session = new OwnSession(pendingCalls);
-        sender = new Sender(pendingCalls, session, raft.envelope(), process, limits);
-        resignation = new Resignation(context);
-        departure = new Departure(context, events, pendingCalls);
-        clients = new Clients(context);
-        answers = new Answers(context, sender, clients);
-        stages = new StageTimes(raft, setup.clocks().monotonic(), setup.pool() == BufferPool.NONE);
-        clocks = new ClockMonitor(context, setup.listener());
-        cluster = new ClusterRequests(context, answers, admission.versions(), clocks);
-        var machine = newMachine(setup);
-        queries = new Queries(context, machine, new ResultBuffer(limits.maxResultLength(), setup.pool()), answers);
-        grants = new ReadGrants(context);
-        probes = new ProbeAnswers(context, queries, answers);
-        proposals = new Proposals(
-                context, service, pending, answers, queries, cluster, probes, admission.versions(), stages);
-        forwards = new Forwards(context, pendingCalls, sender, session, proposals, pending);
-        intake = new CallIntake(pendingCalls, sender, queries);
-        applier = newApplier(setup, machine);
-        messages = new SessionMessages(context, service, session, applier::appliedIndex);
-        snapshots = setup.newSnapshots(context, applier, names, admission.versions());
-        router = connect(events, new StatusAnswers(this, context, events.refusals(), setup.snapshots()));
-        router.repairWith(NodeRepair.of(context, journal, admission.versions(), snapshots, this));
-        statusBoard = new StatusBoard(this::status, setup.clocks().monotonic());
-    }
-
-    private LoopContext newContext(LoopSetup setup) {
-        Links links = new Links(raft, transport);
-        Authorizer authorizer = new Authorizer(raft, transport);
-        return new LoopContext(raft, transport, links, limits, setup.raft(), clock, counters, setup.pool(), authorizer);
-    }
-
-    private GuardedStateMachine newMachine(LoopSetup setup) {
-        return new GuardedStateMachine(
-                service, limits.maxResultLength(), counters, pendingCalls.interrupts(), setup.pool());
-    }
-
-    private Applier newApplier(LoopSetup setup, GuardedStateMachine machine) {
-        var divergence = new DivergenceMonitor(context, machine, journal, setup.listener(), admission.versions());
-        return new Applier(context, journal, machine, pending, answers, divergence, setup.restored());
-    }
-
-    private PendingCalls newPendingCalls(Clocks sources, BufferPool pool) {
-        return new PendingCalls(
-                limits, sources.monotonic(), (int) sources.random().getAsLong(), counters.ofCalls(), pool);
-    }
-
-    /** Leads the core's events and the received frames to their handlers. */
-    private FrameRouter connect(CoreEvents events, StatusAnswers status) {
-        raft.limitBatches(PendingCalls.batchLimit(limits));
-        events.connect(raft, admission, pending, grants);
-        events.onTruncation(forwards::onTruncated);
-        var readers = snapshots == null ? null : snapshots.readers;
-        feed = new Feed(context, service, journal, admission.versions(), pendingCalls.forms(), readers);
-        return new FrameRouter(
-                context,
-                admission,
-                status,
-                proposals,
-                forwards,
-                queries,
-                grants,
-                clients,
-                messages,
-                pending,
-                clocks,
-                snapshots,
-                feed,
-                divergence());
+    NodeLoop(ReplicaAssembly setup) {
+        parts = new LoopParts(setup, this);
+        raft = parts.raft;
+        clock = parts.clock;
+        counters = parts.counters;
+        pendingCalls = parts.pendingCalls;
+        journal = setup.journal;
+        transport = setup.transport;
+        limits = setup.limits;
+        statusBoard = new StatusBoard(this::status, setup.clocks.monotonic());
     }
 
     /**
@@ -229,28 +100,28 @@ public final class NodeLoop implements Loop, JournalEvents {
     /** Reads frames from members and clients. A leader appends their requests as they come. Timers come last: what arrived may reset them. */
     private void receive(long nowNs) {
         raft.onTime(nowNs);
-        upkeep += transport.poll(router, limits.framesPerTurn());
+        upkeep += transport.poll(parts.router, limits.framesPerTurn());
         raft.onTick(nowNs);
     }
 
     /** Takes the calls of this process, and appends or forwards them. */
     private void propose(long nowNs) {
         int leader = raft.leaderId();
-        session.poll(nowNs, leader == 0 ? 0 : admission.versions().of(leader, raft));
-        messages.followSession();
-        proposals.proposeSchema();
-        work += intake.take(nowNs);
-        work += forwards.send();
-        queries.ask();
+        parts.session.poll(nowNs, leader == 0 ? 0 : parts.admission.versions().of(leader, raft));
+        parts.messages.followSession();
+        parts.proposals.proposeSchema();
+        work += parts.intake.take(nowNs);
+        work += parts.forwards.send();
+        parts.queries.ask();
         advanceTimeForTimers();
     }
 
     /** A timer fires, and a session expires, only when an entry carries the time. An entry in flight carries one too, and may cancel the timer. */
     private void advanceTimeForTimers() {
-        if (service.needsTime()
+        if (parts.service.needsTime()
                 && raft.takesCommands()
-                && applier.appliedIndex() == raft.lastIndex()
-                && clock.nowMs() >= service.nextDueMs(clock.nowMs())) {
+                && parts.applier.appliedIndex() == raft.lastIndex()
+                && clock.nowMs() >= parts.service.nextDueMs(clock.nowMs())) {
             raft.origin(0, 0, clock.nowMs());
             raft.append(EntryType.NO_OP, NO_PAYLOAD, 0, 0);
         }
@@ -259,8 +130,8 @@ public final class NodeLoop implements Loop, JournalEvents {
     /** New entries leave at once, so that the followers write them while the leader does. */
     private void replicate(long nowNs) {
         raft.replicate();
-        stages.afterReplicating(nowNs);
-        if (raft.writtenIndex() < raft.lastIndex() && context.isLeader()) {
+        parts.stages.afterReplicating(nowNs);
+        if (raft.writtenIndex() < raft.lastIndex() && parts.context.isLeader()) {
             upkeep += transport.flushEarly();
         }
     }
@@ -269,40 +140,42 @@ public final class NodeLoop implements Loop, JournalEvents {
     private void persist() {
         work += raft.persist();
         upkeep += journal.poll(this);
-        router.pollRepair(clock.nowNs());
+        if (parts.repairer != null) {
+            parts.repairer.poll(clock.nowNs());
+        }
         raft.acknowledge();
     }
 
     /** Advances the commit index, applies entries, and serves the reads and admin requests that waited for them. */
     private void commitAndApply() {
-        stages.beforeCommit();
+        parts.stages.beforeCommit();
         raft.commit();
-        stages.afterCommit();
-        work += applier.apply();
-        long applied = applier.appliedIndex();
-        stages.afterApplying(applied);
-        raft.onApplied(applier.reportedIndex());
-        work += queries.serve(applied);
-        work += grants.grant();
-        cluster.poll();
-        probes.poll(applied);
-        upkeep += snapshots == null ? 0 : snapshots.poll();
+        parts.stages.afterCommit();
+        work += parts.applier.apply();
+        long applied = parts.applier.appliedIndex();
+        parts.stages.afterApplying(applied);
+        raft.onApplied(parts.applier.reportedIndex());
+        work += parts.queries.serve(applied);
+        work += parts.grants.grant();
+        parts.cluster.poll();
+        parts.probes.poll(applied);
+        upkeep += parts.snapshots == null ? 0 : parts.snapshots.poll();
     }
 
     /** Sends replies and messages, and wakes local callers. What no caller waits for comes after that. */
     private void reply(long nowNs) {
-        resignation.poll();
-        if (resignation.refusesCalls()) {
+        parts.resignation.poll();
+        if (parts.resignation.refusesCalls()) {
             pendingCalls.close();
         }
         upkeep += pendingCalls.sweep(nowNs, raft.leaderId() != 0);
-        clients.sayWelcome();
-        answers.flush();
-        messages.flush();
+        parts.clients.sayWelcome();
+        parts.answers.flush();
+        parts.messages.flush();
         pendingCalls.flush(nowNs);
-        stages.afterAnswering(applier.appliedIndex());
+        parts.stages.afterAnswering(parts.applier.appliedIndex());
         upkeep += transport.flush();
-        upkeep += feed.poll(Math.min(applier.wholeIndex(), applier.reportedIndex()));
+        upkeep += parts.feed.poll(Math.min(parts.applier.wholeIndex(), parts.applier.reportedIndex()));
         endTurn(nowNs);
     }
 
@@ -314,9 +187,9 @@ public final class NodeLoop implements Loop, JournalEvents {
     @Override
     public void onRead(long token, long firstIndex, long lastIndex, DirectBuffer frames, int offset, int length) {
         if (token == Applier.READ_TOKEN) {
-            applier.onRead(lastIndex, frames, offset, length);
+            parts.applier.onRead(lastIndex, frames, offset, length);
         } else if (token == Feed.READ_TOKEN) {
-            feed.onRead(frames, offset, length);
+            parts.feed.onRead(frames, offset, length);
         } else {
             raft.onRead(token, firstIndex, frames, offset, length);
         }
@@ -334,26 +207,26 @@ public final class NodeLoop implements Loop, JournalEvents {
 
     /** Sets the receiver of the state machine's messages to the session of this process. Before the first turn. */
     public void deliverTo(MessageTaker listener) {
-        messages.own().deliverTo(listener);
+        parts.messages.own().deliverTo(listener);
     }
 
     /** Decides what clients may do. Loop thread, or before the first turn. */
     public Authorizer authorizer() {
-        return context.authorizer();
+        return parts.context.authorizer();
     }
 
     /** A leader hands over first. */
     @Override
     public void refuseCalls() {
-        if (!resignation.isLeading()) {
+        if (!parts.resignation.isLeading()) {
             pendingCalls.close();
         }
     }
 
     /** Sets what wakes a sleeping loop when a background task has ended. Before the first turn. */
     public void onTaskDone(Runnable wake) {
-        if (snapshots != null) {
-            snapshots.tasks().onResult(wake);
+        if (parts.snapshots != null) {
+            parts.snapshots.tasks().onResult(wake);
         }
     }
 
@@ -362,49 +235,33 @@ public final class NodeLoop implements Loop, JournalEvents {
         counters.add(Counter.BLOCKED_NS, ns);
     }
 
-    /**
-     * Gives up memory that is not in use, and returns what was borrowed from the pool. Applied entries leave the tail, and are read from the
-     * journal if a peer needs them. Between any two turns; callers may go on meanwhile.
-     */
+    /** Returns unused memory to the pool. Between any two turns; callers may go on meanwhile. */
     public void releaseBuffers() {
-        raft.releaseBuffers(applier.appliedIndex());
-        sender.releaseBuffers();
-        applier.releaseBuffers();
-        queries.releaseBuffers();
-        grants.releaseBuffers();
-        intake.releaseBuffers();
-        proposals.releaseBuffers();
-        clients.releaseBuffers(service);
-        answers.releaseBuffers();
-        messages.releaseBuffers();
-        feed.releaseBuffers();
-        if (snapshots != null) {
-            snapshots.releaseBuffers();
-        }
+        parts.releaseBuffers();
     }
 
     /** Ends the transfers of snapshots to these members. One that asks for more starts another. Between any two turns. */
     public void endSnapshotTransfers(IntPredicate hasCaughtUp) {
-        if (snapshots != null) {
-            snapshots.endTransfers(hasCaughtUp);
+        if (parts.snapshots != null) {
+            parts.snapshots.endTransfers(hasCaughtUp);
         }
     }
 
     /** The next turn takes a snapshot, if this node keeps any. Any thread. */
     public void wantSnapshot() {
-        if (snapshots != null) {
-            snapshots.want();
+        if (parts.snapshots != null) {
+            parts.snapshots.want();
         }
     }
 
     /** Last index that the newest snapshot reflects; 0 for none. Any thread. */
     public long snapshotIndex() {
-        return snapshots == null ? 0 : snapshots.newestIndex();
+        return parts.snapshots == null ? 0 : parts.snapshots.newestIndex();
     }
 
     /** Null if the journal cannot be repaired. Loop thread. */
     public @Nullable Repairer repairer() {
-        return router.repairer();
+        return parts.repairer;
     }
 
     /** Numbers about this loop; any thread. */
@@ -414,7 +271,7 @@ public final class NodeLoop implements Loop, JournalEvents {
 
     /** Compares the state machine with those of the other members. Loop thread, or before the first turn. */
     public DivergenceMonitor divergence() {
-        return applier.divergence;
+        return parts.applier.divergence;
     }
 
     /** The core, for inspection. Loop thread. */
@@ -424,54 +281,43 @@ public final class NodeLoop implements Loop, JournalEvents {
 
     /** Last index of the log that the state machine reflects. Loop thread. */
     public long appliedIndex() {
-        return applier.reportedIndex();
+        return parts.applier.reportedIndex();
     }
 
     /** The status between two turns. Loop thread. */
     public NodeStatus status() {
-        return NodeStatuses.of(context, journal, applier, failureDetector);
+        return NodeStatuses.of(parts.context, journal, parts.applier, parts.failureDetector);
     }
 
     /** Whether no call, request or leadership transfer is in flight. */
     @Override
     public boolean isQuiet() {
-        return pendingCalls.isQuiet() && pending.size() == 0 && cluster.isQuiet() && resignation.isOver();
+        return pendingCalls.isQuiet()
+                && parts.pending.size() == 0
+                && parts.cluster.isIdle()
+                && parts.resignation.isOver();
     }
 
     /** Whether only a frame, a call, the journal, a background task or a timer of the state machine can give this loop work. */
     public boolean isIdle() {
-        return pendingCalls.isQuiet()
-                && pendingCalls.completions().isEmpty()
-                && !session.hasWork()
-                && pending.size() == 0
-                && cluster.isQuiet()
-                && queries.waiting() == 0
-                && grants.isEmpty()
-                && answers.isFlushed()
-                && messages.isFlushed()
-                && feed.isIdle()
-                && clients.areWelcomed()
-                && applier.appliedIndex() == raft.commitIndex()
-                && service.isBetweenEntries()
-                && divergence().isIdle()
-                && (snapshots == null || snapshots.isIdle());
+        return parts.areIdle();
     }
 
     /** On a leader, milliseconds until the state machine's next timer is due; else, and without one, {@link Long#MAX_VALUE}. */
     public long msUntilTimer() {
-        return service.needsTime() && context.isLeader()
-                ? service.nextDueMs(clock.nowMs()) - clock.nowMs()
+        return parts.service.needsTime() && parts.context.isLeader()
+                ? parts.service.nextDueMs(clock.nowMs()) - clock.nowMs()
                 : Long.MAX_VALUE;
     }
 
     /** Before each turn of a loop that is not turned all the time. */
     public void onResumed(long nowNs) {
-        failureDetector.onResumed(nowNs);
+        parts.failureDetector.onResumed(nowNs);
     }
 
     /** The group has no heartbeats, and those between its hosts stand in for them. Before a turn. */
     public void onHostsHeard(Quiescence.Hosts hosts) {
-        failureDetector.onHostsHeard(hosts);
+        parts.failureDetector.onHostsHeard(hosts);
     }
 
     /** Where other threads ask for the status. */
@@ -486,7 +332,7 @@ public final class NodeLoop implements Loop, JournalEvents {
 
     @Override
     public void onStopping() {
-        resignation.begin();
+        parts.resignation.begin();
     }
 
     /** Whether a command or a read moved within the last moments; heartbeats and the upkeep of links do not count. */
@@ -524,29 +370,29 @@ public final class NodeLoop implements Loop, JournalEvents {
     private void releaseAll() {
         releaseBuffers();
         raft.close();
-        queries.discard();
-        answers.discard();
-        feed.close();
+        parts.queries.discard();
+        parts.answers.discard();
+        parts.feed.close();
     }
 
     private void notifyRequesters() {
         Requester requester = new Requester();
-        while (pending.size() > 0) {
-            answers.unknown(pending.removeFirst(requester), Reason.CLOSED);
+        while (parts.pending.size() > 0) {
+            parts.answers.unknown(parts.pending.removeFirst(requester), Reason.CLOSED);
         }
-        queries.close();
-        answers.flush();
-        clients.sayGoodbyeToAll();
+        parts.queries.close();
+        parts.answers.flush();
+        parts.clients.sayGoodbyeToAll();
         transport.flush();
     }
 
     private void endTurn(long nowNs) {
         watchCluster(nowNs);
-        introductions.send(raft, context.links(), nowNs);
-        proposals.endTurn();
+        parts.introductions.send(raft, parts.context.links(), nowNs);
+        parts.proposals.endTurn();
         applyBackPressure();
         statusBoard.answer();
-        departure.poll(isQuiet(), clients);
+        parts.departure.poll(isQuiet(), parts.clients);
         counters.add(Counter.TURNS, 1);
         if (work > 0) {
             workedAtNs = nowNs;
@@ -561,15 +407,15 @@ public final class NodeLoop implements Loop, JournalEvents {
 
     /** Checks the clocks, whether members answer, and whether the state machine keeps up. */
     private void watchCluster(long nowNs) {
-        clocks.poll(applier.clusterTimeMs());
-        failureDetector.look(raft.envelope().nodeId(), nowNs);
+        parts.clocks.poll(parts.applier.clusterTimeMs());
+        parts.failureDetector.look(raft.envelope().nodeId(), nowNs);
         if (raft.backfillTarget() != null) {
-            failureDetector.watchVoters(raft.repair().latest());
+            parts.failureDetector.watchVoters(raft.repair().latest());
         }
-        if (failureDetector.hasChanged()) {
-            raft.members().onSilence(failureDetector::isSilent);
+        if (parts.failureDetector.hasChanged()) {
+            raft.members().onSilence(parts.failureDetector::isSilent);
         }
-        catchUp.look(applier.reportedIndex(), raft.knownCommitIndex(), nowNs);
+        parts.catchUp.look(parts.applier.reportedIndex(), raft.knownCommitIndex(), nowNs);
     }
 
     /** Refuses callers while too many commands are held, or too many reads wait. */
@@ -577,10 +423,10 @@ public final class NodeLoop implements Loop, JournalEvents {
         boolean isFull = pendingCalls.heldBytes() > limits.backlogs().maxHeldBytes();
         pendingCalls.congested(CallForms.SUBMIT, isFull);
         pendingCalls.congested(CallForms.PLAIN, isFull);
-        pendingCalls.congested(CallForms.QUERY, queries.isFull());
-        pendingCalls.congested(CallForms.READ, queries.isFull());
+        pendingCalls.congested(CallForms.QUERY, parts.queries.isFull());
+        pendingCalls.congested(CallForms.READ, parts.queries.isFull());
         counters.set(Counter.PENDING_CALLS, pendingCalls.openCount());
         counters.set(Counter.HELD_BYTES, pendingCalls.heldBytes());
-        counters.set(Counter.PENDING_READS, queries.waiting());
+        counters.set(Counter.PENDING_READS, parts.queries.waiting());
     }
 }

@@ -10,11 +10,11 @@ import io.balsa.codec.SnapshotWantedDecoder;
 import io.balsa.core.Raft;
 import io.balsa.internal.divergence.Snapshots;
 import io.balsa.internal.eventloop.BackgroundTasks;
+import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.feed.CursorRetention;
 import io.balsa.internal.feed.FeedSnapshots;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.membership.MembershipCodec;
-import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.snapshot.Backfill;
@@ -44,7 +44,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Snapshots in the turn of a node: when one is taken, what of the log may go, and who needs one or gives one. Loop thread. */
-final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
+final class NodeSnapshots implements SnapshotFetch.Target, Snapshots, LoopPart {
     /** Election timeouts after which a member that sends a snapshot and falls silent is given up for another. */
     private static final int PATIENCE = 20;
     /** A leader waits for so much more log than is due. */
@@ -67,6 +67,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
     private final SnapshotFetch fetch;
     private final CursorRetention cursors;
     private final DiskReport disk;
+    private final boolean sharesDisk;
     final FeedSnapshots readers;
     // One object for all turns, so that a turn allocates nothing.
     private final Supplier<SnapshotHead> position = this::position;
@@ -89,7 +90,9 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
             Service service,
             Applier applier,
             LongSupplier ids,
-            MemberVersions versions) {
+            MemberVersions versions,
+            boolean sharesDisk) {
+        this.sharesDisk = sharesDisk;
         this.context = context;
         this.applier = applier;
         this.service = service;
@@ -110,7 +113,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
                 (member, isPending) -> context.raft().onSnapshotRead(member, isPending));
         offers = new SnapshotOffers(store, tasks, context.links(), source, usable, heartbeatNs, setup.config());
         cursors = new CursorRetention(context.raft(), service, setup.config());
-        disk = new DiskReport(context, store, context.pool() != BufferPool.NONE);
+        disk = new DiskReport(context, store, sharesDisk);
         readers = new FeedSnapshots(store, tasks, usable::onFailure);
         long patienceNs = PATIENCE * context.raftConfig().electionTimeoutNs();
         fetch = new SnapshotFetch(store, service, tasks, context.links(), usable, this, heartbeatNs, patienceNs);
@@ -173,7 +176,8 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
         });
     }
 
-    void releaseBuffers() {
+    @Override
+    public void releaseBuffers() {
         source.releaseBuffers();
     }
 
@@ -297,7 +301,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
 
     /** Not for the groups of a host: thousands of small snapshots would need more room than they free. */
     private void compactIfFull(long nowNs) {
-        if (!context.raft().diskSpace().isFull() || context.pool() != BufferPool.NONE) {
+        if (!context.raft().diskSpace().isFull() || sharesDisk) {
             whileFull = null;
             return;
         }
@@ -306,7 +310,8 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots {
     }
 
     /** Whether no snapshot is being sent, fetched or replaced. One that is being written needs no turn until it is done. */
-    boolean isIdle() {
+    @Override
+    public boolean isIdle() {
         return source.isIdle() && fetch.isIdle() && lost == null && backfill == null && !taker.isReplacing();
     }
 

@@ -5,7 +5,6 @@ import io.balsa.api.Membership;
 import io.balsa.api.MessageListener;
 import io.balsa.api.NodeStatus;
 import io.balsa.config.BalsaConfig;
-import io.balsa.config.DivergenceConfig;
 import io.balsa.internal.client.Completer;
 import io.balsa.internal.client.Completions;
 import io.balsa.internal.client.MessageThread;
@@ -14,10 +13,7 @@ import io.balsa.metrics.FlightEvents;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Starts a {@code RaftNode}: a host with one group. The group does not share the journal and the transport, so its files and frames carry
- * nothing of other groups, and it needs no catalogue.
- */
+/** Starts the threads of a {@code RaftNode}: one replica with its own journal and transport. */
 public final class NodeThreads {
     // Released: the levels of these loggers can be set by their names.
     static final System.Logger LOG = System.getLogger("io.balsa.turn.NodeThreads");
@@ -30,25 +26,22 @@ public final class NodeThreads {
      * @param heard takes the messages of the state machine to the session of this node
      */
     public static NodeHandle start(
-            BalsaConfig config, LoopSetup setup, ListenerThread listener, @Nullable MessageListener heard) {
-        int nodeId = setup.identity().nodeId();
-        long closeTimeoutNs = setup.limits().closeTimeoutNs();
-        NodeLoop loop = new NodeLoop(setup);
-        loop.divergence().start(config.section(DivergenceConfig.class));
+            BalsaConfig config, ReplicaAssembly setup, ListenerThread listener, @Nullable MessageListener heard) {
+        int nodeId = setup.identity.nodeId();
+        long closeTimeoutNs = setup.limits.closeTimeoutNs();
+        NodeLoop loop = setup.assemble();
         Completions completions = loop.pendingCalls().completions();
         SingleLoopShard shard = new SingleLoopShard(
                 ShardThreads.threadName(config),
                 loop,
-                setup.clocks().monotonic(),
+                setup.clocks.monotonic(),
                 closeTimeoutNs,
-                setup.raft().heartbeatIntervalNs());
+                setup.raft.heartbeatIntervalNs());
         ShardThreads threads =
-                new ShardThreads(LOG, RoleLog.nameOf(setup.identity()), config, shard, setup.journal(), listener);
+                new ShardThreads(LOG, RoleLog.nameOf(setup.identity), config, shard, setup.journal, listener);
         Completer completer = new Completer(
-                completions,
-                Thread::startVirtualThread,
-                setup.limits().backlogs().maxCompleterThreads());
-        NodeHandle handle = new NodeHandle(setup.identity(), loop, threads.runner(), completer, closeTimeoutNs);
+                completions, Thread::startVirtualThread, setup.limits.backlogs().maxCompleterThreads());
+        NodeHandle handle = new NodeHandle(setup.identity, loop, threads.runner(), completer, closeTimeoutNs);
         timeSyncs(setup, loop);
         listener.onOutOfMemory(completions::ranOutOfMemory);
         logStart(setup, loop);
@@ -64,10 +57,10 @@ public final class NodeThreads {
         return handle;
     }
 
-    private static void timeSyncs(LoopSetup setup, NodeLoop loop) {
-        FlightEvents events = new FlightEvents(setup.identity().nodeId());
-        setup.journal().onSync(tookNs -> {
-            loop.stages.syncs().record(tookNs);
+    private static void timeSyncs(ReplicaAssembly setup, NodeLoop loop) {
+        FlightEvents events = new FlightEvents(setup.identity.nodeId());
+        setup.journal.onSync(tookNs -> {
+            loop.parts.stages.syncs().record(tookNs);
             events.sync(tookNs);
         });
     }
@@ -82,13 +75,13 @@ public final class NodeThreads {
         return thread;
     }
 
-    private static void logStart(LoopSetup setup, NodeLoop loop) {
-        compareMembers(setup.initialMembers(), loop, setup.identity().nodeId());
+    private static void logStart(ReplicaAssembly setup, NodeLoop loop) {
+        compareMembers(setup.initialMembers, loop, setup.identity.nodeId());
         NodeStatus status = loop.status();
         LOG.log(
                 Level.INFO,
                 "{0} starts in term {1} with entries up to {2}, durability {3}",
-                RoleLog.nameOf(setup.identity()),
+                RoleLog.nameOf(setup.identity),
                 Long.toString(status.term()),
                 Long.toString(status.lastIndex()),
                 status.durability());

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import org.agrona.concurrent.SystemNanoClock;
 import org.jspecify.annotations.Nullable;
 
-/** The start and the end of a host, with one group or many: its journal and transport, its shard's thread and its listener's. Any thread. */
+/** The start and the end of a node or a host: its journal and transport, its shard's thread and its listener's. Any thread. */
 public final class ShardThreads {
     /** Close timeouts that a close waits: for calls in flight, the journal, the transport, and one more. */
     static final int STEPS_OF_CLOSE = 4;

@@ -116,7 +116,7 @@ class FencedNodeTest {
 
         Node lost = startWithoutSnapshots(losing.id);
         CompletableFuture<Long> snapshot =
-                Objects.requireNonNull(lost.loop.snapshots).requests.add();
+                Objects.requireNonNull(lost.loop.parts.snapshots).requests.add();
         cluster.turns(3_000);
 
         assertThat(lost.count(Counter.SNAPSHOTS_INSTALLED)).isZero();
@@ -128,8 +128,9 @@ class FencedNodeTest {
 
     @Test
     void aFencedNodeRefusesToReportASnapshot() {
-        CompletableFuture<Long> snapshot =
-                Objects.requireNonNull(fenceForAnHour().loop.snapshots).requests.add();
+        CompletableFuture<Long> snapshot = Objects.requireNonNull(fenceForAnHour().loop.parts.snapshots)
+                .requests
+                .add();
 
         assertThatThrownBy(() -> cluster.outcome(snapshot)).hasMessageContaining("has diverged");
     }

@@ -3,7 +3,6 @@ package io.balsa.internal.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.api.RaftListener;
 import io.balsa.config.LimitsConfig;
 import io.balsa.internal.client.Sender;
 import io.balsa.internal.statemachine.Service;
@@ -23,16 +22,16 @@ class FrameLimitsTest {
                 .submitRingBytes(1 << 25)
                 .backlogs(LimitsConfig.Backlogs.behind(1 << 25))
                 .build();
-        return new NodeLoop(new LoopSetup(
-                new NodeIdentity("test", 0, 1),
-                MemoryNetwork.membership(3),
-                TestConfigs.raft(),
-                limits,
-                new MemoryJournal(),
-                new MemoryNetwork().transport(1),
-                Service.of(new Adder()),
-                new RaftListener() {},
-                new ManualClock().clocks(1)));
+        return new ReplicaAssembly(
+                        new NodeIdentity("test", 0, 1),
+                        MemoryNetwork.membership(3),
+                        TestConfigs.raft(),
+                        limits,
+                        new MemoryJournal(),
+                        new MemoryNetwork().transport(1),
+                        Service.of(new Adder()),
+                        new ManualClock().clocks(1))
+                .assemble();
     }
 
     /** Its entry in an append is longer than the request that brought it. */

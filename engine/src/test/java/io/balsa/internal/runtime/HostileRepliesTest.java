@@ -51,7 +51,7 @@ class HostileRepliesTest {
     }
 
     private void deliver(byte[] frame) {
-        node.loop.router.onPeerFrame(new UnsafeBuffer(frame), 0, frame.length);
+        node.loop.parts.router.onPeerFrame(new UnsafeBuffer(frame), 0, frame.length);
         node.loop.pendingCalls().completions().drain();
     }
 

@@ -9,7 +9,6 @@ import io.balsa.api.Freshness;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.OutcomeHandler;
-import io.balsa.api.RaftListener;
 import io.balsa.api.Reason;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.RoleName;
@@ -61,7 +60,7 @@ class LoopAllocationTest {
         network.offersTls = hasCallers;
         List<Member> members = List.of(new Member(1, "a:1", 1), new Member(2, "b:1", 1), new Member(3, "c:1", 1));
         for (int id = 1; id <= 3; id++) {
-            NodeLoop loop = new NodeLoop(new LoopSetup(
+            NodeLoop loop = new ReplicaAssembly(
                             new NodeIdentity("allocation", 0, id),
                             Membership.of(members),
                             TestConfigs.raft(),
@@ -69,9 +68,9 @@ class LoopAllocationTest {
                             new CountingJournal(),
                             network.open(id),
                             io.balsa.internal.statemachine.Service.of(new Service()),
-                            new RaftListener() {},
                             Clocks.ofSystem())
-                    .withPool(pool));
+                    .bufferPool(pool)
+                    .assemble();
             loop.deliverTo(tally);
             loop.divergence().start(new DivergenceConfig(10_000_000, true, 2, 0));
             loops.add(loop);

@@ -251,7 +251,7 @@ class RemoteClientsTest {
         client.sayHello();
         cluster.until("a welcome", () -> client.hears("welcome"));
 
-        client.node.loop.clients.sayGoodbyeToAll();
+        client.node.loop.parts.clients.sayGoodbyeToAll();
         client.poll();
 
         assertThat(client.hears("goodbye")).isTrue();

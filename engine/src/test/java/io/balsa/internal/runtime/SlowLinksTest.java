@@ -246,7 +246,7 @@ class SlowLinksTest {
         SlowTransport transport = (SlowTransport) follower.transport;
         transport.bytesPerTurn = 0;
         for (int turn = 0; turn < 2 * TIMEOUT_TURNS; turn++) {
-            arrival.accept(follower.loop.router);
+            arrival.accept(follower.loop.parts.router);
             cluster.turn();
         }
         boolean keeps = follower.loop.raft().leaderId() != 0;

@@ -21,11 +21,8 @@ import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.membership.OfflineLog;
 import io.balsa.internal.platform.BufferPool;
-import io.balsa.internal.snapshot.SnapshotRestore;
-import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.node.Counter;
-import io.balsa.spi.Journal;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
@@ -106,18 +103,22 @@ final class TurnedCluster {
             this.journal = new MemoryJournal(disks.computeIfAbsent(id, unused -> new MemoryDisk()));
             this.transport = aroundTransports.apply(network.transport(id));
             Service service = Service.of(hearsSessions ? sessions : adder);
-            this.loop = new NodeLoop(new LoopSetup(
-                            new NodeIdentity("test", 0, id),
-                            initial,
-                            raft,
-                            limits,
-                            journal,
-                            transport,
-                            service,
-                            listeners.apply(id),
-                            skewed(id, clock.clocks(31L * id + 1009L * lives++)),
-                            setup(id, journal, service))
-                    .withPool(pool));
+            ReplicaAssembly assembly = new ReplicaAssembly(
+                    new NodeIdentity("test", 0, id),
+                    initial,
+                    raft,
+                    limits,
+                    journal,
+                    transport,
+                    service,
+                    skewed(id, clock.clocks(31L * id + 1009L * lives++)));
+            if (snapshots != null) {
+                assembly.restoreFrom(store(id), snapshots, Runnable::run);
+            }
+            if (pool.isElastic()) {
+                assembly.bufferPool(pool).sharedDisk().withoutStageTimes();
+            }
+            this.loop = assembly.listener(listeners.apply(id)).assemble();
             this.calls = loop.pendingCalls().forms();
             this.cluster = new ClusterCalls(calls);
         }
@@ -199,15 +200,6 @@ final class TurnedCluster {
 
     MemorySnapshotStore store(int id) {
         return stores.computeIfAbsent(id, unused -> new MemorySnapshotStore());
-    }
-
-    private @Nullable SnapshotSetup setup(int id, Journal journal, Service service) {
-        if (snapshots == null) {
-            return null;
-        }
-        long firstIndex = journal.recovered().firstIndex();
-        SnapshotHead restored = SnapshotRestore.newest(store(id), firstIndex, service);
-        return new SnapshotSetup(store(id), restored, snapshots, Runnable::run);
     }
 
     Node start(int id) {

@@ -10,11 +10,9 @@ import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.platform.BufferPool;
-import io.balsa.internal.runtime.LoopSetup;
 import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.ReplicaAssembly;
 import io.balsa.internal.snapshot.LostState;
-import io.balsa.internal.snapshot.SnapshotRestore;
-import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.statemachine.StoredSchemas;
 import io.balsa.journal.JournalConfig;
@@ -23,7 +21,6 @@ import io.balsa.spi.JournalException;
 import io.balsa.spi.JournalRepair;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Recovered;
-import io.balsa.spi.SnapshotStore;
 import org.jspecify.annotations.Nullable;
 
 /** One life of a node: the journal and the loop that production runs, over a simulated disk, network and clock. */
@@ -82,19 +79,19 @@ public final class Process {
         SimTransport transport = new SimTransport(machine.network(), nodeId, listeners.wake());
         Service service = Service.of(listeners.stateMachine(), settings.sessions());
         try {
-            NodeLoop loop = new NodeLoop(new LoopSetup(
-                            settings.identity(),
-                            settings.members(),
-                            settings.raft(),
-                            settings.limits(),
-                            new ObservedJournal(journal, listeners.journal(), settings.storesBatches()),
-                            transport,
-                            service,
-                            listeners.listener(),
-                            clocks,
-                            snapshots(journal, settings, service, tasks))
-                    .withPool(machine.pool()));
-            return new Process(loop, transport, new Helpers(threads, tasks), journal);
+            var observed = new ObservedJournal(journal, listeners.journal(), settings.storesBatches());
+            ReplicaAssembly assembly = new ReplicaAssembly(
+                    settings.identity(),
+                    settings.members(),
+                    settings.raft(),
+                    settings.limits(),
+                    observed,
+                    transport,
+                    service,
+                    clocks);
+            restore(assembly, journal, settings.snapshots(), tasks);
+            assembly.listener(listeners.listener()).bufferPool(machine.pool());
+            return new Process(assembly.assemble(), transport, new Helpers(threads, tasks), journal);
         } catch (LostState.NoCopyException | StoredSchemas.IncompatibleException refusal) {
             transport.close();
             throw new JournalException(String.valueOf(refusal.getMessage()), refusal);
@@ -104,17 +101,16 @@ public final class Process {
         }
     }
 
-    /** As production restores them. */
-    private static @Nullable SnapshotSetup snapshots(
-            RecordJournal journal, Settings settings, Service service, SimBackgroundTasks tasks) {
-        SnapshotStore store = journal.snapshots();
-        SnapshotConfig config = settings.snapshots();
-        if (store == null || config == null) {
-            return null;
+    private static void restore(
+            ReplicaAssembly assembly,
+            RecordJournal journal,
+            @Nullable SnapshotConfig config,
+            SimBackgroundTasks tasks) {
+        if (config == null) {
+            return;
         }
         try {
-            long firstIndex = journal.recovered().firstIndex();
-            return new SnapshotSetup(store, SnapshotRestore.newest(store, firstIndex, service), config, tasks);
+            assembly.restoreFrom(journal.snapshots(), config, tasks);
         } catch (IllegalStateException refusal) {
             throw new JournalException(String.valueOf(refusal.getMessage()), refusal);
         }

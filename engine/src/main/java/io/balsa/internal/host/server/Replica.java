@@ -7,6 +7,7 @@ import io.balsa.api.StateMachine;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.DivergenceConfig;
 import io.balsa.config.LimitsConfig;
+import io.balsa.config.RaftConfig;
 import io.balsa.core.Raft;
 import io.balsa.internal.eventloop.LoopControl;
 import io.balsa.internal.eventloop.LoopThread;
@@ -14,11 +15,9 @@ import io.balsa.internal.host.OnDemandCompleter;
 import io.balsa.internal.host.RunQueue;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
-import io.balsa.internal.runtime.LoopSetup;
 import io.balsa.internal.runtime.NodeHandle;
 import io.balsa.internal.runtime.NodeLoop;
-import io.balsa.internal.snapshot.SnapshotRestore;
-import io.balsa.internal.snapshot.SnapshotSetup;
+import io.balsa.internal.runtime.ReplicaAssembly;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.spi.Journal;
 import io.balsa.spi.NodeIdentity;
@@ -57,7 +56,7 @@ public final class Replica extends RunQueue.Item {
     private final Membership initialMembers;
     private final Supplier<StateMachine> stateMachine;
     private State state = State.NEW;
-    private @Nullable Restored restored;
+    private @Nullable ReplicaAssembly restored;
     private @Nullable LoopThread thread;
     private @Nullable NodeLoop loop;
     private @Nullable NodeHandle handle;
@@ -80,9 +79,6 @@ public final class Replica extends RunQueue.Item {
     long longBlocks;
     /** Set by the router until the next turn. */
     boolean hasClientFrame;
-
-    /** What the background makes of the snapshots. */
-    private record Restored(Service service, @Nullable SnapshotSetup snapshots) {}
 
     Replica(
             Shard shard,
@@ -146,7 +142,7 @@ public final class Replica extends RunQueue.Item {
 
     /** Takes the next step. @return false when its turn is blocked */
     boolean resume() {
-        Restored ready = restored;
+        ReplicaAssembly ready = restored;
         if (ready != null) {
             restored = null;
             begin(ready);
@@ -185,30 +181,39 @@ public final class Replica extends RunQueue.Item {
     }
 
     /** In the background: this runs the embedder's code, and reads a file. */
-    private Restored restore(@Nullable SnapshotStore store) {
+    private ReplicaAssembly restore(@Nullable SnapshotStore store) {
         BalsaConfig config = shard.setup.config();
         Service service = Service.of(stateMachine.get(), config.sessions());
-        if (store == null) {
-            return new Restored(service, null);
-        }
-        var head = SnapshotRestore.newest(store, journal.recovered().firstIndex(), service);
-        return new Restored(service, new SnapshotSetup(store, head, config.snapshots(), shard.setup.background()));
+        RaftConfig raft = isCatalogue() ? config.raft() : shard.groupConfig;
+        return new ReplicaAssembly(
+                        identity(),
+                        initialMembers,
+                        raft,
+                        config.limits(),
+                        journal,
+                        transport,
+                        service,
+                        shard.setup.clocks())
+                .bufferPool(shard.pool)
+                .sharedDisk()
+                .withoutStageTimes()
+                .divergenceChecks(config.section(DivergenceConfig.class), shard.hashBudget)
+                .restoreFrom(store, config.snapshots(), shard.setup.background());
     }
 
     /** Making a loop takes as long as many turns, so it waits in the queue like one. */
-    private void onRestored(Restored result) {
+    private void onRestored(ReplicaAssembly result) {
         restored = result;
         shard.queue.add(this);
     }
 
-    private void begin(Restored parts) {
+    private void begin(ReplicaAssembly assembly) {
         if (mustEnd) {
             endUnstarted(null);
             return;
         }
         try {
-            loop = newLoop(parts);
-            loop.divergence().start(shard.setup.config().section(DivergenceConfig.class), shard.hashBudget);
+            loop = assembly.listener(shard.setup.listeners().apply(spec.id())).assemble();
         } catch (RuntimeException e) {
             endUnstarted(e);
             return;
@@ -236,22 +241,6 @@ public final class Replica extends RunQueue.Item {
 
     private NodeIdentity identity() {
         return new NodeIdentity(shard.setup.config().cluster().name(), spec.id(), shard.hosts.self());
-    }
-
-    private NodeLoop newLoop(Restored parts) {
-        BalsaConfig config = shard.setup.config();
-        return new NodeLoop(new LoopSetup(
-                        identity(),
-                        initialMembers,
-                        isCatalogue() ? config.raft() : shard.groupConfig,
-                        config.limits(),
-                        journal,
-                        transport,
-                        parts.service(),
-                        shard.setup.listeners().apply(spec.id()),
-                        shard.setup.clocks(),
-                        parts.snapshots())
-                .withPool(shard.pool));
     }
 
     private void turn(NodeLoop running, GroupSleep sleeping, long nowNs) {

@@ -1,0 +1,215 @@
+package io.balsa.internal.runtime;
+
+import io.balsa.core.Raft;
+import io.balsa.core.Setup;
+import io.balsa.internal.client.OwnSession;
+import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.client.Sender;
+import io.balsa.internal.divergence.DivergenceMonitor;
+import io.balsa.internal.eventloop.LoopClock;
+import io.balsa.internal.eventloop.LoopPart;
+import io.balsa.internal.feed.Feed;
+import io.balsa.internal.membership.NameSource;
+import io.balsa.internal.peer.CatchUp;
+import io.balsa.internal.peer.FailureDetector;
+import io.balsa.internal.peer.Introductions;
+import io.balsa.internal.peer.Links;
+import io.balsa.internal.repair.RepairSetup;
+import io.balsa.internal.repair.Repairer;
+import io.balsa.internal.request.Answers;
+import io.balsa.internal.request.Authorizer;
+import io.balsa.internal.request.CallIntake;
+import io.balsa.internal.request.Clients;
+import io.balsa.internal.request.ClockMonitor;
+import io.balsa.internal.request.ClusterRequests;
+import io.balsa.internal.request.Forwards;
+import io.balsa.internal.request.LoopContext;
+import io.balsa.internal.request.MemberVersions;
+import io.balsa.internal.request.PendingEntries;
+import io.balsa.internal.request.ProbeAnswers;
+import io.balsa.internal.request.Proposals;
+import io.balsa.internal.request.Queries;
+import io.balsa.internal.request.ReadGrants;
+import io.balsa.internal.request.SessionMessages;
+import io.balsa.internal.request.StageTimes;
+import io.balsa.internal.statemachine.GuardedStateMachine;
+import io.balsa.internal.statemachine.ResultBuffer;
+import io.balsa.internal.statemachine.Service;
+import io.balsa.node.LoopCounters;
+import io.balsa.spi.Journal;
+import io.balsa.spi.JournalRepair;
+import io.balsa.spi.SnapshotHead;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the components of a {@link NodeLoop} and connects them. Each {@link LoopPart} is registered where it is created. */
+final class LoopParts {
+    final LoopCounters counters = new LoopCounters();
+    final Introductions introductions = new Introductions();
+    final PendingEntries pending = new PendingEntries();
+    final Raft raft;
+    final LoopClock clock;
+    final LoopContext context;
+    final Service service;
+    final Journal journal;
+    final FailureDetector failureDetector;
+    final CatchUp catchUp;
+    final Admission admission;
+    final PendingCalls pendingCalls;
+    final OwnSession session;
+    final Resignation resignation;
+    final Departure departure;
+    final Clients clients;
+    final Answers answers;
+    final StageTimes stages;
+    final ClockMonitor clocks;
+    final ClusterRequests cluster;
+    final Queries queries;
+    final ReadGrants grants;
+    final ProbeAnswers probes;
+    final Proposals proposals;
+    final Forwards forwards;
+    final CallIntake intake;
+    final Applier applier;
+    final SessionMessages messages;
+    final @Nullable NodeSnapshots snapshots;
+    final Feed feed;
+    final @Nullable Repairer repairer;
+    final FrameRouter router;
+
+    private LoopPart[] all = {};
+
+    LoopParts(ReplicaAssembly setup, NodeLoop loop) {
+        journal = setup.journal;
+        service = setup.service;
+        failureDetector = new FailureDetector(setup.listener, introductions, setup.raft.electionTimeoutNs());
+        catchUp = new CatchUp(setup.listener);
+        CoreEvents events = new CoreEvents(counters, setup.listener, introductions, failureDetector);
+        long process = setup.clocks.random().getAsLong();
+        NameSource names = new NameSource(process);
+        raft = newRaft(setup, events, names);
+        clock = new LoopClock(setup.clocks.monotonic(), setup.clocks.wall());
+        context = newContext(setup);
+        admission = new Admission(raft.envelope(), counters, events);
+        MemberVersions versions = admission.versions();
+        pendingCalls = newPendingCalls(setup);
+        session = new OwnSession(pendingCalls);
+        Sender sender = new Sender(pendingCalls, session, raft.envelope(), process, setup.limits);
+        resignation = new Resignation(context);
+        departure = new Departure(context, events, pendingCalls);
+        clients = add(new Clients(context, service));
+        answers = add(new Answers(context, sender, clients));
+        stages = new StageTimes(raft, setup.clocks.monotonic(), setup.timesStages);
+        clocks = new ClockMonitor(context, setup.listener);
+        cluster = add(new ClusterRequests(context, answers, versions, clocks));
+        int maxResult = setup.limits.maxResultLength();
+        var machine = new GuardedStateMachine(service, maxResult, counters, pendingCalls.interrupts(), setup.pool);
+        queries = add(new Queries(context, machine, new ResultBuffer(maxResult, setup.pool), answers));
+        grants = add(new ReadGrants(context));
+        probes = new ProbeAnswers(context, queries, answers);
+        proposals = add(new Proposals(context, service, pending, answers, queries, cluster, probes, versions, stages));
+        forwards = add(new Forwards(context, pendingCalls, sender, session, proposals, pending));
+        intake = add(new CallIntake(pendingCalls, sender, queries));
+        var divergence = add(new DivergenceMonitor(context, machine, journal, setup.listener, versions));
+        applier = add(new Applier(context, journal, machine, pending, answers, divergence, setup.restored()));
+        messages = add(new SessionMessages(context, service, session, applier::appliedIndex));
+        snapshots = addSnapshots(setup, names);
+        connectCore(events);
+        feed = addFeed();
+        repairer = addRepairer(loop);
+        router = new FrameRouter(this, new StatusAnswers(loop, context, events.refusals(), setup.snapshots));
+    }
+
+    boolean areIdle() {
+        for (LoopPart part : all) {
+            if (!part.isIdle()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    void releaseBuffers() {
+        for (LoopPart part : all) {
+            part.releaseBuffers();
+        }
+    }
+
+    private <P extends LoopPart> P add(P part) {
+        all = Arrays.copyOf(all, all.length + 1);
+        all[all.length - 1] = part;
+        return part;
+    }
+
+    private static Raft newRaft(ReplicaAssembly setup, CoreEvents events, NameSource names) {
+        SnapshotHead restored = setup.restored();
+        boolean backfills = restored != null
+                && NodeSnapshots.mayNeedBackfill(restored, setup.service.feed(), setup.identity.nodeId());
+        return new Raft(new Setup(
+                setup.identity,
+                setup.initialMembers,
+                setup.raft,
+                setup.journal,
+                setup.transport,
+                setup.clocks.random(),
+                names,
+                events,
+                restored,
+                backfills,
+                setup.pool));
+    }
+
+    private LoopContext newContext(ReplicaAssembly setup) {
+        Links links = new Links(raft, setup.transport);
+        Authorizer authorizer = new Authorizer(raft, setup.transport);
+        return new LoopContext(
+                raft, setup.transport, links, setup.limits, setup.raft, clock, counters, setup.pool, authorizer);
+    }
+
+    private PendingCalls newPendingCalls(ReplicaAssembly setup) {
+        int seed = (int) setup.clocks.random().getAsLong();
+        return new PendingCalls(setup.limits, setup.clocks.monotonic(), seed, counters.ofCalls(), setup.pool);
+    }
+
+    private void connectCore(CoreEvents events) {
+        raft.limitBatches(PendingCalls.batchLimit(context.limits()));
+        events.connect(raft, admission, pending, grants);
+        events.onTruncation(forwards::onTruncated);
+    }
+
+    private @Nullable NodeSnapshots addSnapshots(ReplicaAssembly setup, NameSource names) {
+        if (setup.snapshots == null) {
+            return null;
+        }
+        return add(new NodeSnapshots(
+                context, setup.snapshots, service, applier, names, admission.versions(), setup.sharesDisk));
+    }
+
+    private Feed addFeed() {
+        var readers = snapshots == null ? null : snapshots.readers;
+        return add(new Feed(context, service, journal, admission.versions(), pendingCalls.forms(), readers));
+    }
+
+    private @Nullable Repairer addRepairer(NodeLoop loop) {
+        JournalRepair port = journal.repair();
+        if (port == null) {
+            return null;
+        }
+        var compaction = snapshots == null
+                ? null
+                : new RepairSetup.Compaction(
+                        snapshots::usableIndex, snapshots::heldFrom, snapshots::want, snapshots::purgeBefore);
+        RepairSetup setup = new RepairSetup(
+                raft,
+                journal,
+                context.links(),
+                context.raftConfig(),
+                counters,
+                member -> admission.versions().of(member, raft),
+                loop::appliedIndex,
+                loop::snapshotIndex,
+                compaction,
+                Applier.READ_TOKEN);
+        return add(new Repairer(setup, port));
+    }
+}

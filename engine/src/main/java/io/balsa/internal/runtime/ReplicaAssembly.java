@@ -1,0 +1,132 @@
+package io.balsa.internal.runtime;
+
+import io.balsa.api.Membership;
+import io.balsa.api.RaftListener;
+import io.balsa.config.DivergenceConfig;
+import io.balsa.config.LimitsConfig;
+import io.balsa.config.RaftConfig;
+import io.balsa.config.SnapshotConfig;
+import io.balsa.internal.divergence.HashBudget;
+import io.balsa.internal.eventloop.Clocks;
+import io.balsa.internal.platform.BufferPool;
+import io.balsa.internal.snapshot.SnapshotRestore;
+import io.balsa.internal.snapshot.SnapshotSetup;
+import io.balsa.internal.statemachine.Service;
+import io.balsa.spi.Journal;
+import io.balsa.spi.NodeIdentity;
+import io.balsa.spi.SnapshotHead;
+import io.balsa.spi.SnapshotStore;
+import io.balsa.spi.Transport;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Assembles the event loop of a replica. Nodes, the groups of a host and the simulator all use it, and differ only in their ports and in the
+ * options here. From {@link #assemble} on, only the loop calls the journal, the transport and the state machine.
+ */
+public final class ReplicaAssembly {
+    private static final RaftListener SILENT = new RaftListener() {};
+
+    final NodeIdentity identity;
+    final Membership initialMembers;
+    final RaftConfig raft;
+    final LimitsConfig limits;
+    final Journal journal;
+    final Transport transport;
+    final Service service;
+    final Clocks clocks;
+
+    RaftListener listener = SILENT;
+    BufferPool pool = BufferPool.NONE;
+    boolean sharesDisk;
+    boolean timesStages = true;
+
+    @Nullable
+    SnapshotSetup snapshots;
+
+    private @Nullable DivergenceConfig divergence;
+    private @Nullable HashBudget hashBudget;
+
+    /** @param initialMembers in force while the journal holds no configuration */
+    public ReplicaAssembly(
+            NodeIdentity identity,
+            Membership initialMembers,
+            RaftConfig raft,
+            LimitsConfig limits,
+            Journal journal,
+            Transport transport,
+            Service service,
+            Clocks clocks) {
+        this.identity = identity;
+        this.initialMembers = initialMembers;
+        this.raft = raft;
+        this.limits = limits;
+        this.journal = journal;
+        this.transport = transport;
+        this.service = service;
+        this.clocks = clocks;
+    }
+
+    /** It is called on the loop's thread, and must not block. */
+    public ReplicaAssembly listener(RaftListener events) {
+        listener = events;
+        return this;
+    }
+
+    /** With an elastic pool the loop starts without buffers, borrows them under load, and returns them in {@link NodeLoop#releaseBuffers}. */
+    public ReplicaAssembly bufferPool(BufferPool lender) {
+        pool = lender;
+        return this;
+    }
+
+    /** Other replicas use the same disk, so this one takes no snapshots on its own to free a full disk. */
+    public ReplicaAssembly sharedDisk() {
+        sharesDisk = true;
+        return this;
+    }
+
+    /** Saves the memory of the latency histograms. */
+    public ReplicaAssembly withoutStageTimes() {
+        timesStages = false;
+        return this;
+    }
+
+    /** Compares the state machine with those of the other members. Replicas on one thread share a budget for that. */
+    public ReplicaAssembly divergenceChecks(DivergenceConfig config, @Nullable HashBudget sharedBudget) {
+        divergence = config;
+        hashBudget = sharedBudget;
+        return this;
+    }
+
+    /**
+     * Restores the newest snapshot now, which reads a file and runs the embedder's code, and has the replica take further ones.
+     *
+     * @param store null for a journal without snapshots, whose log is never purged
+     * @param background runs what waits for the disk
+     * @throws IllegalStateException if an undamaged snapshot cannot be read
+     */
+    public ReplicaAssembly restoreFrom(@Nullable SnapshotStore store, SnapshotConfig config, Executor background) {
+        if (store != null) {
+            SnapshotHead head =
+                    SnapshotRestore.newest(store, journal.recovered().firstIndex(), service);
+            snapshots = new SnapshotSetup(store, head, config, background);
+        }
+        return this;
+    }
+
+    /** The snapshot that the state machine reflects at the start; null for none. */
+    public @Nullable SnapshotHead restored() {
+        return snapshots == null ? null : snapshots.restored();
+    }
+
+    /** @throws IllegalStateException if the types of the state machine cannot replay the journal */
+    public NodeLoop assemble() {
+        service.schemas().start(journal, restored(), limits.maxCommandLength());
+        FrameFit.check(transport.maxFrameLength(), limits);
+        NodeLoop loop = new NodeLoop(this);
+        if (divergence != null) {
+            loop.divergence().start(divergence, hashBudget);
+        }
+        return loop;
+    }
+}
