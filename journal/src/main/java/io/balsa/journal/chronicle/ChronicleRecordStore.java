@@ -336,8 +336,7 @@ public final class ChronicleRecordStore implements RecordStore {
             written.forceRecords(syncs);
             if (segment != currentSegment) {
                 unforced.remove(segment);
-                written.close(-1);
-                written.unmap();
+                filesAhead().leave(written);
             }
             return;
         }

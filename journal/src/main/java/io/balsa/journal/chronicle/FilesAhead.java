@@ -8,6 +8,8 @@ import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.errors.RepeatedWarning;
 import io.balsa.spi.JournalException;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -156,14 +158,20 @@ final class FilesAhead {
         }
     }
 
-    /** Closes a file that is full. */
+    /** Closes a full file in the background. Unmapping it takes milliseconds, which no commit must wait for. */
     void leave(PreparedFile full) {
         left.add(full);
         LockSupport.unpark(thread);
+        if (stopping) {
+            closeLeft();
+        }
     }
 
     private void closeLeft() {
         for (PreparedFile full = left.poll(); full != null; full = left.poll()) {
+            if (config.durability() == Durability.FSYNC) {
+                full.unmap();
+            }
             try {
                 full.close(-1);
             } catch (IOException failure) {
@@ -312,7 +320,9 @@ final class FilesAhead {
             PreparedFile earlier = pool.recall(used);
             try {
                 // Pages that are read from the disk again get folios that are far too large for a sync.
-                if (!maps || earlier != null || config.durability() == Durability.PAGE_CACHE) {
+                if (!maps
+                        || config.durability() == Durability.PAGE_CACHE
+                        || (earlier != null && isCached(used, earlier.filled()))) {
                     return reuse(used, earlier, segment, path);
                 }
             } catch (IOException unusable) {
@@ -325,6 +335,14 @@ final class FilesAhead {
             Files.deleteIfExists(used);
         }
         return PreparedFile.create(segment, path, fileLength(), allocates);
+    }
+
+    /** Whether the page cache holds the first {@code length} bytes of a file. Reads nothing. */
+    private static boolean isCached(Path file, long length) throws IOException {
+        try (FileChannel channel = FileChannel.open(file);
+                Arena arena = Arena.ofConfined()) {
+            return channel.map(FileChannel.MapMode.READ_ONLY, 0, length, arena).isLoaded();
+        }
     }
 
     /** With fsync recovery has to know what a power cut may bring back there, before the first record. */

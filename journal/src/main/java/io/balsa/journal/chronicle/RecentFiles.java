@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mapped files that were filled a short time ago, in the log or in the pool. Their space is known to be allocated, and their pages are most
+ * The mapped files that were filled last, in the log or in the pool. Their space is known to be allocated, and their pages are most
  * likely in memory, so they can be written again as they are. Any thread.
  */
 final class RecentFiles {
@@ -68,10 +68,10 @@ final class RecentFiles {
         return !found.isEmpty();
     }
 
-    /** Unmaps the files that are too old or too many. */
+    /** Forgets the files that are too many, or whose mapping is too old. With fsync no mapping is kept, so age does not count. */
     void trim() {
         long nowNs = clockNs.getAsLong();
-        remove(entry -> entries.size() > most || nowNs - entry.leftNs > MAX_AGE_NS)
+        remove(entry -> entries.size() > most || (entry.file.isMapped() && nowNs - entry.leftNs > MAX_AGE_NS))
                 .forEach(PreparedFile::unmap);
     }
 

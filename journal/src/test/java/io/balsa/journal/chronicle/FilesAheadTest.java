@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A busy node has several new files ready by the time that it purges one. */
 @SuppressWarnings("NullAway.Init") // each test begins with makeSeveralFiles
@@ -128,6 +129,29 @@ class FilesAheadTest {
             file.unmap();
         }
         assertThat(unknown).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void withFsyncAFileIsMappedAgainOnlyIfItsPagesAreCached(boolean isCached) throws IOException {
+        makeSeveralFiles(Durability.FSYNC, WriteMode.MAPPED);
+        PreparedFile full = PreparedFile.create(0, files.lifeOf(1).resolve("full"), SEGMENT + SEGMENT / 4, true);
+        if (isCached) {
+            assertThat(full.tryFillTo(SEGMENT, SEGMENT, PreparedFile.SLICE)).isNull();
+        } else {
+            // A hole has no pages.
+            full.skipTo(SEGMENT);
+        }
+        full.close(-1);
+        pool.remember(full);
+        pool.add(Objects.requireNonNull(pool.move(full.path())));
+
+        for (long segment = 1; segment <= FilesAhead.MOST_FILES + 1; segment++) {
+            PreparedFile file = ahead.take(segment);
+            assertThat(file.isReused()).isEqualTo(isCached && segment > FilesAhead.MOST_FILES);
+            file.close(-1);
+            file.unmap();
+        }
     }
 
     /** A folder that is not empty can be neither written nor deleted. */

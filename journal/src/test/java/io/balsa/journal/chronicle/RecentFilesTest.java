@@ -53,6 +53,15 @@ class RecentFilesTest {
     }
 
     @Test
+    void aFileWithoutAMappingDoesNotAge() throws IOException {
+        PreparedFile file = left(1);
+        file.unmap();
+        nowNs += RecentFiles.MAX_AGE_NS + 1;
+
+        assertThat(recent.take(file.path())).isSameAs(file);
+    }
+
+    @Test
     void theOldestAreUnmappedWhenThereAreTooMany() throws IOException {
         PreparedFile[] files = {left(1), left(2), left(3), left(4)};
         recent.trim();
