@@ -37,6 +37,11 @@ public final class Findings {
         find(what + ", most", spread.most());
     }
 
+    /** Values for a plot; kept in the report, and not printed. */
+    public void keep(String what, List<Double> series) {
+        samples.put(what, series);
+    }
+
     /** What has to be known of what was found; printed only. */
     public void remark(String text) {
         out.println("  " + text);

@@ -22,7 +22,7 @@ public abstract class PeerOptions extends MeasureOptions {
             defaultValue = "balsa",
             paramLabel = "PEER",
             description = "balsa, typed (Balsa's typed layer), aeron, floor, jraft, ratis or microraft;"
-                    + " with a process for each node balsa or aeron (default: balsa).")
+                    + " for failover and rows balsa or aeron (default: balsa).")
     private String peer = "";
 
     @Option(

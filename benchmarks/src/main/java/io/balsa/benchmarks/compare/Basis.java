@@ -33,6 +33,7 @@ record Basis(String text) {
                 + (options.current().settings().isEmpty()
                         ? ""
                         : ", " + options.current().settings())
+                + (options.machines().areGiven() ? ", " + options.machines().arguments() : "")
                 + (options.fills() ? "" : ", page cache not filled"));
     }
 

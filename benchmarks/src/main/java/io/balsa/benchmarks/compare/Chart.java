@@ -16,6 +16,12 @@ final class Chart {
     /** What a logarithm can show. */
     private static final double LEAST = 0.001;
 
+    /** Carries its own style, so that a chart can also be a file. */
+    private static final String HEAD = """
+        <svg viewBox="0 0 %d %d" role="img">
+        <style>text{font:12px system-ui,sans-serif;fill:#333}.grid{stroke:#ddd}</style><rect width="100%%" height="100%%" fill="#fff"/>
+        """;
+
     private static final String[] COLOURS = {"#0b6e4f", "#c1121f", "#1d4e89", "#f4a259", "#7b2cbf", "#5f6c7b"};
 
     private final String xTitle;
@@ -76,7 +82,7 @@ final class Chart {
     String svg() {
         Axes axes = axes();
         StringBuilder svg = new StringBuilder();
-        svg.append(String.format("<svg viewBox=\"0 0 %d %d\" role=\"img\">", WIDTH, HEIGHT));
+        svg.append(String.format(Locale.ROOT, HEAD, WIDTH, HEIGHT));
         for (double y = axes.yLeast(); y <= axes.yMost() * 1.001; y *= 10) {
             horizontal(svg, y, axes.height(y));
         }

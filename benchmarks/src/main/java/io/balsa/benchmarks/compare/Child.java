@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Runs {@code bench} in a process of its own, with the flags of this one and the same heap for all. */
 final class Child {
@@ -26,9 +27,10 @@ final class Child {
      * @param log gets what the process prints
      * @return its exit code; -1 when it took longer than that and was killed
      */
-    static int run(String classPath, List<String> arguments, Path log, int seconds)
+    static int run(String classPath, List<String> moreFlags, List<String> arguments, Path log, int seconds)
             throws IOException, InterruptedException {
-        List<String> command = BenchProgram.command(classPath, flags(), arguments);
+        List<String> command = BenchProgram.command(
+                classPath, Stream.concat(flags().stream(), moreFlags.stream()).toList(), arguments);
         Files.createDirectories(log.toAbsolutePath().getParent());
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)

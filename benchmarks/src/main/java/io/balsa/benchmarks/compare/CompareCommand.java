@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
                 "Measures peers side by side and writes a report: for each row, peer and mode a process of its own,"
                         + " the repetitions last, so that peers take turns; modes that are far behind another of their"
                         + " peer in all that is compared are run once. It says at the start how long it will take."
-                        + " Everything runs on this machine, one process at a time; leave it alone meanwhile.")
+                        + " It runs one process at a time; leave the machine alone meanwhile.")
 public final class CompareCommand extends MeasureCommand {
     @Mixin
     private CompareOptions options = new CompareOptions();
@@ -31,8 +31,9 @@ public final class CompareCommand extends MeasureCommand {
         Basis.of(options).claim(options.directory());
         int failed = new Comparison(options, out).run();
         Results results = Results.read(options.directory());
-        Report.write(results, options.directory());
-        out.print(SummaryTable.markdown(results));
+        PercentileTables percentiles = new PercentileTables(results, options.p99LimitUs());
+        Report.write(results, percentiles, options.directory());
+        out.print(SummaryTable.markdown(results) + percentiles.markdown());
         Optional<Build> earlier = options.baseline();
         if (earlier.isPresent()) {
             String table =

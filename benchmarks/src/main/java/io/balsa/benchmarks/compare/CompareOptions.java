@@ -4,6 +4,7 @@ import io.balsa.benchmarks.command.MeasureOptions;
 import io.balsa.benchmarks.command.Peers;
 import io.balsa.benchmarks.load.Pace;
 import io.balsa.benchmarks.peer.Peer;
+import io.balsa.benchmarks.process.Machines;
 import io.balsa.config.Spelling;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.jar.JarFile;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What {@code ./balsa bench compare} is told. Filled in by picocli, then only read. */
@@ -28,8 +30,9 @@ final class CompareOptions extends MeasureOptions {
     @Option(
             names = "--quick",
             description =
-                    "In about ten minutes: balsa, aeron and floor in their fastest modes, remote and page-cache; 256"
-                            + " bytes at windows 1 to 4096, 32 bytes at 256 and 4096, and 200 clients; "
+                    "In about half an hour: balsa, aeron and floor; the rows of percentiles and the timelines, unless"
+                        + " there is a baseline; and in one process with page-cache, 256 bytes at windows 1 to 4096,"
+                        + " 32 bytes at 256 and 4096, and 200 clients; "
                             + QUICK_REPETITIONS + " repetitions, and no bench floor.")
     private boolean quick;
 
@@ -45,14 +48,15 @@ final class CompareOptions extends MeasureOptions {
             names = "--rows",
             split = ",",
             paramLabel = "ROW",
-            description =
-                    "Only these (default: all; quick: the first three): remote-page-cache, size-32, clients-200 (each"
-                        + " with one command in flight), remote-fsync, embedded-page-cache, embedded-fsync,"
-                        + " processes-page-cache, processes-fsync (where the client stands, and the durability), knee"
-                        + " (at rising rates), failover-kill, failover-close, failover-stop, failover-partition and"
-                        + " failover-stalled-disk (these two as root only, and left out for others), start, replay,"
-                        + " catch-up, slow-follower, memory, idle, soak (bench failover and bench rows say what these"
-                        + " are), size-1024, size-4096, size-65536 (bytes of a command).")
+            description = "Only these (default: all; quick: see there): default, default-typed, default-tls,"
+                    + " default-page-cache, single-fsync, single-page-cache, gc-g1, gc-parallel, gc-z"
+                    + " (percentiles), timeline, timeline-warm, remote-page-cache, size-32, clients-200 (each with"
+                    + " one command in flight), remote-fsync, embedded-page-cache, embedded-fsync,"
+                    + " processes-page-cache, processes-fsync (where the client stands, and the durability), knee"
+                    + " (at rising rates), failover-kill, failover-close, failover-stop, failover-partition and"
+                    + " failover-stalled-disk (these two as root only, and left out for others), start, replay,"
+                    + " catch-up, slow-follower, memory, idle, soak (bench failover and bench rows say what these"
+                    + " are), size-1024, size-4096, size-65536 (bytes of a command).")
     private List<String> rows = List.of();
 
     @Option(
@@ -115,6 +119,17 @@ final class CompareOptions extends MeasureOptions {
     private @Nullable Build baseline;
 
     @Option(
+            names = "--p99-limit",
+            paramLabel = "MICROSECONDS",
+            description =
+                    "The report names the highest measured rate that kept p99 within this. Another limit needs no new"
+                            + " runs (default: 10000).")
+    private int p99LimitUs = 10_000;
+
+    @Mixin
+    private Machines machines = new Machines();
+
+    @Option(
             names = "--no-fill",
             description = "Leaves the page cache as it is, instead of filling it before each process. Where a host"
                     + " takes unused memory back all the time, filling takes as long as measuring.")
@@ -141,6 +156,14 @@ final class CompareOptions extends MeasureOptions {
     /** Those that replace the windows of the rows; empty for none. */
     List<Integer> windows() {
         return windows;
+    }
+
+    int p99LimitUs() {
+        return p99LimitUs;
+    }
+
+    Machines machines() {
+        return machines;
     }
 
     boolean isQuick() {
@@ -189,6 +212,14 @@ final class CompareOptions extends MeasureOptions {
         }
         if (modes != null && modes < 1) {
             throw new IllegalArgumentException("--modes is 1 or more");
+        }
+        if (p99LimitUs < 1) {
+            throw new IllegalArgumentException("--p99-limit is 1 or more");
+        }
+        machines.check();
+        if (machines.areGiven() && (earlierJar != null || !rows().stream().allMatch(Row::isDistributable))) {
+            throw new IllegalArgumentException(
+                    "--node works for the rows default* and processes*, and without --earlier");
         }
         // Before anything is made of what was typed.
         peers();
@@ -250,14 +281,20 @@ final class CompareOptions extends MeasureOptions {
             }
         }
         if (rows.isEmpty()) {
-            return quick
-                    ? Matrix.quick()
-                    : known.stream().filter(CompareOptions::canRun).toList();
+            return (quick ? Matrix.quick() : known)
+                    .stream().filter(this::runsByDefault).toList();
         }
         return known.stream().filter(row -> rows.contains(row.id())).toList();
     }
 
-    private static boolean canRun(Row row) {
+    private boolean runsByDefault(Row row) {
+        if (machines.areGiven()) {
+            return row.isDistributable();
+        }
+        if (quick && (earlierJar != null || baselineSettings != null)) {
+            // Tails are too noisy for the ratio of a few short runs.
+            return row instanceof LoadRow;
+        }
         return !Matrix.isForRoot(row.id()) || "root".equals(System.getProperty("user.name"));
     }
 }

@@ -1,5 +1,8 @@
 package io.balsa.benchmarks.compare;
 
+import io.balsa.benchmarks.command.ReportFiles;
+import io.balsa.benchmarks.floor.Jitter;
+import io.balsa.benchmarks.load.LoadReport;
 import io.balsa.benchmarks.machine.Directories;
 import io.balsa.benchmarks.peer.Peer;
 import java.io.IOException;
@@ -7,6 +10,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -57,7 +61,9 @@ final class Comparison {
             return List.of(new Job(row, peer, mode, repetition));
         }
         List<Job> jobs = new ArrayList<>(List.of(new Job(row, peer, mode, repetition, options.current())));
-        options.baseline().ifPresent(build -> jobs.add(new Job(row, peer, mode, repetition, build)));
+        options.baseline()
+                .filter(_ -> Matrix.hasBaseline(row))
+                .ifPresent(build -> jobs.add(new Job(row, peer, mode, repetition, build)));
         return repetition % 2 == 0 ? jobs.reversed() : jobs;
     }
 
@@ -77,6 +83,7 @@ final class Comparison {
             return 0;
         }
         floor(Floors.beginning(options.directory()));
+        jitter(left);
         if (options.fills()) {
             say("filling the page cache%n");
         }
@@ -121,11 +128,16 @@ final class Comparison {
     private boolean run(Job job) throws IOException, InterruptedException {
         Path log = job.log(options.directory());
         List<String> arguments = job.arguments(options.directory(), options.warmupS(), options.seconds());
+        arguments.addAll(options.machines().arguments());
         Path scratch = Directories.temporary("classes");
         int exit;
         try {
             exit = Child.run(
-                    job.build().classPath(scratch), arguments, log, PATIENCE_S + PATIENCE_FACTOR * expectedS(job));
+                    job.build().classPath(scratch),
+                    job.row().jvmFlags(),
+                    arguments,
+                    log,
+                    PATIENCE_S + PATIENCE_FACTOR * expectedS(job));
         } finally {
             Directories.delete(scratch);
         }
@@ -140,6 +152,14 @@ final class Comparison {
         return false;
     }
 
+    private void jitter(List<Job> left) throws IOException {
+        Path file = Floors.jitterFile(options.directory());
+        if (!Files.exists(file) && left.stream().anyMatch(job -> job.row() instanceof PercentileRow)) {
+            say("the machine's jitter%n");
+            ReportFiles.write(file, Jitter.measure(Duration.ofSeconds(options.seconds()), LoadReport.PERCENTILES));
+        }
+    }
+
     private void floor(String when) throws IOException, InterruptedException {
         if (!options.measuresMachine()) {
             return;
@@ -151,7 +171,7 @@ final class Comparison {
             arguments.add("--rough");
         }
         Path log = options.directory().resolve("floor-" + when + ".log");
-        if (Child.run(System.getProperty("java.class.path"), arguments, log, PATIENCE_S) != 0) {
+        if (Child.run(System.getProperty("java.class.path"), List.of(), arguments, log, PATIENCE_S) != 0) {
             say("        failed: %s%n", log);
         }
     }

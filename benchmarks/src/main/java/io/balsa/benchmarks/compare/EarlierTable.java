@@ -18,8 +18,8 @@ final class EarlierTable {
 
     static String markdown(Results now, Results earlier) {
         EarlierTable table = new EarlierTable(now, earlier);
-        for (LoadRow row : earlier.loadRows()) {
-            earlier.paces(row.id()).forEach(pace -> table.lines(row.id(), pace));
+        for (String row : earlier.loads().keySet()) {
+            earlier.paces(row).forEach(pace -> table.lines(row, pace));
         }
         return table.text.toString();
     }

@@ -22,7 +22,7 @@ record FindingsRow(String id, String title, List<String> arguments, int fixedS, 
 
     @Override
     public boolean isFor(Peer peer) {
-        return peer instanceof DistributedPeer;
+        return peer instanceof DistributedPeer distributed && distributed.supportsFaults();
     }
 
     @Override

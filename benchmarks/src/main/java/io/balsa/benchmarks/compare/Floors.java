@@ -2,6 +2,7 @@ package io.balsa.benchmarks.compare;
 
 import io.balsa.benchmarks.command.ReportFiles;
 import io.balsa.benchmarks.floor.FloorReport;
+import io.balsa.benchmarks.floor.Jitter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,8 +13,9 @@ import java.util.Map;
  * What the machine itself took.
  *
  * @param byMoment reports by moment, in order; some may be missing
+ * @param jitter   empty if it was not measured
  */
-record Floors(Map<String, FloorReport> byMoment) {
+record Floors(Map<String, FloorReport> byMoment, Jitter jitter) {
     static final String AFTER = "after";
     private static final String BEFORE = "before";
     /** Of several times the last. */
@@ -36,6 +38,12 @@ record Floors(Map<String, FloorReport> byMoment) {
                 byMoment.put(moment, ReportFiles.read(file, FloorReport.class));
             }
         }
-        return new Floors(byMoment);
+        Path jitter = jitterFile(directory);
+        return new Floors(
+                byMoment, Files.exists(jitter) ? ReportFiles.read(jitter, Jitter.class) : new Jitter(Map.of()));
+    }
+
+    static Path jitterFile(Path directory) {
+        return directory.resolve("jitter.json");
     }
 }

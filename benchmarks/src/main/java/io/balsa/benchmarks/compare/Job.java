@@ -53,10 +53,12 @@ record Job(Row row, Peer peer, String mode, int repetition, Build build) {
     /** Arguments of {@code bench}. */
     List<String> arguments(Path directory, int warmupS, int seconds) {
         List<String> arguments = new ArrayList<>(row.arguments());
-        arguments.addAll(List.of("--peer", peer.name(), "--mode", mode));
-        arguments.addAll(List.of("--warmup", Integer.toString(warmupS), "--seconds", Integer.toString(seconds)));
-        if (!build.settings().isEmpty()) {
-            arguments.addAll(List.of("--set", build.settings()));
+        arguments.addAll(List.of("--peer", row.peerName(peer), "--mode", mode));
+        arguments.addAll(
+                List.of("--warmup", Integer.toString(warmupS), "--seconds", Integer.toString(row.seconds(seconds))));
+        String settings = (row.settings() + "\n" + build.settings()).strip();
+        if (!settings.isEmpty()) {
+            arguments.addAll(List.of("--set", settings));
         }
         arguments.addAll(List.of("--report", report(directory).toAbsolutePath().toString()));
         return arguments;

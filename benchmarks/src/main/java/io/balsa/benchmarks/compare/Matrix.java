@@ -48,6 +48,8 @@ final class Matrix {
     static List<Row> rows(boolean isQuick) {
         Matrix matrix = new Matrix(isQuick);
         matrix.loads();
+        matrix.rows.addAll(List.of(PercentileRow.values()));
+        matrix.rows.addAll(List.of(TimelineRow.values()));
         matrix.findings();
         matrix.sizes();
         return matrix.rows;
@@ -64,7 +66,18 @@ final class Matrix {
 
     /** The rows of a quick comparison. */
     static List<Row> quick() {
-        return rows(true).stream().filter(row -> QUICK.contains(row.id())).toList();
+        return rows(true).stream().filter(Matrix::isQuick).toList();
+    }
+
+    private static boolean isQuick(Row row) {
+        return row instanceof PercentileRow percentiles
+                ? !percentiles.comparesCollectors()
+                : row instanceof TimelineRow || QUICK.contains(row.id());
+    }
+
+    /** Whether a baseline runs in that row. An earlier build may lack the binary codec and the warm-up. */
+    static boolean hasBaseline(Row row) {
+        return row instanceof PercentileRow percentiles ? !percentiles.isTyped() : !(row instanceof TimelineRow);
     }
 
     private void loads() {

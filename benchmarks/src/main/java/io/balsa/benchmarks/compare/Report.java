@@ -34,15 +34,22 @@ final class Report {
         this.results = results;
     }
 
-    /** Writes {@code report.html}, {@code table.md} for the README and {@code cells.md} there. */
-    static void write(Results results, Path directory) throws IOException {
+    /** Writes {@code report.html}, {@code table.md} of the closed loops, {@code cells.md}, {@code percentiles.md} and {@code timeline.svg} there. */
+    static void write(Results results, PercentileTables percentiles, Path directory) throws IOException {
         Files.createDirectories(directory);
-        Files.writeString(directory.resolve("report.html"), new Report(results).page());
+        Files.writeString(directory.resolve("report.html"), new Report(results).page(percentiles));
+        Files.writeString(directory.resolve("percentiles.md"), percentiles.markdown());
+        String timeline = TimelineChart.svg(results);
+        if (!timeline.isEmpty()) {
+            Files.writeString(
+                    directory.resolve("timeline.svg"),
+                    timeline.replaceFirst("<svg", "<svg xmlns=\"http://www.w3.org/2000/svg\"") + "\n");
+        }
         Files.writeString(directory.resolve("table.md"), SummaryTable.markdown(results));
         Files.writeString(directory.resolve("cells.md"), new CellTables(results).text());
     }
 
-    private String page() {
+    private String page(PercentileTables percentiles) {
         html.append("<p class=\"note\">Three nodes of each system and one client on one machine, in one process unless"
             + " the row says otherwise, one system at a time and in turn. Every answer was given after a majority had"
             + " the command and the leader had applied it. Medians of the repetitions, ranges in brackets, each system"
@@ -53,6 +60,7 @@ final class Report {
 
         machine();
         floors();
+        html.append(percentiles.html()).append(TimelineChart.svg(results));
         results.loadRows().forEach(this::row);
         results.findingsRows().forEach(this::findings);
         failures();
@@ -134,7 +142,7 @@ final class Report {
         }
     }
 
-    private void findings(FindingsRow row) {
+    private void findings(Row row) {
         Map<String, Map<String, Map<Integer, Double>>> found = results.found(row.id());
         html.append("<h2>" + Html.escaped(row.title()) + "</h2><table><tr><th></th>");
         found.keySet().forEach(peer -> html.append("<th>" + Html.escaped(peer) + "</th>"));

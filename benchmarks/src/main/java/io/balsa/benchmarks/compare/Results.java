@@ -47,8 +47,8 @@ record Results(
         for (Row row : Matrix.rows(false)) {
             Path folder = directory.resolve(row.id());
             switch (row) {
-                case LoadRow load -> loads.put(load.id(), read(folder, LoadReport.class));
-                case FindingsRow finding -> findings.put(finding.id(), read(folder, FindingsReport.class));
+                case LoadRow _, PercentileRow _ -> loads.put(row.id(), read(folder, LoadReport.class));
+                case FindingsRow _, TimelineRow _ -> findings.put(row.id(), read(folder, FindingsReport.class));
             }
         }
         return new Results(loads, findings, Floors.read(directory), failures(directory));
@@ -93,15 +93,15 @@ record Results(
     List<LoadRow> loadRows() {
         return Matrix.rows(false).stream()
                 .filter(row -> !loads.getOrDefault(row.id(), List.of()).isEmpty())
+                .filter(LoadRow.class::isInstance)
                 .map(LoadRow.class::cast)
                 .toList();
     }
 
     /** Of those that have results, in their order. */
-    List<FindingsRow> findingsRows() {
+    List<Row> findingsRows() {
         return Matrix.rows(false).stream()
                 .filter(row -> !findings.getOrDefault(row.id(), List.of()).isEmpty())
-                .map(FindingsRow.class::cast)
                 .toList();
     }
 

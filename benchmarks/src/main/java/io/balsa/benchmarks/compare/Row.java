@@ -4,7 +4,7 @@ import io.balsa.benchmarks.peer.Peer;
 import java.util.List;
 
 /** A row of the matrix: what all peers are asked to do, each time in a process of its own. */
-sealed interface Row permits LoadRow, FindingsRow {
+sealed interface Row permits LoadRow, PercentileRow, FindingsRow, TimelineRow {
     /** On the command line and in file names. */
     String id();
 
@@ -19,6 +19,31 @@ sealed interface Row permits LoadRow, FindingsRow {
 
     /** Arguments of {@code bench} that are this row's. */
     List<String> arguments();
+
+    /** The value of {@code --peer}. */
+    default String peerName(Peer peer) {
+        return peer.name();
+    }
+
+    /** Flags for the JVMs of this row. */
+    default List<String> jvmFlags() {
+        return List.of();
+    }
+
+    /** Settings of Balsa in this row, in HOCON. */
+    default String settings() {
+        return "";
+    }
+
+    /** Whether its nodes can run on other machines. */
+    default boolean isDistributable() {
+        return arguments().contains("--processes");
+    }
+
+    /** The value of {@code --seconds}, where the comparison has that one. */
+    default int seconds(int asked) {
+        return asked;
+    }
 
     /** How often each is measured where so many repetitions are asked for. */
     int repetitions(int asked);

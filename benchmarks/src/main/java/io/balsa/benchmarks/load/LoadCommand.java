@@ -27,13 +27,14 @@ public final class LoadCommand extends MeasureCommand {
     @Override
     protected int run(PrintWriter out) throws Exception {
         out.printf(
-                "%14s %12s %10s %10s %10s %10s %10s %9s %8s %8s%n",
+                "%14s %12s %10s %10s %10s %10s %10s %10s %9s %8s %8s%n",
                 "pace",
                 "commands/s",
                 "p50 us",
                 "p90 us",
                 "p99 us",
                 "p99.9 us",
+                "p99.99 us",
                 "max us",
                 "cpu us/c",
                 "busiest",
@@ -46,13 +47,14 @@ public final class LoadCommand extends MeasureCommand {
     private static void print(PrintWriter out, Measured measured) {
         out.printf(
                 Locale.ROOT,
-                "%14s %,12.0f %10.1f %10.1f %10.1f %10.1f %10.0f %9.2f %8s %8s%s%n",
+                "%14s %,12.0f %10.1f %10.1f %10.1f %10.1f %10.1f %10.0f %9.2f %8s %8s%s%n",
                 measured.pace().word(),
                 measured.throughput(),
                 measured.us(50),
                 measured.us(90),
                 measured.us(99),
                 measured.us(99.9),
+                measured.us(99.99),
                 measured.us(100),
                 measured.cpuUs(),
                 known("%.2f", measured.busiestUs()),

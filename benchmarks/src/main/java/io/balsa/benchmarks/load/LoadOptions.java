@@ -1,12 +1,17 @@
 package io.balsa.benchmarks.load;
 
 import io.balsa.benchmarks.command.PeerOptions;
+import io.balsa.benchmarks.engine.TemporaryCertificates;
 import io.balsa.benchmarks.peer.Place;
+import io.balsa.benchmarks.peer.Spec;
+import io.balsa.benchmarks.process.Machines;
 import io.balsa.benchmarks.process.ProcessCluster;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What {@code ./balsa bench load} is told. Filled in by picocli, then only read. */
@@ -20,8 +25,26 @@ final class LoadOptions extends PeerOptions {
 
     @Option(
             names = "--processes",
-            description = "A process for each node and one for the client, instead of one for all (balsa, aeron).")
+            description = "A process for each node and one for the client, instead of one for all (balsa, typed, aeron,"
+                    + " floor).")
     private boolean processes;
+
+    @Mixin
+    private Machines machines = new Machines();
+
+    @Option(names = "--single", description = "One node instead of three, in this process (balsa, typed).")
+    private boolean single;
+
+    @Option(names = "--tls", description = "TLS on all links, with temporary certificates (balsa, typed).")
+    private boolean tls;
+
+    @Option(
+            names = "--state-kb",
+            paramLabel = "KIB",
+            description =
+                    "For balsa with a process for each node: the size of a snapshot; with 0 the log is never compacted."
+                            + " For typed: the newest commands that each node keeps on its heap (default: 0).")
+    private int stateKb;
 
     @Option(
             names = "--window",
@@ -53,7 +76,17 @@ final class LoadOptions extends PeerOptions {
             throw new IllegalArgumentException(
                     peer().name() + " cannot be measured with a client that is " + place.word());
         }
-        if (processes) {
+        machines.check();
+        if (single && processes()) {
+            throw new IllegalArgumentException("--single cannot be combined with --processes or --node");
+        }
+        if (tls && !peer().supportsTls()) {
+            throw new IllegalArgumentException(peer().name() + " is measured in plain text only; leave out --tls");
+        }
+        if (stateKb < 0) {
+            throw new IllegalArgumentException("--state-kb is 0 or more");
+        }
+        if (processes()) {
             ProcessCluster.distributed(peer());
             if (place != Place.REMOTE) {
                 throw new IllegalArgumentException("with --processes the client is remote");
@@ -70,7 +103,7 @@ final class LoadOptions extends PeerOptions {
             throw new IllegalArgumentException(
                     peer().name() + " is measured with one client only; leave out --clients");
         }
-        if (place != Place.REMOTE || processes || !windows.isEmpty() || !rates.isEmpty()) {
+        if (place != Place.REMOTE || processes() || !windows.isEmpty() || !rates.isEmpty()) {
             throw new IllegalArgumentException(
                     "--clients cannot be combined with --window, --rate, --processes or --place embedded");
         }
@@ -93,12 +126,26 @@ final class LoadOptions extends PeerOptions {
 
     /** Whether each node has a process of its own. */
     boolean processes() {
-        return processes;
+        return processes || machines.areGiven();
+    }
+
+    Machines machines() {
+        return machines;
+    }
+
+    boolean isSingle() {
+        return single;
+    }
+
+    /** The cluster of a run in that directory, which gets its certificates. */
+    Spec prepare(Path directory) throws IOException {
+        return spec(directory)
+                .withState(stateKb * 1024L, tls ? TemporaryCertificates.issue(directory, Spec.NODES) : "");
     }
 
     @Override
     protected String settings() {
-        return processes
+        return processes && !machines.areGiven()
                 ? ProcessCluster.settings(ProcessCluster.distributed(peer()), spec(Path.of("")))
                 : peer().settings(spec(Path.of("")));
     }
@@ -106,7 +153,14 @@ final class LoadOptions extends PeerOptions {
     @Override
     protected String scene() {
         String who = clients == null ? place.word() + " client, " : clients + " remote clients, ";
-        return who + (processes ? "a process for each node" : "three nodes in one process");
+        return who + layout() + (tls ? ", TLS" : "");
+    }
+
+    private String layout() {
+        if (processes()) {
+            return machines.areGiven() ? "nodes on other machines" : "a process for each node";
+        }
+        return single ? "one node" : "three nodes in one process";
     }
 
     /** Closed loops first. */

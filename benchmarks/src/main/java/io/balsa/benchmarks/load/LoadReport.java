@@ -2,6 +2,7 @@ package io.balsa.benchmarks.load;
 
 import io.balsa.benchmarks.command.Subject;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramIterationValue;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * @param paces   what was measured, in order
  */
 public record LoadReport(Subject subject, String place, List<PaceReport> paces) {
+    /** The percentiles that tables show. A curve has a point for each. */
+    public static final List<Double> PERCENTILES = List.of(50.0, 90.0, 99.0, 99.9, 99.99);
+
     /**
      * One pace.
      *
@@ -22,7 +26,7 @@ public record LoadReport(Subject subject, String place, List<PaceReport> paces) 
      * @param ratePerSec     of an open loop; 0 for a closed one
      * @param throughput     commands per second
      * @param valid          whether an open loop got what it offered
-     * @param isWarm         whether the JVM of the client, and of all nodes that are in it, compiled no more when it began
+     * @param isWarm         whether the JVM of the client, and those of the nodes, compiled no more when it began
      * @param cpuUs          processor time of a command over nodes and client, in microseconds
      * @param allocatedBytes by the threads of the engine, for each command; null where they cannot be told from others
      * @param p50Us          and so on: latencies in microseconds
@@ -68,7 +72,19 @@ public record LoadReport(Subject subject, String place, List<PaceReport> paces) 
             for (HistogramIterationValue value : histogram.percentiles(TICKS_PER_HALF_DISTANCE)) {
                 points.add(new double[] {value.getPercentileLevelIteratedTo(), value.getValueIteratedTo() / US});
             }
+            PERCENTILES.forEach(percentile ->
+                    points.add(new double[] {percentile, histogram.getValueAtPercentile(percentile) / US}));
+            points.sort(Comparator.comparingDouble(point -> point[0]));
             return points;
+        }
+
+        /** The latency in microseconds at one of {@link #PERCENTILES}. */
+        public double us(double percentile) {
+            return curve.stream()
+                    .filter(point -> point[0] >= percentile)
+                    .mapToDouble(point -> point[1])
+                    .findFirst()
+                    .orElse(maxUs);
         }
     }
 }

@@ -6,7 +6,6 @@ import io.balsa.benchmarks.machine.AtExit;
 import io.balsa.benchmarks.machine.Directories;
 import io.balsa.benchmarks.peer.Cluster;
 import io.balsa.benchmarks.peer.Spec;
-import io.balsa.benchmarks.process.Ground;
 import io.balsa.benchmarks.process.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,7 +63,7 @@ final class LoadRun {
     private void runOnce(Consumer<Measured> onMeasured) throws Exception {
         Path directory = Directories.temporary(options.peer().name());
         try {
-            Spec spec = options.spec(directory);
+            Spec spec = options.prepare(directory);
             try (Cluster cluster = start(spec)) {
                 AtExit atExit = AtExit.add("close the nodes", cluster::close);
                 try {
@@ -79,14 +78,20 @@ final class LoadRun {
     }
 
     private Cluster start(Spec spec) throws Exception {
+        if (options.isSingle()) {
+            return options.peer().startSingle(spec);
+        }
         return options.processes()
-                ? ProcessCluster.start(ProcessCluster.distributed(options.peer()), spec, Ground.plain(spec.directory()))
+                ? ProcessCluster.start(
+                        ProcessCluster.distributed(options.peer()),
+                        spec,
+                        options.machines().ground(spec.directory()))
                 : options.peer().start(spec);
     }
 
     private void measure(Cluster cluster, Spec spec, Consumer<Measured> onMeasured) throws Exception {
         try (LoadClient client = connect(cluster, spec)) {
-            warmUp(client);
+            warmUp(cluster, client);
             for (Pace pace : options.paces()) {
                 boolean mayFail = pace.isOpen() && pace != options.paces().getFirst();
                 Measured measured = mayFail ? climb(cluster, client, pace) : measure(cluster, client, pace);
@@ -95,7 +100,7 @@ final class LoadRun {
                     requireAlike(cluster);
                     return;
                 }
-                if (!measured.isValid()) {
+                if (measured.isOverloaded()) {
                     break;
                 }
             }
@@ -113,8 +118,8 @@ final class LoadRun {
         // A large window would write faster than the disk takes it.
         awaitWriteBack(client, pace.isOpen() ? pace : Pace.closed(1));
         cluster.onWriteBack();
-        if (pace.isOpen()) {
-            isWarm = awaitCompiled(client, List.of(pace));
+        if (options.paces().getFirst().isOpen()) {
+            isWarm = awaitCompiled(cluster, client, List.of(pace));
         } else {
             client.run(pace, SETTLE_NS);
         }
@@ -151,13 +156,14 @@ final class LoadRun {
     }
 
     /**
-     * At every window, for each takes ways through the code that are compiled anew for it; rates rise from one to the next, and are
+     * At every window, for each takes ways through the code that are compiled anew for it; and at the first rate. Rates without windows are
      * warmed up one by one.
      */
-    private void warmUp(LoadClient client) throws IOException, InterruptedException {
-        List<Pace> paces = options.paces().getFirst().isOpen() ? options.paces().subList(0, 1) : options.paces();
+    private void warmUp(Cluster cluster, LoadClient client) throws IOException, InterruptedException {
+        long windows = options.paces().stream().filter(pace -> !pace.isOpen()).count();
+        List<Pace> paces = options.paces().stream().limit(windows + 1).toList();
         runAll(client, paces, options.warmupS() * SECOND_NS);
-        isWarm = awaitCompiled(client, paces);
+        isWarm = awaitCompiled(cluster, client, paces);
     }
 
     /**
@@ -165,9 +171,10 @@ final class LoadRun {
      *
      * @return whether it compiles no more
      */
-    private boolean awaitCompiled(LoadClient client, List<Pace> paces) throws IOException, InterruptedException {
+    private boolean awaitCompiled(Cluster cluster, LoadClient client, List<Pace> paces)
+            throws IOException, InterruptedException {
         long beganNs = System.nanoTime();
-        Compilation compilation = new Compilation();
+        Compilation compilation = new Compilation(cluster);
         boolean isBusy;
         do {
             runAll(client, paces, SECOND_NS);

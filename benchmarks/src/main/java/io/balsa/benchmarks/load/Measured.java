@@ -29,6 +29,9 @@ public record Measured(
     private static final double SECOND_NS = 1e9;
     private static final double ENOUGH = 0.99;
 
+    /** Share of the offered rate. */
+    public static final double OVERLOADED_BELOW = 0.9;
+
     /** A pace at which commands were refused or lost. */
     static Measured lost(Pace pace) {
         return new Measured(pace, 0, 0, 0, OptionalLong.empty(), OptionalLong.empty(), new Histogram(3), true);
@@ -52,6 +55,11 @@ public record Measured(
     /** Whether an open loop got what it offered; a closed one always does. */
     public boolean isValid() {
         return !pace.isOpen() || throughput() >= ENOUGH * pace.ratePerSec();
+    }
+
+    /** Whether an open loop fell further behind than a stall at its end explains, so that higher rates are pointless. */
+    boolean isOverloaded() {
+        return throughput() < OVERLOADED_BELOW * pace.ratePerSec();
     }
 
     /** At that percentile, in microseconds. */

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.collections.LongArrayList;
+import org.agrona.collections.LongLongConsumer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,13 +32,16 @@ public final class SteadyLoad implements Replies, AutoCloseable {
     private final UnsafeBuffer command;
     private final LongArrayList answerNs = new LongArrayList();
     private final Thread thread = new Thread(this::run, "benchmark-load");
+    private final LongLongConsumer onLatency;
+    private volatile long firstDueNs;
     private long answered;
     private long lost;
     private volatile long sent;
     private volatile boolean ended;
     private volatile @Nullable Exception failure;
 
-    private SteadyLoad(long ratePerSec, int payload, Connector connector) {
+    private SteadyLoad(long ratePerSec, int payload, Connector connector, LongLongConsumer onLatency) {
+        this.onLatency = onLatency;
         this.pace = Pace.open(ratePerSec);
         this.command = new UnsafeBuffer(ByteBuffer.allocateDirect(payload));
         this.connector = connector;
@@ -45,7 +49,12 @@ public final class SteadyLoad implements Replies, AutoCloseable {
 
     /** Starts. {@code payload}: bytes of a command, 8 or more. */
     public static SteadyLoad start(long ratePerSec, int payload, Connector connector) {
-        SteadyLoad load = new SteadyLoad(ratePerSec, payload, connector);
+        return start(ratePerSec, payload, connector, (dueNs, latencyNs) -> {});
+    }
+
+    /** The same. {@code onLatency} gets, for one answer at a time, how long after the first its command was due, and its latency. */
+    public static SteadyLoad start(long ratePerSec, int payload, Connector connector, LongLongConsumer onLatency) {
+        SteadyLoad load = new SteadyLoad(ratePerSec, payload, connector, onLatency);
         load.thread.start();
         return load;
     }
@@ -53,6 +62,7 @@ public final class SteadyLoad implements Replies, AutoCloseable {
     private void run() {
         try (Session session = connector.connect(this)) {
             long beganNs = System.nanoTime();
+            firstDueNs = beganNs;
             while (!ended) {
                 while (beganNs + pace.dueNs(sent) - System.nanoTime() <= 0 && !ended && offer(session)) {
                     session.poll();
@@ -78,7 +88,9 @@ public final class SteadyLoad implements Replies, AutoCloseable {
     @Override
     public synchronized void onReply(long token) {
         answered++;
-        answerNs.addLong(System.nanoTime());
+        long nowNs = System.nanoTime();
+        answerNs.addLong(nowNs);
+        onLatency.accept(pace.dueNs(token), nowNs - firstDueNs - pace.dueNs(token));
     }
 
     @Override
@@ -89,6 +101,11 @@ public final class SteadyLoad implements Replies, AutoCloseable {
     @Override
     public void onWrongAnswer(String what) {
         failure = new IllegalStateException(what);
+    }
+
+    /** Time since the first command was due. Valid after the first answer. */
+    public long elapsedNs() {
+        return System.nanoTime() - firstDueNs;
     }
 
     /** Commands that were sent. */

@@ -24,10 +24,15 @@ public interface Cluster extends AutoCloseable {
     long[] hashes() throws IOException, InterruptedException;
 
     /** The page cache was just written to the disk, before a measurement. */
-    default void onWriteBack() {}
+    default void onWriteBack() throws IOException, InterruptedException {}
 
     /** Processor time that nodes outside of this process used so far; 0 when there are none. */
     default long cpuNs() throws IOException, InterruptedException {
+        return 0;
+    }
+
+    /** Milliseconds that the JIT compilers of nodes outside of this process have worked so far. */
+    default long compiledMs() throws IOException, InterruptedException {
         return 0;
     }
 

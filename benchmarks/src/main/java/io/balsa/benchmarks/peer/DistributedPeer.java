@@ -17,6 +17,11 @@ public interface DistributedPeer extends Peer {
     /** How long nothing may be heard from a leader before its followers act. */
     Duration electionTimeout(Spec spec);
 
+    /** Whether its nodes can be killed and restarted. If not, it runs only under {@code bench load}. */
+    default boolean supportsFaults() {
+        return true;
+    }
+
     /** The mode of who chooses none. */
     String usualMode();
 

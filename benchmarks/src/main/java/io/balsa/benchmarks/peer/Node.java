@@ -16,6 +16,9 @@ public interface Node extends AutoCloseable {
     /** Has it write its state, where it has snapshots. */
     default void takeSnapshot() {}
 
+    /** See {@link Cluster#onWriteBack}. */
+    default void onWriteBack() {}
+
     /** What it applied. */
     Tape tape();
 

@@ -45,4 +45,14 @@ public interface Peer {
      * @throws Exception when they cannot be started; nothing of them is left then
      */
     Cluster start(Spec spec) throws Exception;
+
+    /** Starts a cluster of one node in this process. */
+    default Cluster startSingle(Spec spec) throws Exception {
+        throw new IllegalArgumentException(name() + " is measured with three nodes only; leave out --single");
+    }
+
+    /** Whether it understands the setting {@code tls = DIRECTORY}. */
+    default boolean supportsTls() {
+        return false;
+    }
 }

@@ -24,7 +24,8 @@ public record Spec(String mode, boolean fsync, int payload, Path directory, Stri
 
     /** The same with snapshots of that length, and further settings. */
     public Spec withState(long bytes, String further) {
-        return new Spec(mode, fsync, payload, directory, settings + "\n" + further, bytes);
+        return new Spec(
+                mode, fsync, payload, directory, further.isEmpty() ? settings : settings + "\n" + further, bytes);
     }
 
     /** The class of durability, as in every table. */

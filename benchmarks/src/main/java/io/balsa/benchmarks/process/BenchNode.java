@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
 import tools.jackson.databind.json.JsonMapper;
 
 /** One node of a benchmark in a process of its own, which answers requests on its standard input. One thread, and another that stops and resumes. */
 public final class BenchNode extends ChildProcess {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final int PATIENCE_S = 120;
+    private static final int REMOTE_END_S = 20;
 
     private final int node;
     private BlockingQueue<String> answers = new LinkedBlockingQueue<>();
@@ -83,7 +85,7 @@ public final class BenchNode extends ChildProcess {
         throw new IOException("node " + node + " does not answer:\n" + logTail());
     }
 
-    private void tell(String line) throws IOException {
+    void tell(String line) throws IOException {
         try {
             Writer questions = running().outputWriter();
             questions.write(line + "\n");
@@ -104,6 +106,15 @@ public final class BenchNode extends ChildProcess {
     /** Tells the node to close in its own way, and does not wait. */
     public void close() throws IOException {
         tell(NodeMain.CLOSE);
+    }
+
+    /** Ends its input and waits. A signal would reach only the local end of a remote shell, or leave the node's files behind. */
+    void endInput() throws InterruptedException {
+        Process running = process();
+        if (running != null) {
+            CloseHelper.quietClose(running.getOutputStream());
+            running.waitFor(REMOTE_END_S, TimeUnit.SECONDS);
+        }
     }
 
     /** Tells the node to write a snapshot, and does not wait. Any thread. */

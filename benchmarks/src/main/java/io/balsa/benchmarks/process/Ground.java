@@ -18,6 +18,11 @@ public interface Ground extends AutoCloseable {
         return List.of();
     }
 
+    /** The command that runs {@code bench} on that node's machine; empty if the node runs on this one. */
+    default List<String> remoteCommand(int node) {
+        return List.of();
+    }
+
     /** Takes from a node what this ground can take. */
     default void impair(int node) throws IOException {
         throw new UnsupportedOperationException("nothing can be taken here");

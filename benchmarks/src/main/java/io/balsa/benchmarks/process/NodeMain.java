@@ -20,6 +20,10 @@ public final class NodeMain {
     static final String STATUS = "status";
     static final String MEMORY = "memory";
     static final String CLOSE = "close";
+    static final String COMPILED = "compiled";
+    static final String WRITE_BACK = "write-back";
+    /** Instead of a file: the task is a {@link RemoteTask} on the standard input. */
+    static final String FROM_INPUT = "-";
     /** No question: nobody waits for an answer. */
     static final String SNAPSHOT = "snapshot";
 
@@ -41,34 +45,50 @@ public final class NodeMain {
         // What libraries print is no answer.
         System.setOut(System.err);
         int exit = 1;
+        boolean isRemote = file.toString().equals(FROM_INPUT);
+        BufferedReader questions = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         try {
-            NodeTask task = JSON.readValue(Files.readAllBytes(file), NodeTask.class);
+            NodeTask task = isRemote
+                    ? JSON.readValue(questions.readLine(), RemoteTask.class).unpack()
+                    : JSON.readValue(Files.readAllBytes(file), NodeTask.class);
             long beganNs = System.nanoTime();
             Node node = task.distributedPeer().startNode(task.spec(), task.members(), task.node());
-            new NodeMain(node, beganNs).answer(answers);
+            if (new NodeMain(node, beganNs).answer(questions, answers) || isRemote) {
+                node.close();
+            }
             exit = 0;
         } catch (Exception e) {
             e.printStackTrace();
+        }
+        if (isRemote) {
+            // The shutdown hooks delete its directories.
+            System.exit(exit);
         }
         // Not exit: hooks of libraries may wait for a disk that stands still.
         Runtime.getRuntime().halt(exit);
     }
 
-    private void answer(PrintStream answers) throws IOException {
-        BufferedReader questions = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    /** Returns true when told to close, and false at the end of the input. */
+    private boolean answer(BufferedReader questions, PrintStream answers) throws IOException {
         for (String question = questions.readLine(); question != null; question = questions.readLine()) {
             switch (question) {
                 case STATUS -> answers.println(JSON.writeValueAsString(facts()));
                 case MEMORY -> answers.println(JSON.writeValueAsString(MemoryFacts.ofThisProcess()));
                 case SNAPSHOT -> node.takeSnapshot();
+                case COMPILED ->
+                    answers.println(ManagementFactory.getCompilationMXBean().getTotalCompilationTime());
+                case WRITE_BACK -> {
+                    node.onWriteBack();
+                    answers.println();
+                }
                 case CLOSE -> {
-                    node.close();
-                    return;
+                    return true;
                 }
                 default -> throw new IOException("no question: " + question);
             }
             answers.flush();
         }
+        return false;
     }
 
     private NodeFacts facts() {

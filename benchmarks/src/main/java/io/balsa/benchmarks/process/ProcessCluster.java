@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -69,7 +70,7 @@ public final class ProcessCluster implements Cluster {
             for (int node = 0; node < Spec.NODES; node++) {
                 cluster.add(node);
                 if (node < running) {
-                    cluster.nodes.get(node).start();
+                    cluster.startNode(node);
                 }
             }
             return cluster;
@@ -91,13 +92,31 @@ public final class ProcessCluster implements Cluster {
         }
     }
 
+    private boolean isRemote(int node) {
+        return !ground.remoteCommand(node).isEmpty();
+    }
+
+    private void startNode(int node) throws IOException {
+        nodes.get(node).start();
+        if (isRemote(node)) {
+            nodes.get(node).tell(JSON.writeValueAsString(RemoteTask.of(NodeTask.of(peer, spec, ground, node))));
+        }
+    }
+
     private void add(int node) throws IOException {
+        nodes.add(new BenchNode(node, command(node), spec.directory().resolve("node-" + node + ".log")));
+    }
+
+    private List<String> command(int node) throws IOException {
+        if (isRemote(node)) {
+            return Stream.concat(ground.remoteCommand(node).stream(), Stream.of("node", NodeMain.FROM_INPUT))
+                    .toList();
+        }
         Path task = spec.directory().resolve("task-" + node + ".json");
         Files.write(task, JSON.writeValueAsBytes(NodeTask.of(peer, spec, ground, node)));
         List<String> command = new ArrayList<>(ground.prefix(node));
         command.addAll(BenchProgram.command(List.of("-Xms" + HEAP, "-Xmx" + HEAP), List.of("node", task.toString())));
-        BenchNode process = new BenchNode(node, command, spec.directory().resolve("node-" + node + ".log"));
-        nodes.add(process);
+        return command;
     }
 
     /** All, in order. */
@@ -239,11 +258,40 @@ public final class ProcessCluster implements Cluster {
         return sumNs;
     }
 
+    @Override
+    public long compiledMs() throws IOException, InterruptedException {
+        long sumMs = 0;
+        for (BenchNode node : nodes) {
+            sumMs += Long.parseLong(node.ask(NodeMain.COMPILED));
+        }
+        return sumMs;
+    }
+
+    @Override
+    public void onWriteBack() throws IOException, InterruptedException {
+        for (BenchNode node : nodes) {
+            node.ask(NodeMain.WRITE_BACK);
+        }
+    }
+
+    private void endRemoteNodes() {
+        try {
+            for (BenchNode node : nodes) {
+                if (isRemote(node.node())) {
+                    node.endInput();
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     private synchronized void end() {
         if (ended) {
             return;
         }
         ended = true;
+        endRemoteNodes();
         nodes.forEach(BenchNode::destroy);
         Undoing undoing = new Undoing();
         for (BenchNode node : nodes) {

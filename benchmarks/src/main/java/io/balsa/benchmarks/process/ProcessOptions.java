@@ -32,6 +32,10 @@ public abstract class ProcessOptions extends PeerOptions {
     @Override
     public void check() {
         super.check();
+        if (!peer().supportsFaults()) {
+            throw new IllegalArgumentException(
+                    peer().name() + " runs only under bench load; use --peer balsa or aeron");
+        }
         if (times() < 1 || ratePerSec() < 1) {
             throw new IllegalArgumentException("--times and --rate are 1 or more");
         }

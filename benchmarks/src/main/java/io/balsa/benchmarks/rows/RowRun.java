@@ -116,6 +116,25 @@ final class RowRun {
         }
     }
 
+    /** Three settled nodes with the default election timeout, unless {@code --set} has another, and a state of {@code --mb}. */
+    void withUsualTimeouts(Use use) throws Exception {
+        Path directory = Directories.temporary("rows");
+        Spec spec = new Spec(
+                        options.mode(),
+                        options.fsync(),
+                        options.payload(),
+                        directory,
+                        options.peer().usualSettings())
+                .withState(
+                        (long) options.mebibytes() << 20,
+                        options.spec(directory).settings());
+        try (ProcessCluster cluster = ProcessCluster.start(options.peer(), spec, Ground.plain(directory))) {
+            use.of(cluster);
+        } finally {
+            Directories.delete(directory);
+        }
+    }
+
     LoadClient connect(ProcessCluster cluster) throws Exception {
         return LoadClient.connect(cluster, Place.REMOTE, options.payload());
     }

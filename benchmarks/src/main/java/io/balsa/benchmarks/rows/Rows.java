@@ -16,6 +16,7 @@ enum Rows {
     JOIN(new Joining()),
     JOIN_KILLED(new JoiningKilled()),
     FEED(new Feed()),
+    TIMELINE(new Timeline()),
     SOAK(new Soak()),
     GROUPS(new Groups());
 

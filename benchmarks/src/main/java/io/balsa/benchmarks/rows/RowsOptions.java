@@ -17,7 +17,7 @@ final class RowsOptions extends ProcessOptions {
             arity = "1..*",
             paramLabel = "ROW",
             description = "start, replay, catch-up, slow-follower, memory, idle, snapshot, join, join-killed, feed,"
-                    + " soak or groups.")
+                    + " timeline, soak or groups.")
     private List<String> rows = List.of();
 
     @Option(
@@ -63,7 +63,7 @@ final class RowsOptions extends ProcessOptions {
         if (groups < Spec.NODES || active < 1) {
             throw new IllegalArgumentException("--groups is " + Spec.NODES + " or more, --active 1 or more");
         }
-        for (Rows own : List.of(Rows.GROUPS, Rows.FEED)) {
+        for (Rows own : List.of(Rows.GROUPS, Rows.FEED, Rows.TIMELINE)) {
             if (rows.contains(own.word()) && !peer().name().equals("balsa")) {
                 throw new IllegalArgumentException("the row " + own.word() + " measures only --peer balsa");
             }
@@ -122,6 +122,9 @@ final class RowsOptions extends ProcessOptions {
 
     @Override
     protected String settings() {
+        if (rows.contains(Rows.TIMELINE.word())) {
+            return super.settings() + "; timeline has the default timeouts";
+        }
         return isOnlyGroups() ? ("the defaults " + spec(Path.of("")).settings()).strip() : super.settings();
     }
 

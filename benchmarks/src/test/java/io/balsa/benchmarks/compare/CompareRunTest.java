@@ -132,8 +132,30 @@ class CompareRunTest {
                 .anyMatch(arguments -> arguments.endsWith("--payload 32 --window 256,4096"))
                 .anyMatch(arguments -> arguments.endsWith("--payload 256 --clients 200"));
         assertThat(jobs)
+                .filteredOn(job -> job.row() instanceof LoadRow)
                 .extracting(Job::mode)
                 .containsOnly("low-latency", "shared-yield", "shared-yield-invoker", "mapped");
+    }
+
+    @Test
+    void aQuickComparisonRunsTheDefaultConfigurationAtFixedRatesBesideAeronClusterAndTheFloor() {
+        assertThat(jobs("--quick --reps 1"))
+                .filteredOn(job -> job.row() == PercentileRow.DEFAULT)
+                .allSatisfy(
+                        job -> assertThat(job.arguments(directory, 1, 1)).contains("--processes", "fsync", "--rate"))
+                .extracting(job -> job.peer().name() + " " + job.mode())
+                .containsExactly("balsa balanced", "aeron shared-backoff", "aeron shared-yield", "floor mapped");
+    }
+
+    @Test
+    void onlyRowsWithAProcessForEachNodeRunOnOtherMachines() {
+        String nodes = "--node a=x --node b=x --node c=x";
+        assertThat(jobs("--quick " + nodes))
+                .extracting(job -> job.row().id())
+                .containsOnly("default", "default-typed", "default-tls", "default-page-cache");
+        assertThatThrownBy(() -> jobs("--rows knee " + nodes)).hasMessageContaining("--node works for the rows");
+        assertThatThrownBy(() -> jobs("--node a=x")).hasMessageContaining("give --node 3 times");
+        assertThatThrownBy(() -> jobs("--node a --node b --node c")).hasMessageContaining("address and a command");
     }
 
     private List<Job> jobs(String arguments) {

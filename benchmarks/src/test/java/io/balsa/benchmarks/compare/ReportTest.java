@@ -211,7 +211,7 @@ class ReportTest {
         ran("aeron", "shared-yield", 1, 100, 50_000);
         failedOver("aeron", 1, 9000);
         failedOver("balsa", 1, 540);
-        Report.write(results(), directory);
+        Report.write(results(), new PercentileTables(results(), 1), directory);
         String page = Files.readString(directory.resolve("report.html"));
         assertThat(page)
                 .contains("<polyline", "<rect", "aeron shared-yield", "as &lt;told&gt;", "kernel", "window 256")
@@ -228,7 +228,7 @@ class ReportTest {
     void runsThatFailedAreListed() throws IOException {
         ran("balsa", "low-latency", 1, 20, 300_000);
         Files.writeString(directory.resolve(ROW).resolve("jraft-blocking-apply-2.failed"), "once\nagain\n");
-        Report.write(results(), directory);
+        Report.write(results(), new PercentileTables(results(), 1), directory);
         assertThat(Files.readString(directory.resolve("report.html")))
                 .contains("Runs that failed", "<td>remote-page-cache jraft-blocking-apply-2</td><td>2</td>");
     }
@@ -291,7 +291,7 @@ class ReportTest {
 
     @Test
     void withoutResultsThereIsStillAPage() throws IOException {
-        Report.write(results(), directory);
+        Report.write(results(), new PercentileTables(results(), 1), directory);
         assertThat(Files.readString(directory.resolve("report.html"))).contains("Machine");
     }
 }

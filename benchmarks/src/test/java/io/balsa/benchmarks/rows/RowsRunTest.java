@@ -48,6 +48,7 @@ class RowsRunTest {
                 "idle          | all nodes, % of one processor",
                 "join-killed   | kills before it was whole",
                 "feed          | due to delivered, p99 us",
+                "timeline      | second of the kill, p99 us",
                 "soak          | minute 2, p99.9 us"
             })
     void anyOtherRowFindsSomething(String row, String finding) throws Exception {

@@ -37,9 +37,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Three nodes of Balsa. */
+/** Balsa's nodes, all in this process. */
 final class BalsaCluster implements Cluster {
     private static final int SMALL_COMMAND = 1024;
     private static final int FEW_CALLS = 64;
@@ -70,10 +71,10 @@ final class BalsaCluster implements Cluster {
         this.ports = ports;
     }
 
-    static BalsaCluster start(Spec spec, boolean isTyped) throws Exception {
-        BalsaCluster cluster = new BalsaCluster(spec, isTyped, FreePorts.udp(Spec.NODES));
+    static BalsaCluster start(Spec spec, boolean isTyped, int size) throws Exception {
+        BalsaCluster cluster = new BalsaCluster(spec, isTyped, FreePorts.udp(size));
         try {
-            for (int id = 1; id <= Spec.NODES; id++) {
+            for (int id = 1; id <= size; id++) {
                 cluster.add(id);
             }
             Waiting.until(
@@ -97,7 +98,7 @@ final class BalsaCluster implements Cluster {
         nodes.add(RaftNode.builder(settings.of(id, ports, spec.directory()))
                 .journal(ChronicleJournal::open)
                 .transport(AeronTransport::open)
-                .stateMachine(isTyped ? new TypedTape(tape) : new TapeMachine(tape, true))
+                .stateMachine(isTyped ? new TypedTape(tape, spec) : new TapeMachine(tape, true))
                 .start());
         tapes.add(tape);
     }
@@ -110,11 +111,12 @@ final class BalsaCluster implements Cluster {
                     : BalsaSession.embedded(leader(), profile(spec), replies);
         }
         List<String> addresses = ports.stream().map(port -> "127.0.0.1:" + port).toList();
-        if (isTyped) {
-            RaftClient client = client(spec, addresses).profile(profile(spec)).start();
-            return new TypedSession(TypedTape.PROTOCOL.client(client), client::close, replies);
-        }
-        return remote(spec, addresses, replies);
+        return isTyped ? remoteTyped(spec, addresses, replies) : remote(spec, addresses, replies);
+    }
+
+    static Session remoteTyped(Spec spec, List<String> addresses, Replies replies) {
+        RaftClient client = connected(client(spec, addresses).profile(profile(spec)));
+        return new TypedSession(TypedTape.PROTOCOL.client(client), client::close, replies);
     }
 
     @Override
@@ -148,6 +150,13 @@ final class BalsaCluster implements Cluster {
 
     static Session remote(Spec spec, List<String> addresses, Replies replies) {
         return BalsaSession.remote(client(spec, addresses), profile(spec), replies);
+    }
+
+    /** Starts a client and waits for the answer to a query, so that no command waits for the link or its handshake. */
+    static RaftClient connected(RaftClient.Builder builder) {
+        RaftClient client = builder.start();
+        client.query(new UnsafeBuffer(new byte[1]), 0, 1, CONNECT_TIMEOUT).join();
+        return client;
     }
 
     static RaftClient.Builder client(Spec spec, List<String> addresses) {

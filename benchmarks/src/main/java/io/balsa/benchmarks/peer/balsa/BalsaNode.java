@@ -4,6 +4,7 @@ import io.balsa.RaftNode;
 import io.balsa.api.NodeStatus;
 import io.balsa.api.RaftListener;
 import io.balsa.api.RoleName;
+import io.balsa.api.StateMachine;
 import io.balsa.benchmarks.engine.ClusterSettings;
 import io.balsa.benchmarks.peer.Leadership;
 import io.balsa.benchmarks.peer.Members;
@@ -15,6 +16,7 @@ import io.balsa.journal.ChronicleJournal;
 import io.balsa.transport.aeron.AeronTransport;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** One node of Balsa whose others run elsewhere. Its id is one more than its number. */
@@ -29,7 +31,7 @@ final class BalsaNode implements Node {
         this.leadership = leadership;
     }
 
-    static BalsaNode start(Spec spec, Members members, int node) {
+    static BalsaNode start(Spec spec, Members members, int node, Function<Tape, StateMachine> machine) {
         Tape tape = new Tape();
         Leadership leadership = new Leadership();
         String drivers = "\nbalsa.transport.driver.directory = \"" + members.drivers() + "\"";
@@ -38,7 +40,7 @@ final class BalsaNode implements Node {
         RaftNode started = RaftNode.builder(config)
                 .journal(ChronicleJournal::open)
                 .transport(AeronTransport::open)
-                .stateMachine(LargeState.of(tape, spec.stateBytes()))
+                .stateMachine(machine.apply(tape))
                 .listener(new RaftListener() {
                     @Override
                     public void onRole(RoleName role, long term) {

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** This engine, over Aeron UDP and Chronicle Queue journals. */
-public final class BalsaPeer implements DistributedPeer {
+public sealed class BalsaPeer implements DistributedPeer permits TypedPeer {
     @Override
     public String name() {
         return "balsa";
@@ -43,12 +43,22 @@ public final class BalsaPeer implements DistributedPeer {
 
     @Override
     public Cluster start(Spec spec) throws Exception {
-        return BalsaCluster.start(spec, false);
+        return BalsaCluster.start(spec, false, Spec.NODES);
+    }
+
+    @Override
+    public Cluster startSingle(Spec spec) throws Exception {
+        return BalsaCluster.start(spec, false, 1);
+    }
+
+    @Override
+    public boolean supportsTls() {
+        return true;
     }
 
     @Override
     public Node startNode(Spec spec, Members members, int node) {
-        return BalsaNode.start(spec, members, node);
+        return BalsaNode.start(spec, members, node, tape -> LargeState.of(tape, spec.stateBytes()));
     }
 
     @Override

@@ -53,7 +53,7 @@ final class BalsaSession implements Session {
         if (profile == LoopConfig.Profile.LOW_LATENCY) {
             return polled(builder, replies);
         }
-        RaftClient client = builder.profile(profile).start();
+        RaftClient client = BalsaCluster.connected(builder.profile(profile));
         return new BalsaSession(client, null, client::close, true, replies);
     }
 

@@ -1,21 +1,18 @@
 package io.balsa.benchmarks.peer.balsa;
 
 import io.balsa.benchmarks.peer.Cluster;
-import io.balsa.benchmarks.peer.Peer;
-import io.balsa.benchmarks.peer.Place;
+import io.balsa.benchmarks.peer.Members;
+import io.balsa.benchmarks.peer.Node;
+import io.balsa.benchmarks.peer.Replies;
+import io.balsa.benchmarks.peer.Session;
 import io.balsa.benchmarks.peer.Spec;
 import java.util.List;
 
 /** This engine through the typed layer: records in the binary codec, and a future for each command. */
-public final class TypedPeer implements Peer {
+public final class TypedPeer extends BalsaPeer {
     @Override
     public String name() {
         return "typed";
-    }
-
-    @Override
-    public String version() {
-        return new BalsaPeer().version();
     }
 
     @Override
@@ -24,17 +21,32 @@ public final class TypedPeer implements Peer {
     }
 
     @Override
-    public boolean supports(Place place) {
-        return true;
+    public boolean supportsManyClients() {
+        return false;
     }
 
     @Override
-    public String settings(Spec spec) {
-        return BalsaCluster.settings(spec);
+    public boolean supportsFaults() {
+        return false;
     }
 
     @Override
     public Cluster start(Spec spec) throws Exception {
-        return BalsaCluster.start(spec, true);
+        return BalsaCluster.start(spec, true, Spec.NODES);
+    }
+
+    @Override
+    public Cluster startSingle(Spec spec) throws Exception {
+        return BalsaCluster.start(spec, true, 1);
+    }
+
+    @Override
+    public Node startNode(Spec spec, Members members, int node) {
+        return BalsaNode.start(spec, members, node, tape -> new TypedTape(tape, spec));
+    }
+
+    @Override
+    public Session connect(Spec spec, Members members, Replies replies) {
+        return BalsaCluster.remoteTyped(spec, BalsaNode.addresses(members), replies);
     }
 }

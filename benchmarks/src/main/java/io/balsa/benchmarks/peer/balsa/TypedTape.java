@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.peer.balsa;
 
 import io.balsa.api.Command;
+import io.balsa.benchmarks.peer.Spec;
 import io.balsa.benchmarks.peer.Tape;
 import io.balsa.typed.Protocol;
 import io.balsa.typed.TypedStateMachine;
@@ -11,19 +12,26 @@ final class TypedTape extends TypedStateMachine<TypedTape.Append, String, Long, 
 
     private final Tape tape;
 
+    /** The newest commands. Like the open orders of a book, they survive young collections and then become garbage. */
+    private final Append[] retained;
+
     @SuppressWarnings("ArrayRecordComponent")
     record Append(long token, byte[] rest) {}
 
     record Progress(long applied, long hash) {}
 
     /** @param tape shows the state to other threads */
-    TypedTape(Tape tape) {
+    TypedTape(Tape tape, Spec spec) {
         super(PROTOCOL, Progress.class, new Progress(0, 0));
         this.tape = tape;
+        this.retained = new Append[Math.toIntExact(spec.stateBytes() / spec.payload())];
     }
 
     @Override
     protected Long apply(Append append, Command entry) {
+        if (retained.length > 0) {
+            retained[(int) (state.applied % retained.length)] = append;
+        }
         state = new Progress(state.applied + 1, Tape.fold(state.hash, append.token));
         tape.rewind(state.applied, state.hash);
         return append.token;

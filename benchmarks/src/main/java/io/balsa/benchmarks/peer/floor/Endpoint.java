@@ -79,7 +79,11 @@ final class Endpoint implements AutoCloseable {
 
     /** Listens at a free port of the loopback interface. */
     Subscription subscribe() {
-        Subscription subscription = aeron.addSubscription("aeron:udp?endpoint=127.0.0.1:0", STREAM);
+        return subscribe("127.0.0.1:0");
+    }
+
+    Subscription subscribe(String address) {
+        Subscription subscription = aeron.addSubscription("aeron:udp?endpoint=" + address, STREAM);
         Waiting.until("a free port", () -> {
             work();
             return subscription.resolvedEndpoint() != null;

@@ -2,14 +2,19 @@ package io.balsa.benchmarks.peer.floor;
 
 import io.aeron.AeronVersion;
 import io.balsa.benchmarks.peer.Cluster;
-import io.balsa.benchmarks.peer.Peer;
+import io.balsa.benchmarks.peer.DistributedPeer;
+import io.balsa.benchmarks.peer.Members;
+import io.balsa.benchmarks.peer.Node;
 import io.balsa.benchmarks.peer.Place;
+import io.balsa.benchmarks.peer.Replies;
+import io.balsa.benchmarks.peer.Session;
 import io.balsa.benchmarks.peer.Spec;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 
 /** The floor as a peer. Its modes say how the journal is written: through a mapping, or through the file's channel. */
-public final class FloorPeer implements Peer {
+public final class FloorPeer implements DistributedPeer {
     static final String MAPPED = "mapped";
 
     @Override
@@ -50,12 +55,47 @@ public final class FloorPeer implements Peer {
 
     @Override
     public Cluster start(Spec spec) throws IOException {
+        check(spec);
+        return new FloorCluster(spec);
+    }
+
+    @Override
+    public Node startNode(Spec spec, Members members, int node) throws IOException {
+        check(spec);
+        return new FloorNode(spec, members, node);
+    }
+
+    @Override
+    public Session connect(Spec spec, Members members, Replies replies) {
+        return FloorNode.connect(spec, members, replies);
+    }
+
+    @Override
+    public boolean supportsFaults() {
+        return false;
+    }
+
+    @Override
+    public Duration electionTimeout(Spec spec) {
+        return Duration.ZERO;
+    }
+
+    @Override
+    public String usualMode() {
+        return MAPPED;
+    }
+
+    @Override
+    public String usualSettings() {
+        return "";
+    }
+
+    private static void check(Spec spec) {
         if (spec.payload() > Batch.MAX_PAYLOAD) {
             throw new IllegalArgumentException("--payload of the floor is at most " + Batch.MAX_PAYLOAD);
         }
         if (!spec.settings().isEmpty()) {
             throw new IllegalArgumentException("the floor has no settings; leave out --set");
         }
-        return new FloorCluster(spec);
     }
 }

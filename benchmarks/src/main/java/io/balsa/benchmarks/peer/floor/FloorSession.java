@@ -34,6 +34,7 @@ final class FloorSession implements Session {
     private int batchLength = Batch.HEADER_LENGTH;
     private int count;
     private boolean worked;
+    private boolean ownsEndpoint;
 
     FloorSession(
             int client,
@@ -50,6 +51,11 @@ final class FloorSession implements Session {
         this.maxBatchLength = Batch.maxLength(payload);
         this.ringBytes = ByteBuffer.allocateDirect(RING_TERMS * requests.termBufferLength());
         this.ring = new UnsafeBuffer(ringBytes);
+    }
+
+    /** Makes {@link #close} close the endpoint too. */
+    void ownEndpoint() {
+        ownsEndpoint = true;
     }
 
     boolean isConnected() {
@@ -131,5 +137,8 @@ final class FloorSession implements Session {
     public void close() {
         requests.close();
         responses.close();
+        if (ownsEndpoint) {
+            endpoint.close();
+        }
     }
 }

@@ -1,0 +1,109 @@
+package io.balsa.benchmarks.rows;
+
+import io.balsa.benchmarks.load.SteadyLoad;
+import io.balsa.benchmarks.peer.Place;
+import io.balsa.benchmarks.process.BenchNode;
+import io.balsa.benchmarks.process.ProcessCluster;
+import java.io.IOException;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.HdrHistogram.Histogram;
+
+/**
+ * Latency over time at a fixed rate, in three phases of {@code --seconds}: from the first command of new JVMs, from a snapshot on the leader,
+ * and from a SIGKILL of the leader.
+ */
+public final class Timeline implements Rows.Row {
+    /** The series of a report: when each interval begins, and the latencies of the commands that were due in it. */
+    public static final String SECONDS = "s";
+
+    public static final String P50 = "p50 us";
+    public static final String P99 = "p99 us";
+
+    /** The values of a report that say when a phase began. */
+    public static final String SNAPSHOT_AT = "snapshot at, s";
+
+    public static final String KILL_AT = "leader killed at, s";
+
+    private static final int INTERVALS_PER_SECOND = 5;
+    private static final long INTERVAL_NS = RowRun.SECOND_NS / INTERVALS_PER_SECOND;
+    private static final int SIGNIFICANT_DIGITS = 2;
+
+    Timeline() {}
+
+    @Override
+    public void run(RowRun run) throws Exception {
+        RowsOptions options = run.options();
+        run.withUsualTimeouts(cluster -> {
+            NavigableMap<Long, Histogram> intervals = new TreeMap<>();
+            long snapshotNs;
+            long killNs;
+            try (SteadyLoad load = SteadyLoad.start(
+                    options.ratePerSec(),
+                    options.payload(),
+                    replies -> cluster.connect(Place.REMOTE, replies),
+                    (dueNs, latencyNs) -> intervals
+                            .computeIfAbsent(dueNs / INTERVAL_NS, _ -> new Histogram(SIGNIFICANT_DIGITS))
+                            .recordValue(latencyNs))) {
+                long commands = options.ratePerSec() * options.seconds();
+                load.awaitAnswers(commands);
+                leader(cluster).takeSnapshot();
+                snapshotNs = load.elapsedNs();
+                load.awaitAnswers(commands);
+                leader(cluster).destroy();
+                killNs = load.elapsedNs();
+                load.awaitAnswers(commands);
+                run.find("failed commands", (double) load.lost());
+            }
+            report(run, intervals, snapshotNs, killNs);
+        });
+    }
+
+    private static BenchNode leader(ProcessCluster cluster) throws IOException, InterruptedException {
+        ProcessCluster.await("a leader", () -> cluster.leader().isPresent());
+        return cluster.leader().orElseThrow();
+    }
+
+    private static void report(RowRun run, NavigableMap<Long, Histogram> intervals, long snapshotNs, long killNs) {
+        run.find(SNAPSHOT_AT, (double) snapshotNs / RowRun.SECOND_NS);
+        run.find(KILL_AT, (double) killNs / RowRun.SECOND_NS);
+        second(run, "first second", intervals, 0);
+        second(run, "second before the snapshot", intervals, snapshotNs - RowRun.SECOND_NS);
+        second(run, "second of the snapshot", intervals, snapshotNs);
+        second(run, "second of the kill", intervals, killNs);
+        run.findings()
+                .keep(
+                        SECONDS,
+                        intervals.keySet().stream()
+                                .map(interval -> (double) interval / INTERVALS_PER_SECOND)
+                                .toList());
+        run.findings()
+                .keep(
+                        P50,
+                        intervals.values().stream()
+                                .map(latencies -> us(latencies, 50))
+                                .toList());
+        run.findings()
+                .keep(
+                        P99,
+                        intervals.values().stream()
+                                .map(latencies -> us(latencies, 99))
+                                .toList());
+    }
+
+    private static void second(RowRun run, String name, NavigableMap<Long, Histogram> intervals, long fromNs) {
+        Histogram latencies = new Histogram(SIGNIFICANT_DIGITS);
+        long first = fromNs / INTERVAL_NS;
+        intervals.subMap(first, first + INTERVALS_PER_SECOND).values().forEach(latencies::add);
+        if (latencies.getTotalCount() == 0) {
+            run.findings().remark(name + ": no command was answered");
+            return;
+        }
+        run.find(name + ", " + P50, us(latencies, 50));
+        run.find(name + ", " + P99, us(latencies, 99));
+    }
+
+    private static double us(Histogram latencies, double percentile) {
+        return latencies.getValueAtPercentile(percentile) / 1000.0;
+    }
+}
