@@ -81,15 +81,16 @@ final class Waiter {
     /** Blocks until the outcome is known, that time has come, or the thread is interrupted. */
     Outcome await(NanoClock clock, long untilNs, UnknownOutcomes unknownOutcomes) {
         while (state.get() != DONE) {
-            long leftNs = untilNs - clock.nanoTime();
-            if (leftNs <= 0 || Thread.currentThread().isInterrupted()) {
+            Watchdog.park(this, clock, untilNs);
+            if (state.get() != DONE
+                    && (clock.nanoTime() - untilNs >= 0
+                            || Thread.currentThread().isInterrupted())) {
                 UnknownOutcomes.Doubt later = unknownOutcomes.late();
                 late = later;
                 if (state.compareAndSet(WAITING, ABANDONED)) {
                     return later.tell(Reason.DEADLINE);
                 }
             }
-            LockSupport.parkNanos(this, leftNs);
         }
         return outcome();
     }

@@ -1,0 +1,84 @@
+package io.balsa.internal.client;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Wakes blocked callers whose event loop is stuck, and so cannot end their calls at the deadline. A timed park of a virtual thread schedules
+ * and cancels a JDK timer, which costs more than replicating a command. So callers park without a timeout, and one virtual thread checks the
+ * deadlines of the whole process. It ends when no caller is blocked. Thread safe.
+ */
+final class Watchdog {
+    private static final long INTERVAL_NS = 250_000_000;
+
+    private static final Map<Thread, Deadline> PARKED = new ConcurrentHashMap<>();
+    private static final AtomicBoolean IS_RUNNING = new AtomicBoolean();
+
+    private record Deadline(NanoClock clock, long atNs) {
+        boolean hasPassed() {
+            return clock.nanoTime() - atNs >= 0;
+        }
+    }
+
+    private Watchdog() {}
+
+    /** Parks the current thread until it is unparked or interrupted, or shortly after the deadline. May return spuriously. */
+    static void park(Object blocker, NanoClock clock, long deadlineNs) {
+        Thread caller = Thread.currentThread();
+        if (!caller.isVirtual()) {
+            // The kernel times this wait, even if no carrier is free to run the watchdog.
+            LockSupport.parkNanos(blocker, deadlineNs - clock.nanoTime());
+            return;
+        }
+        try {
+            PARKED.put(caller, new Deadline(clock, deadlineNs));
+            if (!IS_RUNNING.get() && IS_RUNNING.compareAndSet(false, true)) {
+                start();
+            }
+            LockSupport.park(blocker);
+        } finally {
+            PARKED.remove(caller);
+        }
+    }
+
+    private static void start() {
+        try {
+            Thread.ofVirtual()
+                    .name("balsa-watchdog")
+                    .inheritInheritableThreadLocals(false)
+                    .start(Watchdog::run);
+        } catch (OutOfMemoryError e) {
+            IS_RUNNING.set(false);
+            throw e;
+        }
+    }
+
+    private static void run() {
+        boolean isNeeded = true;
+        while (isNeeded) {
+            try {
+                LockSupport.parkNanos(INTERVAL_NS);
+                PARKED.forEach(Watchdog::wakeIfOverdue);
+                isNeeded = !PARKED.isEmpty() || !tryStop();
+            } catch (OutOfMemoryError ignored) {
+                // The parked callers have no other timeout, so the next round tries again.
+            }
+        }
+    }
+
+    private static void wakeIfOverdue(Thread caller, Deadline deadline) {
+        if (deadline.hasPassed()) {
+            LockSupport.unpark(caller);
+        }
+    }
+
+    /** A caller that parks meanwhile either sees the cleared flag and starts a thread, or is seen here. */
+    private static boolean tryStop() {
+        IS_RUNNING.set(false);
+        // isEmpty() is only an estimate during updates.
+        return !PARKED.keySet().iterator().hasNext() || !IS_RUNNING.compareAndSet(false, true);
+    }
+}
