@@ -3,6 +3,7 @@ package io.balsa;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
+import io.balsa.api.MessageListener;
 import io.balsa.api.NodeStatus;
 import io.balsa.api.OutcomeException;
 import io.balsa.api.RaftListener;
@@ -12,6 +13,7 @@ import io.balsa.config.HostConfig;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
 import io.balsa.internal.host.catalogue.GroupSpec;
+import io.balsa.internal.host.server.GroupListeners;
 import io.balsa.internal.host.server.HostMetrics;
 import io.balsa.internal.host.server.HostSummary;
 import io.balsa.internal.host.server.HostThreads;
@@ -27,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -213,7 +216,10 @@ public final class RaftHost implements AutoCloseable {
                 now.asleep(),
                 now.moving(),
                 now.leaderless().stream().sorted().toList(),
-                now.blocked().stream().sorted().toList(),
+                Stream.concat(now.blocked().stream(), Stream.ofNullable(threads.stalledGroup()))
+                        .distinct()
+                        .sorted()
+                        .toList(),
                 now.stopped().stream().sorted().toList(),
                 now.hostsDown(),
                 now.isDrained(),
@@ -224,7 +230,16 @@ public final class RaftHost implements AutoCloseable {
 
     /** The metrics of this host, summed over its replicas. Their number does not depend on that of the groups. Wakes no group. */
     public NodeMetrics metrics() {
-        return HostMetrics.of(threads.summary(), catalogueNode.metrics());
+        return HostMetrics.of(threads.summary(), catalogueNode.metrics(), isStalled());
+    }
+
+    /**
+     * Whether no group has had a turn for four election timeouts and at least a second, usually because a state machine computes, or waits in
+     * a class initializer. The log has its stack. Meanwhile {@link #status} and {@link #metrics} return the last values known, and the status
+     * names that group as blocked.
+     */
+    public boolean isStalled() {
+        return threads.isStalled();
     }
 
     /** Whether the host has stopped, because it was closed or has failed. */
@@ -263,6 +278,8 @@ public final class RaftHost implements AutoCloseable {
         private @Nullable BiFunction<NodeIdentity, BalsaConfig, ? extends Transport> transport;
         private @Nullable Function<Group, ? extends StateMachine> stateMachines;
         private RaftListener listener = new RaftListener() {};
+        private Function<Group, @Nullable RaftListener> groupListeners = _ -> null;
+        private Function<Group, @Nullable MessageListener> messages = _ -> null;
 
         private Builder(BalsaConfig config) {
             this.config = config;
@@ -282,7 +299,8 @@ public final class RaftHost implements AutoCloseable {
 
         /**
          * Makes a new state machine for a replica that starts here, usually by the group's type. Required. Called on several background threads
-         * at once, with the hosts that the group was created on. If it throws, that replica is {@linkplain Status#stopped stopped}.
+         * at once, with the hosts that the group was created on. If it throws, or returns an instance that it has returned before,
+         * that replica is {@linkplain Status#stopped stopped}.
          */
         public Builder stateMachines(Function<Group, ? extends StateMachine> factory) {
             stateMachines = factory;
@@ -296,6 +314,24 @@ public final class RaftHost implements AutoCloseable {
         }
 
         /**
+         * Gives each replica that starts here a listener, as {@link RaftNode.Builder#listener} does, or null for none. Called as the factory of
+         * {@link #stateMachines} is. A replica whose group is deleted stops without a cause.
+         */
+        public Builder groupListeners(Function<Group, @Nullable RaftListener> factory) {
+            groupListeners = factory;
+            return this;
+        }
+
+        /**
+         * Gives each replica that starts here a listener for the messages to its session, as {@link RaftNode.Builder#messages} does, or null for
+         * none. Called as the factory of {@link #stateMachines} is.
+         */
+        public Builder messages(Function<Group, @Nullable MessageListener> factory) {
+            messages = factory;
+            return this;
+        }
+
+        /**
          * Opens the journal and the transport, and starts the host. Does not wait for the other hosts. The replicas start in the background.
          *
          * @throws IllegalStateException if a required part is missing
@@ -305,10 +341,19 @@ public final class RaftHost implements AutoCloseable {
             var factory = required(stateMachines, "stateMachines");
             var openJournal = required(journal, "journal");
             var openTransport = required(transport, "transport");
-            Function<GroupSpec, StateMachine> bySpec =
-                    spec -> factory.apply(new Group(spec.id(), spec.name(), spec.type(), spec.founders()));
-            return Interrupts.without(() ->
-                    new RaftHost(HostThreads.start(config, openJournal, openTransport, bySpec, listener), config));
+            var eventsOf = groupListeners;
+            var messagesOf = messages;
+            var application = new HostThreads.Application(
+                    spec -> factory.apply(asCreated(spec)),
+                    spec -> GroupListeners.of(
+                            spec.name(), config, eventsOf.apply(asCreated(spec)), messagesOf.apply(asCreated(spec))),
+                    listener);
+            return Interrupts.without(
+                    () -> new RaftHost(HostThreads.start(config, openJournal, openTransport, application), config));
+        }
+
+        private static Group asCreated(GroupSpec spec) {
+            return new Group(spec.id(), spec.name(), spec.type(), spec.founders());
         }
 
         private static <T> T required(@Nullable T part, String name) {

@@ -14,6 +14,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.awaitility.Awaitility;
@@ -27,18 +32,51 @@ class RaftHostTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final byte[] ADD = {1};
     private static final byte[] BLOCK = {2};
+    private static final byte[] TAKE_LOCK = {3};
+    private static final byte[] INITIALIZE = {4};
+    private static final ReentrantLock LOCK = new ReentrantLock();
+    private static final CompletableFuture<Thread> INITIALIZING = new CompletableFuture<>();
 
     private final RingNetwork network = new RingNetwork();
     private final List<RaftHost> hosts = new ArrayList<>();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
+
+    private Function<RaftHost.Group, StateMachine> stateMachines = group -> {
+        if (!group.type().equals("count")) {
+            throw new IllegalArgumentException("no such type");
+        }
+        return new Count();
+    };
+
+    /** A virtual thread keeps its carrier while it waits in a class initializer. */
+    private static final class Locking {
+        static final int READY;
+
+        static {
+            INITIALIZING.complete(Thread.currentThread());
+            try {
+                LOCK.lockInterruptibly();
+                LOCK.unlock();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            READY = 1;
+        }
+    }
 
     private final class Count implements StateMachine {
         private long value;
 
         @Override
         public void apply(Command command, ResultWriter result) {
-            if (command.buffer().getByte(command.offset()) == BLOCK[0]) {
+            byte operation = command.buffer().getByte(command.offset());
+            if (operation == BLOCK[0]) {
                 released.join();
+            } else if (operation == TAKE_LOCK[0]) {
+                LOCK.lock();
+                LOCK.unlock();
+            } else if (operation == INITIALIZE[0]) {
+                value += Locking.READY;
             }
             result.putLong(Thread.currentThread().isVirtual() ? ++value : -1);
         }
@@ -61,12 +99,7 @@ class RaftHostTest {
             hosts.add(RaftHost.builder(new ThreadedCluster(patient + settings).config(id, size))
                     .journal((identity, config) -> new MemoryJournal())
                     .transport((identity, config) -> network.open(identity.nodeId()))
-                    .stateMachines(group -> {
-                        if (!group.type().equals("count")) {
-                            throw new IllegalArgumentException("no such type");
-                        }
-                        return new Count();
-                    })
+                    .stateMachines(group -> stateMachines.apply(group))
                     .start());
         }
     }
@@ -156,5 +189,65 @@ class RaftHostTest {
         assertThat(hosts.getFirst().status().stopped()).containsExactly("odd");
         assertThat(create("fine").submit(ADD).join().asLong()).isEqualTo(1);
         assertThatThrownBy(() -> hosts.getFirst().drain(7, true)).hasMessageContaining("the hosts are [1]");
+    }
+
+    @Test
+    void oneInstanceIsRefusedForASecondGroupEvenAfterTheFirstIsDeleted() {
+        Count shared = new Count();
+        stateMachines = group -> shared;
+        start(1, "");
+        RaftNode first = create("first");
+
+        assertThatThrownBy(() -> create("second")).hasMessageContainingAll("group first", "a new instance");
+
+        assertThat(hosts.getFirst().status().stopped()).containsExactly("second");
+        assertThat(first.submit(ADD).join().asLong()).isOne();
+        hosts.getFirst().deleteGroup("first").join();
+        assertThatThrownBy(() -> create("first")).hasMessageContaining("a new instance");
+    }
+
+    @Test
+    void aLockInAClassInitializerIsReportedWithItsStack() {
+        start(1, "");
+        RaftHost host = hosts.getFirst();
+        List<LogRecord> lines = new CopyOnWriteArrayList<>();
+        Logger logger = Logger.getLogger("io.balsa.host");
+        logger.setFilter(line -> !lines.add(line));
+        CompletableFuture<Outcome> waiting = deadlock(create("a"), create("b"));
+        try {
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(lines).anySatisfy(line -> {
+                        assertThat(line.getMessage()).contains("is stalled in group b");
+                        assertThat(line.getThrown().getStackTrace())
+                                .extracting(StackTraceElement::getMethodName)
+                                .contains("<clinit>");
+                    }));
+            assertThat(host.isStalled()).isTrue();
+            assertThat(host.status().blocked()).contains("b");
+            assertThat(host.metrics().value("balsa.host.stalled")).isOne();
+        } finally {
+            logger.setFilter(null);
+            INITIALIZING.join().interrupt();
+        }
+        assertThat(waiting.join().isApplied()).isTrue();
+        Awaitility.await().atMost(PATIENCE).until(() -> !host.isStalled());
+    }
+
+    /** The lock is free, but the group that is next in its queue needs the carrier that the other one keeps. */
+    private static CompletableFuture<Outcome> deadlock(RaftNode first, RaftNode second) {
+        LOCK.lock();
+        try {
+            CompletableFuture<Outcome> waiting = first.submit(TAKE_LOCK);
+            Awaitility.await().atMost(PATIENCE).until(() -> LOCK.getQueueLength() == 1);
+            var unused = second.submit(INITIALIZE);
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .until(() ->
+                            LOCK.getQueueLength() == 2 && INITIALIZING.join().getState() == Thread.State.WAITING);
+            return waiting;
+        } finally {
+            LOCK.unlock();
+        }
     }
 }

@@ -1,5 +1,7 @@
 package io.balsa.api;
 
+import java.util.Collection;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -21,6 +23,11 @@ public interface StateInspector {
      * @param isOutOfTime asked now and then; true abandons the hash
      */
     PendingHash beginHash(BooleanSupplier isOutOfTime);
+
+    /** The outermost collections and arrays of the state that can change, each once. Two groups must not share one. */
+    default Collection<Object> mutableParts() {
+        return List.of();
+    }
 
     /** From now on, mistakes that a node would tolerate or detect later throw an {@link AssertionError}. For the simulator. */
     void enableTestChecks();

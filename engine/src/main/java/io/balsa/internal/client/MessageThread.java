@@ -24,24 +24,53 @@ public final class MessageThread implements MessageTaker {
     private static final int MESSAGE = 1;
     private static final int MISSED = 2;
     private static final int HEADER_LENGTH = 2 * Long.BYTES;
+    private static final int LEAST_BYTES = 1024;
+
+    /** A ring takes messages up to this part of its capacity. */
+    private static final int MESSAGES_PER_RING = 8;
 
     private final MessageListener listener;
     private final Consumer<OutOfMemoryError> onOutOfMemory;
-    private final RingBuffer ring;
+    private final int queueBytes;
     private final UnsafeBuffer payload = BoundedBuffer.make();
     private final MessageHandler telling = this::tell;
     private volatile @Nullable Thread sleeper;
     private volatile boolean ended;
+    private Segment writing;
+    private Segment reading;
+
+    /** The loop writes no more to a segment that has a successor. */
+    private static final class Segment {
+        final RingBuffer ring;
+        volatile @Nullable Segment next;
+
+        Segment(int bytes) {
+            ring = new OneToOneRingBuffer(new UnsafeBuffer(BufferUtil.allocateDirectAligned(
+                    bytes + RingBufferDescriptor.TRAILER_LENGTH, BitUtil.CACHE_LINE_LENGTH)));
+        }
+    }
 
     /**
      * @param queueBytes    of messages that wait; a power of two, and at least eight of the longest message
      * @param onOutOfMemory told when the listener finds no memory left
      */
     public MessageThread(MessageListener listener, int queueBytes, Consumer<OutOfMemoryError> onOutOfMemory) {
+        this(listener, queueBytes, queueBytes, onOutOfMemory);
+    }
+
+    private MessageThread(
+            MessageListener listener, int firstBytes, int queueBytes, Consumer<OutOfMemoryError> onOutOfMemory) {
         this.listener = listener;
         this.onOutOfMemory = onOutOfMemory;
-        this.ring = new OneToOneRingBuffer(new UnsafeBuffer(BufferUtil.allocateDirectAligned(
-                queueBytes + RingBufferDescriptor.TRAILER_LENGTH, BitUtil.CACHE_LINE_LENGTH)));
+        this.queueBytes = queueBytes;
+        writing = new Segment(firstBytes);
+        reading = writing;
+    }
+
+    /** For one of many groups: its ring starts small, and doubles when it is full, up to {@code queueBytes}. */
+    public static MessageThread growing(
+            MessageListener listener, int queueBytes, Consumer<OutOfMemoryError> onOutOfMemory) {
+        return new MessageThread(listener, Math.min(LEAST_BYTES, queueBytes), queueBytes, onOutOfMemory);
     }
 
     /** Begins to tell. */
@@ -57,11 +86,11 @@ public final class MessageThread implements MessageTaker {
 
     @Override
     public boolean message(SessionMessage message) {
-        int length = HEADER_LENGTH + message.length();
-        int at = length <= ring.maxMsgLength() ? ring.tryClaim(MESSAGE, length) : RingBuffer.INSUFFICIENT_CAPACITY;
+        int at = claim(MESSAGE, HEADER_LENGTH + message.length());
         if (at < 0) {
             return false;
         }
+        RingBuffer ring = writing.ring;
         ring.buffer().putLong(at, message.index());
         ring.buffer().putLong(at + Long.BYTES, message.number());
         ring.buffer().putBytes(at + HEADER_LENGTH, message.buffer(), message.offset(), message.length());
@@ -72,13 +101,35 @@ public final class MessageThread implements MessageTaker {
 
     @Override
     public boolean missed() {
-        int at = ring.tryClaim(MISSED, 0);
+        int at = claim(MISSED, 0);
         if (at < 0) {
             return false;
         }
-        ring.commit(at);
+        writing.ring.commit(at);
         wake();
         return true;
+    }
+
+    /** @return the offset in the ring of {@link #writing}; negative if there is no room */
+    private int claim(int type, int length) {
+        RingBuffer ring = writing.ring;
+        int at = length <= ring.maxMsgLength() ? ring.tryClaim(type, length) : RingBuffer.INSUFFICIENT_CAPACITY;
+        if (at >= 0 || ring.capacity() == queueBytes || length > queueBytes / MESSAGES_PER_RING) {
+            return at;
+        }
+        Segment larger = new Segment(
+                Math.max(2 * ring.capacity(), BitUtil.findNextPositivePowerOfTwo(MESSAGES_PER_RING * length)));
+        writing.next = larger;
+        writing = larger;
+        return larger.ring.tryClaim(type, length);
+    }
+
+    /** Moves on from segments that are used up. Listener's thread. */
+    private boolean hasUnread() {
+        for (Segment next = reading.next; next != null && reading.ring.size() == 0; next = reading.next) {
+            reading = next;
+        }
+        return reading.ring.size() > 0;
     }
 
     private void wake() {
@@ -92,9 +143,9 @@ public final class MessageThread implements MessageTaker {
     }
 
     private void run() {
-        while (!ended || ring.size() > 0) {
+        while (!ended || hasUnread()) {
             // One at a time: what was heard makes room at once.
-            if (ring.read(telling, 1) == 0 && !ended) {
+            if (reading.ring.read(telling, 1) == 0 && !ended) {
                 sleep();
             }
         }
@@ -104,7 +155,7 @@ public final class MessageThread implements MessageTaker {
         // A listener may have interrupted this thread, which would never sleep again.
         Thread.interrupted();
         sleeper = Thread.currentThread();
-        if (ring.size() == 0 && !ended) {
+        if (!hasUnread() && !ended) {
             LockSupport.park(this);
         }
         sleeper = null;

@@ -180,6 +180,11 @@ public final class LoopThread {
         return where;
     }
 
+    /** Null where turns are plain calls. Any thread. */
+    public StackTraceElement @Nullable [] stackTrace() {
+        return thread == null ? null : thread.getStackTrace();
+    }
+
     /** Whether the turn is still blocked after {@link #reportBlock} has reported it. */
     public boolean isBlockReported() {
         return isBlockReported;

@@ -4,68 +4,54 @@ import io.balsa.api.RoleName;
 import io.balsa.core.Raft;
 import io.balsa.core.Replication;
 import io.balsa.metrics.Stage;
-import io.balsa.metrics.Timing;
 import java.util.Arrays;
 import org.agrona.concurrent.NanoClock;
 
 /**
  * Times some commands on their way through a leader: at most one a millisecond, the first that a turn appends. To time each would cost
- * more than to replicate it. Entries reach each stage in the order of their indices, so a stage needs one comparison a turn. An
- * elastic loop times nothing, because the histograms are far larger than all the rest of an idle loop. Loop thread.
+ * more than to replicate it. Entries reach each stage in the order of their indices, so a stage needs one comparison a turn. The
+ * groups of a host share that rate and the histograms. Loop thread.
  */
 public final class StageTimes {
     private static final Stage[] STAGES = Stage.values();
-    private static final long INTERVAL_NS = 1_000_000;
+    private static final long[] NO_SAMPLES = {};
     /** Commands that are timed at once; no more begin while so many have not reached every stage. */
     private static final int MOST = 1024;
 
     private final Raft raft;
     private final Replication replication;
     private final NanoClock clock;
-    /** One for each stage, and the last for syncs; none where nothing is timed. */
-    private final Timing[] timings;
+    private final LoopContext context;
+    private final Latencies latencies;
 
-    private final long[] indexes;
-    private final long[] calledNs;
+    /** A ring of pairs: the index of a command, and when it was called. An elastic loop borrows it only while a command is timed. */
+    private long[] samples;
     /** How many of the commands have reached each stage. */
     private final long[] passed = new long[STAGES.length];
 
     private long begun;
     private long term;
     private long takenNs;
-    private long lastNs;
-    private boolean isWanted;
+    private long calledNs;
+    private boolean hasRoom = true;
 
-    public StageTimes(Raft raft, NanoClock clock, boolean isOn) {
-        timings = new Timing[isOn ? STAGES.length + 1 : 0];
-        for (int i = 0; i < timings.length; i++) {
-            timings[i] = new Timing();
-        }
-        indexes = new long[isOn ? MOST : 0];
-        calledNs = new long[indexes.length];
-        isWanted = isOn;
-        this.raft = raft;
+    public StageTimes(LoopContext context, NanoClock clock, Latencies latencies) {
+        this.context = context;
+        this.latencies = latencies;
+        this.samples = context.pool().isElastic() ? NO_SAMPLES : new long[2 * MOST];
+        this.raft = context.raft();
         this.replication = raft.members().replication();
         this.clock = clock;
     }
 
-    /** From the caller's call until its command reached a stage. Any thread. */
-    public Timing of(Stage stage) {
-        return timing(stage.ordinal());
-    }
-
-    /** How long the journal's syncs take. Any thread. */
-    public Timing syncs() {
-        return timing(STAGES.length);
-    }
-
-    private Timing timing(int number) {
-        return timings.length == 0 ? new Timing() : timings[number];
+    /** Any thread. */
+    public Latencies latencies() {
+        return latencies;
     }
 
     /** Whether the command that is appended next is to be timed. */
     boolean isDue() {
-        return isWanted;
+        return hasRoom && latencies.isSampleDue(context.clock().nowNs());
     }
 
     /** Present time, for commands that came over the network: their way begins here. */
@@ -76,27 +62,30 @@ public final class StageTimes {
     /** The next command is timed from there on; {@link #framed} follows if it is appended. */
     void begin(long fromNs) {
         takenNs = clock.nanoTime();
-        calledNs[slot(begun)] = fromNs;
+        calledNs = fromNs;
     }
 
     /** The command is in the log. */
     void framed(long index) {
-        if (!isWanted) {
+        if (!isDue()) {
             return;
         }
-        isWanted = false;
-        lastNs = takenNs;
+        latencies.onSample(takenNs);
+        if (samples.length == 0) {
+            samples = context.pool().takeLongs(2 * MOST);
+        }
         term = raft.term();
         int slot = slot(begun);
-        indexes[slot] = index;
+        samples[slot] = index;
+        samples[slot + 1] = calledNs;
         begun++;
         record(Stage.QUEUED, takenNs);
         record(Stage.FRAMED, clock.nanoTime());
     }
 
     /** After the leader sent what it had to. */
-    public void afterReplicating(long turnNs) {
-        if (timings.length == 0) {
+    public void afterReplicating() {
+        if (samples.length == 0) {
             return;
         }
         if (isWaiting() && (raft.role() != RoleName.LEADER || raft.term() != term)) {
@@ -106,7 +95,7 @@ public final class StageTimes {
         if (isAwaited(Stage.SENT)) {
             reached(Stage.SENT, replication.sentIndex());
         }
-        isWanted = turnNs - lastNs >= INTERVAL_NS && begun - slowest() < MOST;
+        hasRoom = begun - slowest() < MOST;
     }
 
     /** After the journal and the others were heard. */
@@ -127,6 +116,11 @@ public final class StageTimes {
 
     public void afterAnswering(long appliedIndex) {
         reached(Stage.ANSWERED, appliedIndex);
+        if (samples.length > 0 && context.pool().isElastic() && !isWaiting()) {
+            context.pool().giveLongs(samples);
+            samples = NO_SAMPLES;
+            hasRoom = true;
+        }
     }
 
     private boolean isAwaited(Stage stage) {
@@ -146,9 +140,9 @@ public final class StageTimes {
     }
 
     private void reached(Stage stage, long index) {
-        if (isAwaited(stage) && indexes[slot(passed[stage.ordinal()])] <= index) {
+        if (isAwaited(stage) && samples[slot(passed[stage.ordinal()])] <= index) {
             long nowNs = clock.nanoTime();
-            while (isAwaited(stage) && indexes[slot(passed[stage.ordinal()])] <= index) {
+            while (isAwaited(stage) && samples[slot(passed[stage.ordinal()])] <= index) {
                 record(stage, nowNs);
             }
         }
@@ -156,10 +150,10 @@ public final class StageTimes {
 
     private void record(Stage stage, long nowNs) {
         int slot = slot(passed[stage.ordinal()]++);
-        of(stage).record(nowNs - calledNs[slot]);
+        latencies.of(stage).record(nowNs - samples[slot + 1]);
     }
 
     private static int slot(long number) {
-        return (int) number & (MOST - 1);
+        return 2 * ((int) number & (MOST - 1));
     }
 }

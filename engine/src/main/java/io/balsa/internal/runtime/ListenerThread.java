@@ -6,7 +6,7 @@ import io.balsa.api.NodeStatus;
 import io.balsa.api.RaftListener;
 import io.balsa.api.Refusal;
 import io.balsa.api.RoleName;
-import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +36,7 @@ public final class ListenerThread implements RaftListener {
                 1,
                 TimeUnit.SECONDS,
                 // One place more, for the last event.
-                new ArrayBlockingQueue<>(maxWaiting + 1),
+                new LinkedBlockingQueue<>(maxWaiting + 1),
                 threads,
                 (event, pool) -> reportDropped());
         thread.allowCoreThreadTimeOut(true);

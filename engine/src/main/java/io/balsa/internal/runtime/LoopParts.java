@@ -99,7 +99,7 @@ final class LoopParts {
         departure = new Departure(context, events, pendingCalls);
         clients = add(new Clients(context, service));
         answers = add(new Answers(context, sender, clients));
-        stages = new StageTimes(raft, setup.clocks.monotonic(), setup.timesStages);
+        stages = new StageTimes(context, setup.clocks.monotonic(), setup.latencies());
         clocks = new ClockMonitor(context, setup.listener);
         cluster = add(new ClusterRequests(context, answers, versions, clocks));
         int maxResult = setup.limits.maxResultLength();

@@ -229,13 +229,13 @@ final class MetricList {
                     "balsa.command.stage",
                     "From a caller's call until its command reached a stage on the leader; sampled.",
                     Map.of("stage", name(stage)),
-                    loop.parts.stages.of(stage).copy()));
+                    loop.parts.stages.latencies().of(stage).copy()));
         }
         durations.add(new Durations(
                 "balsa.journal.sync",
                 "Syncs of the journal.",
                 NO_TAGS,
-                loop.parts.stages.syncs().copy()));
+                loop.parts.stages.latencies().syncs().copy()));
     }
 
     private void count(String name, String help, Counter counter) {

@@ -87,7 +87,7 @@ public final class NodeLoop implements Loop, JournalEvents {
             upkeep = 0;
             receive(nowNs);
             propose(nowNs);
-            replicate(nowNs);
+            replicate();
             persist();
             commitAndApply();
             reply(nowNs);
@@ -128,9 +128,9 @@ public final class NodeLoop implements Loop, JournalEvents {
     }
 
     /** New entries leave at once, so that the followers write them while the leader does. */
-    private void replicate(long nowNs) {
+    private void replicate() {
         raft.replicate();
-        parts.stages.afterReplicating(nowNs);
+        parts.stages.afterReplicating();
         if (raft.writtenIndex() < raft.lastIndex() && parts.context.isLeader()) {
             upkeep += transport.flushEarly();
         }

@@ -9,7 +9,6 @@ import io.balsa.internal.client.Completer;
 import io.balsa.internal.client.Completions;
 import io.balsa.internal.client.MessageThread;
 import io.balsa.internal.eventloop.SingleLoopShard;
-import io.balsa.metrics.FlightEvents;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +41,7 @@ public final class NodeThreads {
         Completer completer = new Completer(
                 completions, Thread::startVirtualThread, setup.limits.backlogs().maxCompleterThreads());
         NodeHandle handle = new NodeHandle(setup.identity, loop, threads.runner(), completer, closeTimeoutNs);
-        timeSyncs(setup, loop);
+        loop.parts.stages.latencies().timeSyncs(setup.journal, nodeId);
         listener.onOutOfMemory(completions::ranOutOfMemory);
         logStart(setup, loop);
 
@@ -55,14 +54,6 @@ public final class NodeThreads {
             handle.onEnded(failure);
         });
         return handle;
-    }
-
-    private static void timeSyncs(ReplicaAssembly setup, NodeLoop loop) {
-        FlightEvents events = new FlightEvents(setup.identity.nodeId());
-        setup.journal.onSync(tookNs -> {
-            loop.parts.stages.syncs().record(tookNs);
-            events.sync(tookNs);
-        });
     }
 
     private static MessageThread startMessages(BalsaConfig config, NodeLoop loop, MessageListener heard) {

@@ -9,6 +9,7 @@ import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.divergence.HashBudget;
 import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.platform.BufferPool;
+import io.balsa.internal.request.Latencies;
 import io.balsa.internal.snapshot.SnapshotRestore;
 import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.statemachine.Service;
@@ -39,13 +40,13 @@ public final class ReplicaAssembly {
     RaftListener listener = SILENT;
     BufferPool pool = BufferPool.NONE;
     boolean sharesDisk;
-    boolean timesStages = true;
 
     @Nullable
     SnapshotSetup snapshots;
 
     private @Nullable DivergenceConfig divergence;
     private @Nullable HashBudget hashBudget;
+    private @Nullable Latencies sharedLatencies;
 
     /** @param initialMembers in force while the journal holds no configuration */
     public ReplicaAssembly(
@@ -85,10 +86,14 @@ public final class ReplicaAssembly {
         return this;
     }
 
-    /** Saves the memory of the latency histograms. */
-    public ReplicaAssembly withoutStageTimes() {
-        timesStages = false;
+    /** Records into histograms that the replicas on one thread share, instead of its own. */
+    public ReplicaAssembly sharedLatencies(Latencies shared) {
+        sharedLatencies = shared;
         return this;
+    }
+
+    Latencies latencies() {
+        return sharedLatencies == null ? new Latencies() : sharedLatencies;
     }
 
     /** Compares the state machine with those of the other members. Replicas on one thread share a budget for that. */

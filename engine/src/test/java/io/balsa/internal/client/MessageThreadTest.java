@@ -26,7 +26,7 @@ class MessageThreadTest {
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[QUEUE_BYTES]);
     private final SessionMessage message = new SessionMessage();
     private final CountDownLatch release = new CountDownLatch(1);
-    private final MessageThread thread = new MessageThread(new Listener(), QUEUE_BYTES, errors::add);
+    private MessageThread thread = new MessageThread(new Listener(), QUEUE_BYTES, errors::add);
 
     /** Does what the index says. */
     private final class Listener implements MessageListener {
@@ -125,5 +125,20 @@ class MessageThreadTest {
         thread.end();
         thread.start("test");
         Awaitility.await().untilAsserted(() -> assertThat(heard).containsExactly(1L, 2L));
+    }
+
+    @Test
+    void aGrowingQueueKeepsTheOrderAndItsLimit() throws InterruptedException {
+        thread = MessageThread.growing(new Listener(), 16 * QUEUE_BYTES, errors::add);
+        long last = 0;
+        while (send(last + 1, last == 20 ? 1000 : 40)) {
+            last++;
+        }
+        thread.start("test");
+
+        assertThat(64 * last).isBetween(16L * QUEUE_BYTES, 32L * QUEUE_BYTES);
+        for (long index = 1; index <= last; index++) {
+            assertThat(heard.poll(30, TimeUnit.SECONDS)).isEqualTo(index);
+        }
     }
 }

@@ -13,7 +13,7 @@ class StageTimesTest {
     private final TurnedCluster cluster = new TurnedCluster(3);
 
     private static Histogram times(TurnedCluster.Node node, Stage stage) {
-        return node.loop.parts.stages.of(stage).copy();
+        return node.loop.parts.stages.latencies().of(stage).copy();
     }
 
     @Test

@@ -21,6 +21,7 @@ import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.membership.OfflineLog;
 import io.balsa.internal.platform.BufferPool;
+import io.balsa.internal.request.Latencies;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.node.Counter;
 import io.balsa.spi.NodeIdentity;
@@ -76,6 +77,7 @@ final class TurnedCluster {
     private final RaftConfig raft;
     private final LimitsConfig limits;
     private final BufferPool pool;
+    private final Latencies latencies = new Latencies();
     private final int size;
     private int lives;
     private long operatorMs = Duration.ofDays(20_000).toMillis();
@@ -116,7 +118,7 @@ final class TurnedCluster {
                 assembly.restoreFrom(store(id), snapshots, Runnable::run);
             }
             if (pool.isElastic()) {
-                assembly.bufferPool(pool).sharedDisk().withoutStageTimes();
+                assembly.bufferPool(pool).sharedDisk().sharedLatencies(latencies);
             }
             this.loop = assembly.listener(listeners.apply(id)).assemble();
             this.calls = loop.pendingCalls().forms();

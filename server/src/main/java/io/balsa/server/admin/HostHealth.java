@@ -14,7 +14,7 @@ final class HostHealth implements Health {
     private static final long PATIENCE_SECONDS = 2;
     private static final String STOPPED = "the host has stopped";
     private static final String STANDS_STILL =
-            "the host's shard stands still: a state machine that computes, or the machine, holds it up";
+            "the host's shard stands still: a state machine or the machine holds it up, and its log says where";
 
     private final RaftHost host;
     private final NodeNews news;
@@ -72,9 +72,10 @@ final class HostHealth implements Health {
         } finally {
             lock.unlock();
         }
-        return open.copy()
+        RaftHost.Status status = open.copy()
                 .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
                 .exceptionally(late -> null)
                 .join();
+        return host.isStalled() ? null : status;
     }
 }

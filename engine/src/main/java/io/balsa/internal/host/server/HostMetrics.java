@@ -15,8 +15,9 @@ public final class HostMetrics {
 
     private HostMetrics() {}
 
-    public static NodeMetrics of(HostSummary host, NodeMetrics catalogue) {
+    public static NodeMetrics of(HostSummary host, NodeMetrics catalogue, boolean isStalled) {
         List<Metric> all = new ArrayList<>(gauges(host));
+        all.add(gauge("stalled", "1 while no group gets a turn.", isStalled ? 1 : 0));
         all.addAll(counters(host));
         all.addAll(DivergenceMetrics.gauges(host.fenced(), host.disputed()));
         all.addAll(DivergenceMetrics.counters(
@@ -24,7 +25,7 @@ public final class HostMetrics {
         catalogue.values().stream()
                 .filter(metric -> OF_CATALOGUE.stream().anyMatch(metric.name()::startsWith))
                 .forEach(all::add);
-        return new NodeMetrics(all, List.of());
+        return new NodeMetrics(all, catalogue.durations());
     }
 
     private static List<Metric> gauges(HostSummary host) {

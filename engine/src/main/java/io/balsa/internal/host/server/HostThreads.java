@@ -21,6 +21,7 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -30,39 +31,48 @@ import org.jspecify.annotations.Nullable;
 /** Starts a {@code RaftHost}: a host whose groups share journal and transport. Any thread. */
 public final class HostThreads {
     private static final System.Logger LOG = System.getLogger("io.balsa.host");
+    private static final long STALL_CHECK_MS = 100;
     private static final RaftListener SILENT = new RaftListener() {};
 
     private final Shard shard;
     private final ShardThreads threads;
     private final String name;
+    private final ShardWatchdog watchdog;
+    private volatile HostSummary lastSummary;
 
-    private HostThreads(
-            BalsaConfig config,
-            Journal journal,
-            Transport transport,
+    /** The embedder's code. {@code listener} is that of the catalogue. */
+    public record Application(
             Function<GroupSpec, StateMachine> stateMachines,
-            RaftListener events) {
+            Function<GroupSpec, @Nullable GroupListeners> groupListeners,
+            RaftListener listener) {}
+
+    private HostThreads(BalsaConfig config, Journal journal, Transport transport, Application application) {
         NodeIdentity identity = Shard.identity(config);
         int id = identity.nodeId();
         HostConfig host = config.section(HostConfig.class);
         FrameFit.check(transport.maxFrameLength(), config.limits());
         name = "host " + id + " of " + identity.clusterName();
-        ListenerThread listener = ShardThreads.listener(identity, config, events);
+        ListenerThread listener = ShardThreads.listener(identity, config, application.listener());
         Clocks clocks = Clocks.ofSystem();
+        InstanceGuard instances = new InstanceGuard();
         shard = new Shard(new HostSetup(
                 config,
                 SharedJournal.open(journal, Shard.journalSettings(host)),
                 journal.recovered().incarnation(),
                 transport,
-                stateMachines,
+                spec -> instances.requireNew(application.stateMachines().apply(spec), spec.name()),
                 groupId -> groupId == Catalogue.GROUP_ID ? listener : SILENT,
                 clocks,
                 WaitingThreads.named("balsa-background-" + id, host.backgroundThreads()),
                 Thread::startVirtualThread,
                 true));
+        shard.groupListeners = application.groupListeners();
+        shard.latencies.timeSyncs(journal, id);
         threads = new ShardThreads(LOG, name, config, shard, journal, listener);
         shard.onWork(threads.runner()::wake);
         shard.post(CarrierSafeLogger::markCarrier);
+        watchdog = new ShardWatchdog(shard, name);
+        lastSummary = shard.summarize();
     }
 
     /** Opens journal and transport, and returns once the catalogue's replica runs. */
@@ -70,14 +80,13 @@ public final class HostThreads {
             BalsaConfig config,
             BiFunction<NodeIdentity, BalsaConfig, ? extends Journal> openJournal,
             BiFunction<NodeIdentity, BalsaConfig, ? extends Transport> openTransport,
-            Function<GroupSpec, StateMachine> stateMachines,
-            RaftListener listener) {
+            Application application) {
         HostThreads host = ShardThreads.open(
                 Shard.identity(config),
                 config,
                 openJournal,
                 openTransport,
-                (journal, transport) -> new HostThreads(config, journal, transport, stateMachines, listener));
+                (journal, transport) -> new HostThreads(config, journal, transport, application));
         host.run();
         return host;
     }
@@ -88,9 +97,10 @@ public final class HostThreads {
                 "{0} starts with {1} groups",
                 name,
                 Integer.toString(shard.replicas().size() - 1));
-        threads.start(failure -> {});
+        threads.start(failure -> watchdog.end());
         try {
             catalogue();
+            watchdog.start();
         } catch (CompletionException e) {
             close();
             Throwable failure = threads.runner().failure();
@@ -119,9 +129,30 @@ public final class HostThreads {
         return SnapshotRound.run(shard, timeoutNs);
     }
 
+    /** The last one known while the shard is stalled. */
     public HostSummary summary() {
         threads.runner().checkMayWait();
-        return shard.summary().join();
+        if (isStalled()) {
+            return lastSummary;
+        }
+        CompletableFuture<HostSummary> answer = shard.summary();
+        while (!answer.isDone() && !isStalled()) {
+            answer.copy()
+                    .completeOnTimeout(lastSummary, STALL_CHECK_MS, TimeUnit.MILLISECONDS)
+                    .join();
+        }
+        HostSummary summary = answer.getNow(lastSummary);
+        lastSummary = summary;
+        return summary;
+    }
+
+    public boolean isStalled() {
+        return watchdog.isStalled();
+    }
+
+    /** The group that keeps a stalled shard; null for none. */
+    public @Nullable String stalledGroup() {
+        return watchdog.stalledGroup();
     }
 
     /** @return the cause, or null after {@link #close} */

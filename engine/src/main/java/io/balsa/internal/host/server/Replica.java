@@ -62,6 +62,7 @@ public final class Replica extends RunQueue.Item {
     private @Nullable NodeHandle handle;
     private @Nullable GroupSleep sleep;
     private @Nullable Throwable failure;
+    private volatile @Nullable GroupListeners listeners;
     private boolean areNotesDurable;
     private boolean mustEnd;
     private boolean isStopping;
@@ -183,6 +184,7 @@ public final class Replica extends RunQueue.Item {
     /** In the background: this runs the embedder's code, and reads a file. */
     private ReplicaAssembly restore(@Nullable SnapshotStore store) {
         BalsaConfig config = shard.setup.config();
+        listeners = isCatalogue() ? null : shard.groupListeners.apply(spec);
         Service service = Service.of(stateMachine.get(), config.sessions());
         RaftConfig raft = isCatalogue() ? config.raft() : shard.groupConfig;
         return new ReplicaAssembly(
@@ -196,7 +198,7 @@ public final class Replica extends RunQueue.Item {
                         shard.setup.clocks())
                 .bufferPool(shard.pool)
                 .sharedDisk()
-                .withoutStageTimes()
+                .sharedLatencies(shard.latencies)
                 .divergenceChecks(config.section(DivergenceConfig.class), shard.hashBudget)
                 .restoreFrom(store, config.snapshots(), shard.setup.background());
     }
@@ -213,7 +215,8 @@ public final class Replica extends RunQueue.Item {
             return;
         }
         try {
-            loop = assembly.listener(shard.setup.listeners().apply(spec.id())).assemble();
+            assembly.listener(shard.setup.listeners().apply(spec.id()));
+            loop = listeners == null ? assembly.assemble() : listeners.assemble(assembly);
         } catch (RuntimeException e) {
             endUnstarted(e);
             return;
@@ -368,11 +371,18 @@ public final class Replica extends RunQueue.Item {
         state = State.ENDED;
         transport.close();
         journal.close();
+        endListeners();
         Throwable why = cause != null
                 ? cause
                 : new IllegalStateException("group " + spec.name() + " was deleted, or its host was closed");
         shard.setup.completers().execute(() -> started.completeExceptionally(why));
         shard.queue.add(this);
+    }
+
+    private void endListeners() {
+        if (listeners != null) {
+            listeners.onEnded(failure);
+        }
     }
 
     /** Connects the loop's thread and its callers to the shard. */
@@ -397,6 +407,7 @@ public final class Replica extends RunQueue.Item {
             state = State.ENDED;
             isAsleep = false;
             Objects.requireNonNull(handle).onEnded(failure);
+            endListeners();
         }
 
         @Override

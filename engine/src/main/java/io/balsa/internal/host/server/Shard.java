@@ -12,8 +12,10 @@ import io.balsa.internal.eventloop.Loop;
 import io.balsa.internal.host.HostReport;
 import io.balsa.internal.host.RunQueue;
 import io.balsa.internal.host.catalogue.Catalogue;
+import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.journal.SharedJournal;
 import io.balsa.internal.platform.BufferPool;
+import io.balsa.internal.request.Latencies;
 import io.balsa.internal.runtime.NodeHandle;
 import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.spi.Arrivals;
@@ -24,6 +26,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +61,14 @@ public final class Shard implements Loop {
     final Catalogue catalogue = new Catalogue();
     final HostSecurity security = new HostSecurity(this);
     final ReplicaWakeups wakeups = new ReplicaWakeups(this);
+    final Latencies latencies = new Latencies();
+
+    /** The replica whose turn it is, for {@link ShardWatchdog}. */
+    final AtomicReference<@Nullable Replica> running = new AtomicReference<>();
+
+    /** Called in the background for each replica that starts. Set before the first round. */
+    Function<GroupSpec, @Nullable GroupListeners> groupListeners = _ -> null;
+
     /** Set by {@link SnapshotRound}. */
     HostReport.Snapshots snapshots = HostReport.Snapshots.NONE;
 
@@ -202,7 +214,9 @@ public final class Shard implements Loop {
 
     private void run(Replica replica) {
         turns += replica.isCatalogue() ? 0 : 1;
+        running.setRelease(replica);
         boolean isBlocked = !replica.resume();
+        running.setRelease(null);
         if (isBlocked != replica.isBlocked) {
             blocked.onBlocked(replica, isBlocked);
         }

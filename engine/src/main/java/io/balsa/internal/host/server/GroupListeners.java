@@ -1,0 +1,68 @@
+package io.balsa.internal.host.server;
+
+import io.balsa.api.MessageListener;
+import io.balsa.api.RaftListener;
+import io.balsa.config.BalsaConfig;
+import io.balsa.internal.client.MessageThread;
+import io.balsa.internal.runtime.ListenerThread;
+import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.ReplicaAssembly;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The embedder's listeners of one replica. Each is called on a virtual thread of its own, so a slow one delays no other group. */
+public final class GroupListeners {
+    private final String group;
+    private final int messageQueueBytes;
+    private final @Nullable ListenerThread events;
+    private final @Nullable MessageListener messageListener;
+    private @Nullable MessageThread messages;
+
+    private GroupListeners(
+            String group,
+            BalsaConfig config,
+            @Nullable RaftListener listener,
+            @Nullable MessageListener messageListener) {
+        this.group = group;
+        this.messageListener = messageListener;
+        messageQueueBytes = config.sessions().messages().queueBytes();
+        events = listener == null
+                ? null
+                : new ListenerThread(
+                        listener,
+                        Thread.ofVirtual().name("balsa-listener-" + group).factory(),
+                        config.limits().backlogs().maxListenerEvents());
+    }
+
+    /** Null if the replica has neither listener. */
+    public static @Nullable GroupListeners of(
+            String group, BalsaConfig config, @Nullable RaftListener events, @Nullable MessageListener messages) {
+        return events == null && messages == null ? null : new GroupListeners(group, config, events, messages);
+    }
+
+    /** Assembles a loop that reports to these listeners. */
+    NodeLoop assemble(ReplicaAssembly assembly) {
+        NodeLoop loop = (events == null ? assembly : assembly.listener(events)).assemble();
+        Consumer<OutOfMemoryError> onOutOfMemory = loop.pendingCalls().completions()::ranOutOfMemory;
+        if (events != null) {
+            events.onOutOfMemory(onOutOfMemory);
+        }
+        if (messageListener != null) {
+            messages = MessageThread.growing(messageListener, messageQueueBytes, onOutOfMemory);
+            loop.deliverTo(messages);
+            messages.start("balsa-messages-" + group);
+        }
+        return loop;
+    }
+
+    /** The replica has stopped, or could not start. */
+    void onEnded(@Nullable Throwable cause) {
+        if (messages != null) {
+            messages.end();
+        }
+        if (events != null) {
+            events.onStopped(cause);
+            events.end();
+        }
+    }
+}
