@@ -9,11 +9,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * What a host tells a client about itself. Its size does not depend on the number of groups. {@code RaftHost.Status} explains the counts.
- * Fields are only appended to its encoding.
+ * It travels as the named values of a {@code StatusReply}. The binary encoding is for earlier releases, and does not change.
+ *
+ * @param values further named values, among them the status of the catalogue's replica; empty from an earlier release
  */
 public record HostReport(
         int id,
@@ -28,7 +32,8 @@ public record HostReport(
         List<Integer> hostsDown,
         long commands,
         Tls tls,
-        Snapshots snapshots) {
+        Snapshots snapshots,
+        Map<String, String> values) {
     public static final byte VERSION = 1;
     /** Names in one {@link Groups}. */
     public static final int NAMES = 20;
@@ -41,6 +46,24 @@ public record HostReport(
 
         public static Groups of(List<String> all) {
             return of(all.size(), all);
+        }
+
+        /** Adds the count as {@code name}, and the names as {@code name_0} and so on. */
+        public void putInto(Map<String, String> values, String name) {
+            values.put(name, Integer.toString(count));
+            for (int i = 0; i < names.size(); i++) {
+                values.put(name + "_" + i, names.get(i));
+            }
+        }
+
+        /** Reads what {@link #putInto} added; none if that is missing. */
+        public static Groups in(Map<String, String> values, String name) {
+            return new Groups(
+                    Integer.parseInt(values.getOrDefault(name, "0")),
+                    IntStream.range(0, NAMES)
+                            .mapToObj(i -> values.get(name + "_" + i))
+                            .filter(Objects::nonNull)
+                            .toList());
         }
 
         private void writeTo(DataOutput out) throws IOException {
@@ -166,6 +189,7 @@ public record HostReport(
                 GroupSpec.readIds(in),
                 in.readLong(),
                 Tls.readFrom(in),
-                new Snapshots(in.readLong(), Groups.readFrom(in)));
+                new Snapshots(in.readLong(), Groups.readFrom(in)),
+                Map.of());
     }
 }

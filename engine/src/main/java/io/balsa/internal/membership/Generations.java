@@ -17,6 +17,11 @@ public final class Generations {
         return (int) (life >>> SHIFT);
     }
 
+    /** How often the directory of that life was started. */
+    public static long startsOf(long life) {
+        return life & ((1L << SHIFT) - 1);
+    }
+
     /** As whom a frame addresses that life of the process with that origin. */
     public static long addressOf(long life, int origin) {
         return new Incarnation(life, origin).address();

@@ -37,17 +37,17 @@ import io.balsa.internal.request.Queries;
 import io.balsa.internal.request.ReadGrants;
 import io.balsa.internal.request.Requester;
 import io.balsa.internal.request.SessionMessages;
+import io.balsa.internal.wire.FrameReceiver;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.StatusFrames;
 import io.balsa.node.Counter;
 import io.balsa.node.DropReason;
 import io.balsa.node.LoopCounters;
-import io.balsa.spi.TransportHandler;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Passes each received frame through {@link Admission}, and dispatches it to its handler. Loop thread. */
-final class FrameRouter implements TransportHandler {
+final class FrameRouter implements FrameReceiver {
     private final ReadIndexRequestDecoder readIndexRequest = new ReadIndexRequestDecoder();
     private final ReadIndexReplyDecoder readIndexReply = new ReadIndexReplyDecoder();
     private final RequestsDecoder requests = new RequestsDecoder();
@@ -75,7 +75,7 @@ final class FrameRouter implements TransportHandler {
     private final LongFrames longFrames;
     private final RemovedMembers removed;
     private final Authorizer authorizer;
-    private final StatusAnswers status;
+    final StatusAnswers status;
     private final @Nullable Repairer repairer;
 
     FrameRouter(LoopParts parts, StatusAnswers status) {

@@ -12,9 +12,9 @@ import org.agrona.DirectBuffer;
  * A link delivers in order, so on a slow one heartbeats and their replies wait behind long frames. This decides which long frames, whole or still
  * arriving, count in their place (Rule 31): those that only a leader sends to its follower, or a follower to its leader. Loop thread.
  */
-final class LongFrames {
+public final class LongFrames {
     /** A whole frame that is shorter holds nothing up. */
-    static final int MIN_LENGTH = 1024;
+    public static final int MIN_LENGTH = 1024;
     /**
      * A chunk does not say whether its sender still leads. A leader's next heartbeat is at most a piece of a snapshot away, or two where one was
      * asked for twice. More chunks than that do not count, so a former leader cannot delay an election for a whole transfer.

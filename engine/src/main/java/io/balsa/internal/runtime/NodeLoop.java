@@ -26,6 +26,7 @@ import io.balsa.spi.Arrivals;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
 import io.balsa.spi.Transport;
+import java.util.Map;
 import java.util.function.IntPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -287,6 +288,11 @@ public final class NodeLoop implements Loop, JournalEvents {
     /** The status between two turns. Loop thread. */
     public NodeStatus status() {
         return NodeStatuses.of(parts.context, journal, parts.applier, parts.failureDetector);
+    }
+
+    /** The named values of a {@code StatusReply}, in a new map. Between two turns. */
+    public Map<String, Object> statusValues() {
+        return parts.router.status.values();
     }
 
     /** Whether no call, request or leadership transfer is in flight. */

@@ -88,7 +88,7 @@ final class StatusAnswers {
         }
     }
 
-    private Map<String, Object> values() {
+    Map<String, Object> values() {
         NodeStatus status = loop.status();
         Envelope envelope = context.raft().envelope();
         Map<String, Object> values = StatusValues.of(status, loop.snapshotIndex());

@@ -53,5 +53,8 @@ public final class Features {
     /** {@code SCHEMA} entries. */
     public static final int SCHEMAS = 10;
 
+    /** A host answers {@code StatusRequest} with its whole report. */
+    public static final int HOST_STATUS = 11;
+
     private Features() {}
 }

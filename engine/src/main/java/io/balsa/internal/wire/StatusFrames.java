@@ -6,6 +6,7 @@ import io.balsa.codec.StatusReplyEncoder;
 import io.balsa.codec.StatusRequestDecoder;
 import io.balsa.codec.StatusRequestEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -91,5 +92,17 @@ public final class StatusFrames {
         byte[] bytes = new byte[reply.valuesLength()];
         reply.getValues(bytes, 0, bytes.length);
         return new String(bytes, StandardCharsets.UTF_8);
+    }
+
+    /** The values in {@code name:value} lines. */
+    public static Map<String, String> parse(String info) {
+        Map<String, String> fields = new HashMap<>();
+        for (String line : info.split("\r\n")) {
+            int colon = line.indexOf(':');
+            if (colon > 0 && !line.startsWith("#")) {
+                fields.put(line.substring(0, colon), line.substring(colon + 1));
+            }
+        }
+        return Map.copyOf(fields);
     }
 }

@@ -12,10 +12,10 @@ import java.util.TreeSet;
 import org.agrona.DirectBuffer;
 
 /** A transport whose incoming links are {@link SlowLink}s. */
-final class SlowTransport implements Transport, TransportHandler {
+public final class SlowTransport implements Transport, TransportHandler {
     static final int UNLIMITED = 1 << 28;
 
-    int bytesPerTurn = UNLIMITED;
+    public int bytesPerTurn = UNLIMITED;
     /** Of snapshot chunks that were sent to this node. */
     long chunkBytes;
 
@@ -27,7 +27,7 @@ final class SlowTransport implements Transport, TransportHandler {
     private final Map<Long, SlowLink> clients = new TreeMap<>();
     private final ReceivedFrame received = new ReceivedFrame();
 
-    SlowTransport(Transport inner) {
+    public SlowTransport(Transport inner) {
         this.inner = inner;
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.server.cluster;
 
+import io.balsa.internal.wire.StatusFrames;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -8,14 +9,7 @@ public record NodeInfo(Map<String, String> fields) {
     private static final String CLOCK_AHEAD = "clock_ahead_ms";
 
     static NodeInfo parse(String info) {
-        Map<String, String> fields = new HashMap<>();
-        for (String line : info.split("\r\n")) {
-            int colon = line.indexOf(':');
-            if (colon > 0 && !line.startsWith("#")) {
-                fields.put(line.substring(0, colon), line.substring(colon + 1));
-            }
-        }
-        return new NodeInfo(Map.copyOf(fields));
+        return new NodeInfo(StatusFrames.parse(info));
     }
 
     /** Compares clocks: the node looked at its own between these two moments of this machine's. */

@@ -1,6 +1,7 @@
 package io.balsa.internal.host.client;
 
 import io.balsa.codec.HostReportDecoder;
+import io.balsa.codec.StatusReplyDecoder;
 import io.balsa.internal.client.remote.ClientHandle;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.eventloop.ClosingSteps;
@@ -194,7 +195,9 @@ public final class ClientShard implements Loop {
         if (!header.wrap(frame, offset, length)) {
             return;
         }
-        if (header.template() == HostReportDecoder.TEMPLATE_ID) {
+        if (header.template() == StatusReplyDecoder.TEMPLATE_ID) {
+            reports.onStatus(link, header, frame, offset, length);
+        } else if (header.template() == HostReportDecoder.TEMPLATE_ID) {
             reports.onFrame(link, header, frame, length);
         } else {
             GroupClient client = groups.get(header.groupId());

@@ -3,10 +3,12 @@ package io.balsa.internal.host.client;
 import io.balsa.codec.HostReportDecoder;
 import io.balsa.codec.HostReportRequestEncoder;
 import io.balsa.internal.host.HostReport;
+import io.balsa.internal.host.HostValues;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.ReceivedFrame;
+import io.balsa.internal.wire.StatusFrames;
 import io.balsa.spi.NodeIdentity;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -23,7 +25,11 @@ final class ReportQuestions {
     /** For so long a link is kept for the next question. */
     private static final long KEEP_NS = 30_000_000_000L;
 
-    private final UnsafeBuffer request = new UnsafeBuffer(new byte[Envelope.LENGTH]);
+    private final UnsafeBuffer request = new UnsafeBuffer(new byte[StatusFrames.REQUEST_LENGTH]);
+
+    /** For hosts before {@code Features.HOST_STATUS}. */
+    private final UnsafeBuffer releasedRequest = new UnsafeBuffer(new byte[Envelope.LENGTH]);
+
     private final HostReportDecoder decoder = new HostReportDecoder();
     private final List<Asked> hosts = new ArrayList<>();
     private final Envelope envelope;
@@ -33,6 +39,8 @@ final class ReportQuestions {
         final List<CompletableFuture<HostReport>> waiting = new ArrayList<>();
         final ClientLinks.Link link;
         long sendAtNs;
+        /** Changes with each answer, so that a duplicate does not answer the next question. */
+        long nonce;
 
         Asked(ClientLinks.Link link) {
             this.link = link;
@@ -42,7 +50,7 @@ final class ReportQuestions {
     ReportQuestions(String cluster, Executor completers) {
         this.envelope = new Envelope(new NodeIdentity(cluster, Catalogue.GROUP_ID, 0), 0);
         this.completers = completers;
-        envelope.write(request, 0, HostReportRequestEncoder.TEMPLATE_ID, HostReportRequestEncoder.BLOCK_LENGTH);
+        envelope.write(releasedRequest, 0, HostReportRequestEncoder.TEMPLATE_ID, HostReportRequestEncoder.BLOCK_LENGTH);
     }
 
     void ask(ClientLinks.Link link, CompletableFuture<HostReport> answer, long nowNs) {
@@ -70,7 +78,7 @@ final class ReportQuestions {
             } else if (!host.waiting.isEmpty()
                     && nowNs - host.sendAtNs >= 0
                     && host.link.transport.isConnected()
-                    && host.link.transport.send(request, 0, Envelope.LENGTH)) {
+                    && send(host)) {
                 host.sendAtNs = nowNs + REPEAT_NS;
                 work++;
             }
@@ -78,7 +86,29 @@ final class ReportQuestions {
         return work;
     }
 
-    /** A frame of the template {@code HostReport}. One that is damaged or of another cluster is dropped. */
+    private boolean send(Asked host) {
+        StatusFrames.writeRequest(request, envelope, host.nonce);
+        return host.link.transport.send(request, 0, request.capacity())
+                && host.link.transport.send(releasedRequest, 0, releasedRequest.capacity());
+    }
+
+    /** A {@code StatusReply}. One that is damaged, of another cluster or without a report is dropped. */
+    void onStatus(ClientLinks.Link link, ReceivedFrame header, DirectBuffer frame, int offset, int length) {
+        Asked host = find(link);
+        if (host != null && header.isOfGroup(envelope)) {
+            complete(host, parse(StatusFrames.readReply(frame, offset, length, host.nonce)));
+        }
+    }
+
+    private static @Nullable HostReport parse(@Nullable String lines) {
+        try {
+            return lines == null ? null : HostValues.parse(StatusFrames.parse(lines));
+        } catch (IllegalArgumentException incomplete) {
+            return null;
+        }
+    }
+
+    /** A {@code HostReport} of an earlier release. One that is damaged or of another cluster is dropped. */
     void onFrame(ClientLinks.Link link, ReceivedFrame header, DirectBuffer frame, int length) {
         Asked host = find(link);
         int room = length - Envelope.LENGTH - header.blockLength() - HostReportDecoder.reportHeaderLength();
@@ -92,8 +122,12 @@ final class ReportQuestions {
         }
         byte[] bytes = new byte[reportLength];
         decoder.getReport(bytes, 0, reportLength);
-        HostReport report = decode(bytes);
+        complete(host, decode(bytes));
+    }
+
+    private void complete(Asked host, @Nullable HostReport report) {
         if (report != null) {
+            host.nonce++;
             host.waiting.forEach(answer -> completers.execute(() -> answer.complete(report)));
             host.waiting.clear();
         }

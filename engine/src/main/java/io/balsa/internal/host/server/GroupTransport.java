@@ -25,6 +25,7 @@ final class GroupTransport implements Transport {
     static final int CLIENT = 2;
     static final int CLIENT_GONE = 3;
     private static final int AUTHENTICATED_CLIENT = 4;
+    static final int PEER_PROGRESS = 5;
 
     private final Transport shared;
     private final FrameInbox inbox;
@@ -102,6 +103,7 @@ final class GroupTransport implements Transport {
     private void deliver(TransportHandler handler, FrameInbox inbox, DirectBuffer frame, int offset, int length) {
         switch (inbox.kind()) {
             case PEER -> handler.onPeerFrame(frame, offset, length);
+            case PEER_PROGRESS -> handler.onPeerProgress(frame, offset, length);
             case CLIENT, AUTHENTICATED_CLIENT -> {
                 principal = inbox.kind() == CLIENT
                         ? null

@@ -7,6 +7,7 @@ import io.balsa.codec.HostHeartbeatDecoder;
 import io.balsa.codec.HostHeartbeatEncoder;
 import io.balsa.config.RaftConfig;
 import io.balsa.core.Quiescence;
+import io.balsa.internal.membership.Generations;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.NodeIdentity;
@@ -61,6 +62,7 @@ final class HostLinks implements Quiescence.Hosts {
         /** Of the last heartbeat that said that the other direction works too. */
         long heardAtNs;
 
+        long progressAtNs;
         long fitSinceNs;
         boolean isUp;
         boolean isFit;
@@ -70,6 +72,7 @@ final class HostLinks implements Quiescence.Hosts {
             this.id = id;
             this.receivedAtNs = heardAtNs;
             this.heardAtNs = heardAtNs;
+            this.progressAtNs = heardAtNs;
         }
     }
 
@@ -172,6 +175,38 @@ final class HostLinks implements Quiescence.Hosts {
             listener.onGivenUp(peer.id, received.givenUp());
         }
         return true;
+    }
+
+    /** Heartbeats wait behind long frames, so a long frame repeats the last heartbeat of the same process (Rule 31). */
+    void onTraffic(ReceivedFrame header) {
+        Peer peer = byId.get(header.sender());
+        if (peer == null
+                || header.receiver() != self()
+                || Generations.startsOf(header.senderIncarnation()) != peer.incarnation) {
+            return;
+        }
+        if (peer.isUp && peer.heardAtNs == peer.receivedAtNs) {
+            peer.heardAtNs = nowNs;
+        }
+        peer.receivedAtNs = nowNs;
+    }
+
+    /** As {@link #onTraffic}. @return whether the frame's group should get a turn for it, which it needs only twice in a heartbeat interval */
+    boolean onPartialFrame(ReceivedFrame header) {
+        onTraffic(header);
+        Peer peer = byId.get(header.sender());
+        if (peer == null || nowNs - peer.progressAtNs < config.heartbeatIntervalNs() / 2) {
+            return false;
+        }
+        peer.progressAtNs = nowNs;
+        return true;
+    }
+
+    /** A client reads only its envelope. */
+    void sendHeartbeatToClient(long link) {
+        envelope.write(frame, 0, HostHeartbeatEncoder.TEMPLATE_ID, HostHeartbeatEncoder.BLOCK_LENGTH);
+        frame.setMemory(Envelope.LENGTH, HostHeartbeatEncoder.BLOCK_LENGTH, (byte) 0);
+        transport.reply(link, frame, 0, Envelope.LENGTH + HostHeartbeatEncoder.BLOCK_LENGTH);
     }
 
     static boolean hasBlock(ReceivedFrame header, int blockLength, int length) {

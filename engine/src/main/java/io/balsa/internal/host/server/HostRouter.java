@@ -2,9 +2,12 @@ package io.balsa.internal.host.server;
 
 import io.balsa.codec.GroupSleepDecoder;
 import io.balsa.codec.HostHeartbeatDecoder;
+import io.balsa.codec.HostReportRequestDecoder;
 import io.balsa.internal.request.Principal;
+import io.balsa.internal.runtime.LongFrames;
+import io.balsa.internal.wire.FrameReceiver;
 import io.balsa.internal.wire.ReceivedFrame;
-import io.balsa.spi.TransportHandler;
+import io.balsa.internal.wire.StatusFrames;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntHashSet;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -12,14 +15,18 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Puts each received frame into the inbox of its group, which validates it. No frame creates a group. Shard thread. */
-final class HostRouter implements TransportHandler {
+final class HostRouter implements FrameReceiver {
     private static final UnsafeBuffer NOTHING = new UnsafeBuffer(new byte[0]);
+
+    /** Holds the envelope and the fixed fields of any message. */
+    private static final int FRAME_HEAD_LENGTH = 256;
 
     private final ReceivedFrame header = new ReceivedFrame();
     private final GroupSleepDecoder asleep = new GroupSleepDecoder();
     private final Long2ObjectHashMap<Client> clients = new Long2ObjectHashMap<>();
 
     private final Shard shard;
+    private final HostStatusAnswers status;
     private long dropped;
 
     private static final class Client {
@@ -28,10 +35,16 @@ final class HostRouter implements TransportHandler {
         /** Of its last frame; null for plain text. */
         @Nullable
         Principal principal;
+
+        /** Whether part of a frame has arrived. */
+        boolean isInFrame;
+
+        long answeredAtNs;
     }
 
     HostRouter(Shard shard) {
         this.shard = shard;
+        this.status = new HostStatusAnswers(shard);
     }
 
     /** Frames that were damaged, for no replica of this host, or beyond its inbox. */
@@ -46,20 +59,31 @@ final class HostRouter implements TransportHandler {
                     case HostHeartbeatDecoder.TEMPLATE_ID ->
                         isFromHost() && shard.hosts.onHeartbeat(header, frame, length);
                     case GroupSleepDecoder.TEMPLATE_ID -> onSleep(frame, length);
-                    default -> toGroup(frame, offset, length);
+                    default -> toGroup(GroupTransport.PEER, frame, offset, length);
                 };
         dropped += isTaken ? 0 : 1;
+        if (length >= LongFrames.MIN_LENGTH && isFromHost()) {
+            shard.hosts.onTraffic(header);
+        }
+    }
+
+    /** Rule 31: the beginning of a long frame counts for its group as on a node, and for all others as a heartbeat of its host. */
+    @Override
+    public void onPeerProgress(DirectBuffer frame, int offset, int length) {
+        if (header.wrap(frame, offset, length) && isFromHost() && shard.hosts.onPartialFrame(header)) {
+            toGroup(GroupTransport.PEER_PROGRESS, frame, offset, Math.min(length, FRAME_HEAD_LENGTH));
+        }
     }
 
     private boolean isFromHost() {
         return shard.hosts.isOfCluster(header) && !shard.security.isShutOut(header.sender());
     }
 
-    private boolean toGroup(DirectBuffer frame, int offset, int length) {
+    private boolean toGroup(int kind, DirectBuffer frame, int offset, int length) {
         Replica replica = shard.find(header.groupId());
         if (replica == null
                 || !replica.transport.isOpenTo(header.sender())
-                || !replica.transport.offer(GroupTransport.PEER, 0, frame, offset, length)) {
+                || !replica.transport.offer(kind, 0, frame, offset, length)) {
             return false;
         }
         GroupSleep sleep = replica.sleep();
@@ -87,10 +111,38 @@ final class HostRouter implements TransportHandler {
 
     @Override
     public void onClientFrame(long link, DirectBuffer frame, int offset, int length) {
+        if (StatusFrames.isRequest(frame, offset, length)) {
+            status.onRequest(link, StatusFrames.nonceOf(frame, offset));
+        } else if (header.wrap(frame, offset, length) && header.template() == HostReportRequestDecoder.TEMPLATE_ID) {
+            status.onReleasedRequest(link, header);
+        } else {
+            fromClientToGroup(link, frame, offset, length);
+        }
+    }
+
+    /** The keep-alives of all the client's groups wait behind its long frame. One heartbeat answers them all (Rule 31). */
+    @Override
+    public void onClientProgress(long link) {
+        Client client = clients.get(link);
+        if (client == null) {
+            return;
+        }
+        long nowNs = shard.hosts.nowNs();
+        if (!client.isInFrame) {
+            client.isInFrame = true;
+            client.answeredAtNs = nowNs;
+        } else if (nowNs - client.answeredAtNs >= shard.groupConfig.heartbeatIntervalNs()) {
+            client.answeredAtNs = nowNs;
+            shard.hosts.sendHeartbeatToClient(link);
+        }
+    }
+
+    private void fromClientToGroup(long link, DirectBuffer frame, int offset, int length) {
         Replica replica = header.wrap(frame, offset, length) ? shard.find(header.groupId()) : null;
         Client client = clients.computeIfAbsent(link, (long unused) -> new Client());
         Principal principal = Principal.of(shard.setup.transport(), link, client.principal);
         client.principal = principal;
+        client.isInFrame = false;
         // Whether that member was removed is not known yet. The client asks again.
         boolean isTooEarly = principal != null && principal.member() != 0 && !shard.security.knowsHosts();
         if (replica == null || isTooEarly || !replica.transport.offerClient(link, principal, frame, offset, length)) {

@@ -78,7 +78,6 @@ public final class Shard implements Loop {
     private final BlockedReplicas blocked;
     private final DiskWatchdog disk;
     private final HostRouter router = new HostRouter(this);
-    private final ReportAnswers receiver = new ReportAnswers(this, router);
     private final SharedJournal journal;
     private final Transport transport;
     private final Replica catalogueReplica;
@@ -180,7 +179,7 @@ public final class Shard implements Loop {
         int polled;
         int polls = 0;
         do {
-            polled = transport.poll(receiver, setup.config().limits().framesPerTurn());
+            polled = transport.poll(router, setup.config().limits().framesPerTurn());
             work += polled;
         } while (polled > 0 && ++polls < POLLS_PER_ROUND);
         return work;
@@ -236,6 +235,12 @@ public final class Shard implements Loop {
         return loop == null
                 ? List.of()
                 : loop.raft().membership().all().stream().map(Member::id).toList();
+    }
+
+    /** Null while the catalogue's replica starts. */
+    @Nullable
+    NodeLoop catalogueLoop() {
+        return catalogueReplica.loop();
     }
 
     /** All replicas, the catalogue's too. */

@@ -37,6 +37,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,9 @@ final class TurnedHosts {
     /** For the groups that are created from now on, by the id of their host. */
     IntFunction<@Nullable StateInspector> inspectors = _ -> null;
 
+    /** Wraps the transport of each host that starts from now on. */
+    UnaryOperator<Transport> aroundTransports = UnaryOperator.identity();
+
     private final SplittableRandom random = new SplittableRandom(1);
     private final int founders;
     private final String settings;
@@ -71,14 +75,14 @@ final class TurnedHosts {
         final Shard shard;
         final Map<String, Count> counts = new HashMap<>();
         boolean isPoisoned;
-        private final Transport transport;
+        final Transport transport;
         private final ArrayDeque<Runnable> later = new ArrayDeque<>();
 
         private Host(int id) {
             this.id = id;
             journal = new MemoryJournal(
                     disks.computeIfAbsent(id, unused -> new MemoryDisk()), keepsSnapshots ? store(id) : null);
-            transport = network.transport(id);
+            transport = aroundTransports.apply(network.transport(id));
             shard = new Shard(new HostSetup(
                     config(id),
                     SharedJournal.open(journal, SharedJournal.Settings.DEFAULT),
@@ -115,7 +119,11 @@ final class TurnedHosts {
         }
 
         CompletableFuture<Outcome> submit(int groupId, byte command) {
-            return call(await(shard.handle(groupId)).calls(), CallForms.SUBMIT, new byte[] {command});
+            return submit(groupId, new byte[] {command});
+        }
+
+        CompletableFuture<Outcome> submit(int groupId, byte[] command) {
+            return call(await(shard.handle(groupId)).calls(), CallForms.SUBMIT, command);
         }
 
         long read(int groupId) {

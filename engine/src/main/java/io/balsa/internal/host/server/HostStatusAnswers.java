@@ -1,0 +1,114 @@
+package io.balsa.internal.host.server;
+
+import io.balsa.api.Membership;
+import io.balsa.codec.HostReportEncoder;
+import io.balsa.core.Raft;
+import io.balsa.internal.host.HostReport;
+import io.balsa.internal.host.HostValues;
+import io.balsa.internal.host.catalogue.Catalogue;
+import io.balsa.internal.host.catalogue.CatalogueCalls;
+import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.Features;
+import io.balsa.internal.wire.ReceivedFrame;
+import io.balsa.internal.wire.StatusFrames;
+import io.balsa.spi.Transport;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.agrona.ExpandableArrayBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Answers status requests, which need no leader and wake no group. A client repeats its request until it has a reply. Shard thread. */
+final class HostStatusAnswers {
+    /** A report visits every replica. It is reused for this many times what it took, so that clients cannot keep the shard busy. */
+    private static final int REUSE_FACTOR = 20;
+
+    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
+    private final Shard shard;
+    private @Nullable HostReport recent;
+    private long staleAtNs;
+
+    HostStatusAnswers(Shard shard) {
+        this.shard = shard;
+    }
+
+    /** A {@code StatusRequest}. Every role may ask, but not a removed host. */
+    void onRequest(long link, long nonce) {
+        NodeLoop loop = shard.catalogueLoop();
+        if (loop != null) {
+            Map<String, String> values = shard.security.mayRead(link)
+                    ? HostValues.of(recentReport(loop))
+                    : Map.of(StatusFrames.REFUSED, "removed_member");
+            reply(link, StatusFrames.writeReply(frame, loop.raft().envelope(), nonce, values));
+        }
+    }
+
+    /** A {@code HostReportRequest}. Current clients send one too, in case the host runs an earlier release, and need no answer. */
+    void onReleasedRequest(long link, ReceivedFrame header) {
+        NodeLoop loop = shard.catalogueLoop();
+        if (loop != null
+                && header.version() < Features.HOST_STATUS
+                && shard.hosts.isOfCluster(header)
+                && shard.security.mayRead(link)) {
+            byte[] report = CatalogueCalls.encode(HostReport.VERSION, recentReport(loop)::writeTo);
+            loop.raft().envelope().write(frame, 0, HostReportEncoder.TEMPLATE_ID, HostReportEncoder.BLOCK_LENGTH);
+            HostReportEncoder encoder = new HostReportEncoder().wrap(frame, Envelope.LENGTH);
+            reply(link, encoder.putReport(report, 0, report.length).limit());
+        }
+    }
+
+    private void reply(long link, int length) {
+        Transport transport = shard.setup.transport();
+        if (length <= transport.maxFrameLength()) {
+            transport.reply(link, frame, 0, length);
+        }
+    }
+
+    private HostReport recentReport(NodeLoop loop) {
+        long beganNs = shard.nowNs();
+        if (recent == null || beganNs - staleAtNs >= 0) {
+            recent = report(loop);
+            staleAtNs = beganNs + REUSE_FACTOR * (shard.nowNs() - beganNs);
+        }
+        return recent;
+    }
+
+    /** @param loop of the catalogue's replica */
+    private HostReport report(NodeLoop loop) {
+        Raft raft = loop.raft();
+        HostSummary now = shard.summarize();
+        Membership hosts = raft.membership();
+        Catalogue catalogue = shard.catalogue;
+        return new HostReport(
+                shard.hosts.self(),
+                new HostReport.CatalogueView(
+                        raft.leaderId(),
+                        raft.members().configurationIndex(),
+                        hosts.all(),
+                        now.groups(),
+                        catalogue.drained(),
+                        catalogue.successors()),
+                now.replicas(),
+                now.asleep(),
+                HostReport.Groups.of(now.leaders(), now.someLeaders()),
+                HostReport.Groups.of(now.moving(), now.someMoving()),
+                HostReport.Groups.of(now.leaderless()),
+                HostReport.Groups.of(now.blocked()),
+                HostReport.Groups.of(now.stopped()),
+                now.hostsDown(),
+                now.totals().commands(),
+                HostReport.Tls.of(shard.setup.transport().security()),
+                shard.snapshots,
+                furtherValues(loop));
+    }
+
+    private Map<String, String> furtherValues(NodeLoop loop) {
+        Map<String, String> values = new LinkedHashMap<>();
+        loop.statusValues().forEach((name, value) -> values.put(name, String.valueOf(value)));
+        // Tools would take it for balsa.cluster.group-id.
+        values.remove("group_id");
+        // Unlimited in length; the report names a few.
+        values.remove("raft_plain_text_clients");
+        return values;
+    }
+}

@@ -1,0 +1,56 @@
+package io.balsa.internal.host.server;
+
+import static io.balsa.internal.host.server.TurnedHosts.ADD;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.api.Outcome;
+import io.balsa.internal.runtime.SlowTransport;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Rule 31 on hosts, where the heartbeats of all groups wait behind the long frame of one. */
+class SlowHostLinksTest {
+    private static final int BYTES_PER_MS = 400;
+
+    private final TurnedHosts hosts = new TurnedHosts(3, "balsa.limits.submit-timeout = 15s");
+
+    @BeforeEach
+    void createGroupsOverSlowLinks() {
+        hosts.aroundTransports = SlowTransport::new;
+        for (int id = 1; id <= 3; id++) {
+            hosts.kill(id);
+            hosts.start(id);
+        }
+        hosts.create(6);
+        hosts.up.values().forEach(host -> ((SlowTransport) host.transport).bytesPerTurn = BYTES_PER_MS);
+    }
+
+    @ParameterizedTest(name = "submitted on host {0}")
+    @ValueSource(ints = {1, 2, 3})
+    void aLongCommandCostsNoGroupItsLeader(int caller) {
+        List<Long> terms = terms();
+        byte[] command = new byte[900_000];
+        command[0] = ADD;
+        CompletableFuture<Outcome> outcome = hosts.host(caller).submit(1, command);
+        assertThat(hosts.await(outcome).isApplied()).isTrue();
+        assertThat(terms()).isEqualTo(terms);
+    }
+
+    @Test
+    void aHostThatDiesWithinALongFrameIsReplaced() {
+        CompletableFuture<Outcome> unused = hosts.host(1).submit(1, new byte[900_000]);
+        hosts.pass(500);
+        hosts.kill(1);
+        hosts.until("host 1 is down", () -> hosts.host(2).summary().hostsDown().equals(List.of(1)));
+        assertThat(hosts.await(hosts.host(2).submit(1, ADD)).isApplied()).isTrue();
+    }
+
+    private List<Long> terms() {
+        return IntStream.rangeClosed(1, 6).mapToObj(hosts.host(2)::termOf).toList();
+    }
+}
