@@ -125,6 +125,15 @@ public final class RaftHostClient implements AutoCloseable {
         return catalogue.requestSnapshots(TimeUnit.NANOSECONDS.convert(timeout));
     }
 
+    /**
+     * The catalogue's client, for calls about its members and its leader.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public RaftClient catalogueClient() {
+        return calls;
+    }
+
     /** Closes the clients of all groups, as {@link RaftClient#close} does, and the links. Idempotent. */
     @Override
     public void close() {

@@ -74,8 +74,8 @@ final class AddressOption {
                 .toList();
     }
 
-    /** What one of the nodes at the addresses says of itself. @throws HostConnection.Failure if none answers */
-    static NodeInfo identify(RaftPorts ports, List<String> addresses) throws HostConnection.Failure {
+    /** What one of the nodes at the addresses says of itself. @throws ClusterConnection.Failure if none answers */
+    static NodeInfo identify(RaftPorts ports, List<String> addresses) throws ClusterConnection.Failure {
         List<Inquiry> inquiries = ports.identify(addresses);
         List<NodeInfo> answers =
                 inquiries.stream().map(Inquiry::info).filter(Objects::nonNull).toList();
@@ -85,7 +85,7 @@ final class AddressOption {
                 String refusal = inquiries.get(i).refusal();
                 text.append("  %s: %s\n".formatted(addresses.get(i), refusal.isEmpty() ? "no answer" : refusal));
             }
-            throw new HostConnection.Failure(text + SILENCE_ADVICE);
+            throw new ClusterConnection.Failure(text + SILENCE_ADVICE);
         }
         List<String> clusters = answers.stream()
                 .map(info -> info.text("cluster_name"))

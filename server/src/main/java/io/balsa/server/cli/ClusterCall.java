@@ -3,19 +3,12 @@ package io.balsa.server.cli;
 import io.balsa.RaftClient;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.ClusterRefusal;
-import io.balsa.api.MembershipChange;
-import io.balsa.config.BalsaConfig;
-import io.balsa.config.ClusterConfig;
-import io.balsa.server.cluster.NodeInfo;
 import io.balsa.server.console.StillBusy;
-import io.balsa.server.survey.RaftPorts;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,7 +17,7 @@ import picocli.CommandLine.Spec;
 
 /** Asks a running cluster for something, and prints what it says. The options that all such commands share. */
 final class ClusterCall {
-    private static final String FOR_HOSTS = ", not of a node; use balsa host, balsa group and balsa status";
+    static final String SEE_MEMBER_LIST = "balsa member list tells";
 
     /** How the answer is printed. */
     enum Output {
@@ -35,11 +28,8 @@ final class ClusterCall {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--config", paramLabel = "FILE", description = "Configuration of any node of the cluster (HOCON).")
-    private @Nullable Path file;
-
     @Mixin
-    private AddressOption address = new AddressOption();
+    private ConnectionOptions options = new ConnectionOptions();
 
     @Option(
             names = "--output",
@@ -48,85 +38,37 @@ final class ClusterCall {
             description = "table or json (default: ${DEFAULT-VALUE}).")
     private Output output = Output.TABLE;
 
-    @Option(
-            names = "--timeout",
-            paramLabel = "SECONDS",
-            defaultValue = "60",
-            description = "How long to wait for the outcome (default: ${DEFAULT-VALUE}).")
-    private int timeoutSeconds = 60;
-
-    @Mixin
-    private TlsOptions tls = new TlsOptions();
-
-    /** The calls that the commands use, without futures. */
-    record Caller(RaftClient client) {
-        ClusterOutcome members(Duration timeout) {
-            return client.members(timeout).join();
-        }
-
-        ClusterOutcome changeMembers(MembershipChange change, Duration timeout) {
-            return client.changeMembers(change, timeout).join();
-        }
-
-        ClusterOutcome readmit(int id, Duration timeout) {
-            return client.readmit(id, timeout).join();
-        }
-
-        ClusterOutcome resetClusterTime(boolean keepDeadlines, Duration timeout) {
-            return client.resetClusterTime(keepDeadlines, timeout).join();
-        }
-
-        ClusterOutcome transferLeadership(int id, Duration timeout) {
-            return client.transferLeadership(id, timeout).join();
-        }
+    @FunctionalInterface
+    interface Call {
+        /** @param present the members of the nodes' cluster, or the hosts */
+        ClusterOutcome on(ClusterConnection connection, ClusterOutcome.Done present) throws ClusterConnection.Failure;
     }
 
     Duration timeout() {
-        return Duration.ofSeconds(timeoutSeconds);
+        return options.timeout();
     }
 
-    /** @return the exit code */
-    int run(Function<Caller, ClusterOutcome> call) {
-        return run(call, "balsa member list tells");
+    /** Calls the named group; without one, the nodes or the catalogue of the hosts. */
+    int run(GroupOption group, Function<RaftClient, CompletableFuture<ClusterOutcome>> call, String whenUnknown) {
+        return run(
+                (connection, _) -> call.apply(group.name == null ? connection.cluster() : connection.group(group.name))
+                        .join(),
+                whenUnknown);
     }
 
-    /** As {@link #run(Function)}, with what to do when the outcome is unknown. */
-    int run(Function<Caller, ClusterOutcome> call, String whenUnknown) {
-        Given.requirePositive("--timeout", timeoutSeconds);
-        BalsaConfig config;
-        try {
-            config = find();
-        } catch (HostConnection.Failure silence) {
-            return BalsaCommand.report(silence, spec.commandLine().getErr());
-        }
-        ClusterConfig cluster = config.cluster();
-        List<String> addresses = AddressOption.addressesOf(List.of(config));
-        try (StillBusy busy = new StillBusy(spec.commandLine().getErr(), "asking the cluster");
-                RaftClient client = RaftClient.builder(addresses)
-                        .cluster(cluster.name())
-                        .group(cluster.groupId())
-                        .transport(tls.transport(config))
-                        .start()) {
-            return print(call.apply(new Caller(client)), whenUnknown);
-        }
-    }
-
-    /** The cluster of the file, or the one that answers at the addresses. */
-    private BalsaConfig find() throws HostConnection.Failure {
-        BalsaConfig config =
-                address.load(file == null ? List.of() : List.of(file)).getFirst();
-        if (file != null) {
-            if (NodeFile.isOfHost(config)) {
-                throw new UserError(file + " is the file of a host" + FOR_HOSTS);
-            }
-            return config;
-        }
-        try (RaftPorts ports = new RaftPorts(tls.transport(config), "", 0)) {
-            NodeInfo node = AddressOption.identify(ports, AddressOption.addressesOf(List.of(config)));
-            if (RaftPorts.isHost(node)) {
-                throw new UserError("this is the address of a host" + FOR_HOSTS);
-            }
-            return AddressOption.named(config, node);
+    /**
+     * @param whenUnknown what to do when the outcome is unknown
+     * @return the exit code
+     */
+    int run(Call call, String whenUnknown) {
+        try (ClusterConnection connection = options.connect();
+                StillBusy busy = connection.busy("asking the cluster")) {
+            ClusterOutcome members = connection.members();
+            return print(
+                    members instanceof ClusterOutcome.Done present ? call.on(connection, present) : members,
+                    whenUnknown);
+        } catch (ClusterConnection.Failure failure) {
+            return BalsaCommand.report(failure, spec.commandLine().getErr());
         }
     }
 

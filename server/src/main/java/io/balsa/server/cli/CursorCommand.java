@@ -1,6 +1,6 @@
 package io.balsa.server.cli;
 
-import io.balsa.server.cli.HostConnection.Failure;
+import io.balsa.server.cli.ClusterConnection.Failure;
 import java.io.IOException;
 import java.io.PrintWriter;
 import picocli.CommandLine;
@@ -23,7 +23,7 @@ final class CursorCommand {
     @Command(description = "Prints each cursor, and the index at which it resumes.", mixinStandardHelpOptions = true)
     void list(@Mixin FeedCall cluster) throws IOException, Failure {
         PrintWriter out = spec.commandLine().getOut();
-        cluster.run(cluster.config(), client -> {
+        cluster.run(client -> {
             var cursors = client.cursors(cluster.timeout()).join();
             out.printf("%-12s  %s%n", "index", "cursor");
             cursors.forEach((name, index) -> out.printf("%-12s  %s%n", index, name));
@@ -34,7 +34,7 @@ final class CursorCommand {
     @Command(description = "Deletes a cursor, which releases the log that it holds.", mixinStandardHelpOptions = true)
     void delete(@Mixin FeedCall cluster, @Parameters(paramLabel = "NAME", description = "The cursor.") String name)
             throws IOException, Failure {
-        cluster.run(cluster.config(), client -> {
+        cluster.run(client -> {
             if (!client.cursors(cluster.timeout()).join().containsKey(name)) {
                 throw new UserError("there is no cursor " + name + "; balsa cursor list shows them");
             }

@@ -7,7 +7,7 @@ import io.balsa.api.ClusterOutcome;
 import io.balsa.api.Member;
 import io.balsa.internal.host.HostReport;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
-import io.balsa.server.cli.HostConnection.Failure;
+import io.balsa.server.cli.ClusterConnection.Failure;
 import io.balsa.server.console.StillBusy;
 import io.balsa.server.console.Table;
 import io.balsa.server.host.HostsStatus;
@@ -44,7 +44,7 @@ final class GroupCommand {
             description = "Lists the groups. The first host of each is its preferred leader.",
             mixinStandardHelpOptions = true)
     void list(
-            @Mixin HostCall call,
+            @Mixin ConnectionOptions call,
             @Option(
                             names = "--output",
                             paramLabel = "FORMAT",
@@ -52,9 +52,9 @@ final class GroupCommand {
                             description = "table or json (default: ${DEFAULT-VALUE}).")
                     ClusterCall.Output output)
             throws Failure {
-        try (HostConnection hosts = call.connect()) {
+        try (ClusterConnection hosts = call.connect()) {
             hosts.hosts();
-            List<RaftHost.Group> groups = hosts.await(hosts.client.groups());
+            List<RaftHost.Group> groups = hosts.await(hosts.client().groups());
             hosts.print(
                     output == ClusterCall.Output.JSON ? new JsonMapper().writeValueAsString(groups) : table(groups));
         }
@@ -65,7 +65,7 @@ final class GroupCommand {
                     "Creates groups, and waits until each has a leader. One that exists with this type stays as it is.",
             mixinStandardHelpOptions = true)
     void create(
-            @Mixin HostCall call,
+            @Mixin ConnectionOptions call,
             @Option(
                             names = "--type",
                             required = true,
@@ -85,7 +85,7 @@ final class GroupCommand {
             throws Failure {
         check("type", List.of(type));
         check("name", names);
-        try (HostConnection hosts = call.connect()) {
+        try (ClusterConnection hosts = call.connect()) {
             ClusterOutcome.Done present = hosts.hosts();
             List<RaftHost.Group> groups = createAll(hosts, names, type, ids);
             hosts.print(table(groups));
@@ -96,13 +96,13 @@ final class GroupCommand {
     }
 
     private static List<RaftHost.Group> createAll(
-            HostConnection hosts, List<String> names, String type, @Nullable List<Integer> ids) throws Failure {
+            ClusterConnection hosts, List<String> names, String type, @Nullable List<Integer> ids) throws Failure {
         List<String> distinct = names.stream().distinct().toList();
         List<RaftHost.Group> groups = new ArrayList<>();
         for (int from = 0; from < distinct.size(); from += AT_ONCE) {
             List<CompletableFuture<RaftHost.Group>> calls = new ArrayList<>();
             for (String name : distinct.subList(from, Math.min(from + AT_ONCE, distinct.size()))) {
-                RaftHostClient client = hosts.client;
+                RaftHostClient client = hosts.client();
                 calls.add(ids == null ? client.createGroup(name, type) : client.createGroup(name, type, ids));
             }
             for (CompletableFuture<RaftHost.Group> call : calls) {
@@ -113,9 +113,9 @@ final class GroupCommand {
     }
 
     /** Only the hosts know the types, so a wrong one shows as a stopped replica. */
-    private static void awaitLeader(HostConnection hosts, ClusterOutcome.Done present, RaftHost.Group group)
+    private static void awaitLeader(ClusterConnection hosts, ClusterOutcome.Done present, RaftHost.Group group)
             throws Failure {
-        RaftClient client = hosts.await(hosts.client.group(group.name()));
+        RaftClient client = hosts.await(hosts.client().group(group.name()));
         CompletableFuture<Boolean> isLed = client.members(hosts.timeout).thenApply(ClusterOutcome::isDone);
         while (!isLed.copy()
                 .completeOnTimeout(false, LOOK.toMillis(), TimeUnit.MILLISECONDS)
@@ -137,19 +137,19 @@ final class GroupCommand {
 
     @Command(description = "Deletes groups and all their data, on every host.", mixinStandardHelpOptions = true)
     void delete(
-            @Mixin HostCall call,
+            @Mixin ConnectionOptions call,
             @Option(names = "--if-exists", description = "A name that no group has is no error.") boolean mayBeMissing,
             @Parameters(paramLabel = "NAME", arity = "1..*", description = "As balsa group list shows it.")
                     List<String> names)
             throws Failure {
         check("name", names);
-        try (HostConnection hosts = call.connect()) {
+        try (ClusterConnection hosts = call.connect()) {
             hosts.hosts();
             if (!mayBeMissing) {
-                requireAll(names, hosts.await(hosts.client.groups()));
+                requireAll(names, hosts.await(hosts.client().groups()));
             }
             for (String name : names.stream().distinct().toList()) {
-                boolean existed = hosts.await(hosts.client.deleteGroup(name));
+                boolean existed = hosts.await(hosts.client().deleteGroup(name));
                 hosts.print(existed ? "deleted group " + name : "there is no group " + name);
             }
         }
@@ -158,10 +158,10 @@ final class GroupCommand {
     @Command(
             description = "Has every host take a snapshot of each of its groups, for balsa backup, and waits for that.",
             mixinStandardHelpOptions = true)
-    void snapshot(@Mixin HostCall call) throws Failure {
-        try (HostConnection hosts = call.connect()) {
+    void snapshot(@Mixin ConnectionOptions call) throws Failure {
+        try (ClusterConnection hosts = call.connect()) {
             List<Member> all = hosts.hosts().membership().all();
-            long index = hosts.await(hosts.client.requestSnapshots(hosts.timeout));
+            long index = hosts.await(hosts.client().requestSnapshots(hosts.timeout));
             // The hosts give up after the timeout, and then say which groups are left.
             long deadlineNs =
                     System.nanoTime() + hosts.timeout.plus(LAST_REPORT).toNanos();
@@ -187,7 +187,7 @@ final class GroupCommand {
 
     /** Null if the host is down, or has not finished in time. */
     private static @Nullable HostReport awaitSnapshots(
-            HostConnection hosts, Member host, List<Member> all, long index, long deadlineNs) {
+            ClusterConnection hosts, Member host, List<Member> all, long index, long deadlineNs) {
         try (StillBusy busy = hosts.busy("waiting for the snapshots of host " + host.id())) {
             while (true) {
                 HostReport report = hosts.reportOf(host);
@@ -202,7 +202,7 @@ final class GroupCommand {
         }
     }
 
-    private static boolean isDown(HostConnection hosts, Member host, List<Member> all) {
+    private static boolean isDown(ClusterConnection hosts, Member host, List<Member> all) {
         return all.stream().filter(other -> other.id() != host.id()).anyMatch(other -> {
             HostReport report = hosts.reportOf(other);
             return report != null && report.hostsDown().contains(host.id());

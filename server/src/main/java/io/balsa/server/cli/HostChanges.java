@@ -9,23 +9,23 @@ import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
 import io.balsa.internal.host.HostReport;
-import io.balsa.server.cli.HostConnection.Failure;
+import io.balsa.server.cli.ClusterConnection.Failure;
 import java.util.Map;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Drains, replaces, adds and removes hosts. Each step first looks at what is done already, so an interrupted command can be run again. */
 final class HostChanges {
-    private final HostConnection hosts;
+    private final ClusterConnection hosts;
 
-    HostChanges(HostConnection hosts) {
+    HostChanges(ClusterConnection hosts) {
         this.hosts = hosts;
     }
 
     void drain(int id) throws Failure {
         ClusterOutcome.Done present = hosts.hosts();
         Member host = require(present.membership(), id);
-        hosts.await(hosts.client.drain(id, true));
+        hosts.await(hosts.client().drain(id, true));
         Progress progress = new Progress(hosts);
         while (true) {
             HostReport report = hosts.reportOf(host);
@@ -58,7 +58,7 @@ final class HostChanges {
         if (successor != null) {
             throw new UserError("host " + id + " is replaced by host " + successor + ", which cannot be undone");
         }
-        hosts.await(hosts.client.drain(id, false));
+        hosts.await(hosts.client().drain(id, false));
         hosts.print("host " + id + " is back in service; the groups that prefer it return to it");
     }
 
@@ -83,10 +83,10 @@ final class HostChanges {
         awaitRunning(successor);
         if (!isBegun) {
             if (before.find(id) != null) {
-                hosts.await(hosts.client.drain(id, true));
+                hosts.await(hosts.client().drain(id, true));
             }
             change((now, change) -> now.find(successor.id()) != null ? null : change.putLearner(successor));
-            hosts.await(hosts.client.replaceHost(id, successor.id()));
+            hosts.await(hosts.client().replaceHost(id, successor.id()));
         }
         hosts.print("host " + successor.id() + " takes over the replicas of host " + id);
         int replicas = awaitMoves(id, successor);
@@ -164,7 +164,7 @@ final class HostChanges {
     void remove(int id) throws Failure {
         require(hosts.hosts().membership(), id);
         requireEmpty(id);
-        hosts.await(hosts.client.drain(id, true));
+        hosts.await(hosts.client().drain(id, true));
         requireEmpty(id);
         change((now, change) -> now.find(id) == null ? null : change.remove(id));
         hosts.print("host " + id + " is removed");
@@ -183,13 +183,13 @@ final class HostChanges {
     }
 
     private boolean holdsReplicas(int id) throws Failure {
-        return hosts.await(hosts.client.groups()).stream()
+        return hosts.await(hosts.client().groups()).stream()
                 .anyMatch(group -> group.hosts().contains(id));
     }
 
     /** Nothing is changed for a host whose id or address is mistyped. */
     private void awaitRunning(Member host) throws Failure {
-        HostReport report = hosts.client
+        HostReport report = hosts.client()
                 .report(host.address(), hosts.timeout)
                 .exceptionally(silent -> null)
                 .join();
@@ -224,7 +224,7 @@ final class HostChanges {
                 return;
             }
             ClusterOutcome outcome =
-                    hosts.client.changeHosts(change, hosts.timeout).join();
+                    hosts.client().changeHosts(change, hosts.timeout).join();
             if (outcome.isDone()) {
                 return;
             }

@@ -1,7 +1,7 @@
 package io.balsa.server.cli;
 
 import io.balsa.api.Member;
-import io.balsa.server.cli.HostConnection.Failure;
+import io.balsa.server.cli.ClusterConnection.Failure;
 import io.balsa.server.host.RunningHost;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,16 +42,17 @@ final class HostCommand implements Callable<Integer> {
     @Command(
             description = "Moves all leaderships off a host, and waits for that. It keeps its replicas.",
             mixinStandardHelpOptions = true)
-    void drain(@Mixin HostCall call, @Parameters(paramLabel = "ID", description = "The host.") int id) throws Failure {
-        try (HostConnection hosts = call.connect()) {
+    void drain(@Mixin ConnectionOptions call, @Parameters(paramLabel = "ID", description = "The host.") int id)
+            throws Failure {
+        try (ClusterConnection hosts = call.connect()) {
             new HostChanges(hosts).drain(id);
         }
     }
 
     @Command(description = "Lets a drained host lead again.", mixinStandardHelpOptions = true)
-    void undrain(@Mixin HostCall call, @Parameters(paramLabel = "ID", description = "The host.") int id)
+    void undrain(@Mixin ConnectionOptions call, @Parameters(paramLabel = "ID", description = "The host.") int id)
             throws Failure {
-        try (HostConnection hosts = call.connect()) {
+        try (ClusterConnection hosts = call.connect()) {
             new HostChanges(hosts).undrain(id);
         }
     }
@@ -60,13 +61,13 @@ final class HostCommand implements Callable<Integer> {
             description = "Adds a new host, moves all replicas of an old one there, and removes the old one.",
             mixinStandardHelpOptions = true)
     void replace(
-            @Mixin HostCall call,
+            @Mixin ConnectionOptions call,
             @Parameters(index = "0", paramLabel = "ID", description = "The old host, dead or alive.") int id,
             @Parameters(index = "1", paramLabel = HOST, description = "The new host, which must run already.")
                     String successor)
             throws Failure {
         Member host = MemberCommand.member(successor);
-        try (HostConnection hosts = call.connect()) {
+        try (ClusterConnection hosts = call.connect()) {
             new HostChanges(hosts).replace(id, host);
         }
     }
@@ -75,20 +76,21 @@ final class HostCommand implements Callable<Integer> {
             description = "Adds a host for new groups, or gives a present one another address.",
             mixinStandardHelpOptions = true)
     void add(
-            @Mixin HostCall call,
+            @Mixin ConnectionOptions call,
             @Option(names = "--learner", description = "It holds replicas, but does not vote in the catalogue.")
                     boolean isLearner,
             @Parameters(paramLabel = HOST, description = "The host, which must run already.") String added)
             throws Failure {
         Member host = MemberCommand.member(added);
-        try (HostConnection hosts = call.connect()) {
+        try (ClusterConnection hosts = call.connect()) {
             new HostChanges(hosts).add(host, isLearner);
         }
     }
 
     @Command(description = "Removes a host that has no replicas.", mixinStandardHelpOptions = true)
-    void remove(@Mixin HostCall call, @Parameters(paramLabel = "ID", description = "The host.") int id) throws Failure {
-        try (HostConnection hosts = call.connect()) {
+    void remove(@Mixin ConnectionOptions call, @Parameters(paramLabel = "ID", description = "The host.") int id)
+            throws Failure {
+        try (ClusterConnection hosts = call.connect()) {
             new HostChanges(hosts).remove(id);
         }
     }

@@ -17,6 +17,7 @@ final class LeaderCommand {
             mixinStandardHelpOptions = true)
     int transfer(
             @Mixin ClusterCall cluster,
+            @Mixin GroupOption group,
             @Parameters(
                             paramLabel = "ID",
                             arity = "0..1",
@@ -24,6 +25,7 @@ final class LeaderCommand {
                             description = "Who is to lead (default: the best of the others).")
                     int id) {
         Given.requireWithin("ID", id, 0, Integer.MAX_VALUE);
-        return cluster.run(caller -> caller.transferLeadership(id, cluster.timeout()));
+        return cluster.run(
+                group, caller -> caller.transferLeadership(id, cluster.timeout()), ClusterCall.SEE_MEMBER_LIST);
     }
 }

@@ -1,6 +1,6 @@
 package io.balsa.server.cli;
 
-import io.balsa.api.ClusterOutcome;
+import io.balsa.RaftClient;
 import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
 import io.balsa.config.Address;
@@ -28,8 +28,8 @@ final class MemberCommand {
     private static final MembershipChange NOTHING = MembershipChange.from(0);
 
     @Command(description = "Lists the members.", mixinStandardHelpOptions = true)
-    int list(@Mixin ClusterCall cluster) {
-        return cluster.run(caller -> caller.members(cluster.timeout()));
+    int list(@Mixin ClusterCall cluster, @Mixin GroupOption group) {
+        return cluster.run(group, caller -> caller.members(cluster.timeout()), "run the command again");
     }
 
     @Command(description = "Adds members, or gives present ones another address.", mixinStandardHelpOptions = true)
@@ -90,21 +90,28 @@ final class MemberCommand {
             mixinStandardHelpOptions = true)
     int readmit(@Mixin ClusterCall cluster, @Parameters(paramLabel = "ID", description = "Who lost its data.") int id) {
         Given.requirePositive("the ID of a member", id);
-        return cluster.run(caller -> caller.readmit(id, cluster.timeout()), "run the command again");
+        return cluster.run(
+                (connection, _) ->
+                        nodes(connection).readmit(id, cluster.timeout()).join(),
+                "run the command again");
     }
 
     private static int change(ClusterCall cluster, From from, MembershipChange wanted) {
-        return cluster.run(caller -> {
-            ClusterOutcome now = caller.members(cluster.timeout());
-            if (!(now instanceof ClusterOutcome.Done present)) {
-                return now;
-            }
+        ClusterCall.Call call = (connection, present) -> {
             long index = from.index < 0 ? present.index() : from.index;
-            return caller.changeMembers(
-                    new MembershipChange(
-                            index, wanted.members(), wanted.removed(), wanted.learners(), wanted.promoted()),
-                    cluster.timeout());
-        });
+            var change = new MembershipChange(
+                    index, wanted.members(), wanted.removed(), wanted.learners(), wanted.promoted());
+            return nodes(connection).changeMembers(change, cluster.timeout()).join();
+        };
+        return cluster.run(call, ClusterCall.SEE_MEMBER_LIST);
+    }
+
+    private static RaftClient nodes(ClusterConnection connection) {
+        if (connection.areHosts()) {
+            throw new UserError(
+                    "this is a cluster of hosts; use balsa host add, replace or remove, which move replicas too");
+        }
+        return connection.cluster();
     }
 
     private static MembershipChange naming(Function<int[], MembershipChange> change, int... ids) {

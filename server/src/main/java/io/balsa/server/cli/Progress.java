@@ -10,18 +10,18 @@ final class Progress {
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long LINE_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private final HostConnection hosts;
+    private final ClusterConnection hosts;
     private long least = Long.MAX_VALUE;
     private long movedAtNs = System.nanoTime();
     private long printedAtNs = movedAtNs - LINE_NS;
     private String printed = "";
 
-    Progress(HostConnection hosts) {
+    Progress(ClusterConnection hosts) {
         this.hosts = hosts;
     }
 
     /** As {@link #pause(long, String, String)}, while there is nothing to count. */
-    void pause(String state) throws HostConnection.Failure {
+    void pause(String state) throws ClusterConnection.Failure {
         pause(Long.MAX_VALUE, state, state);
     }
 
@@ -31,7 +31,7 @@ final class Progress {
      * @param state printed when it has changed, at most once a second
      * @param stuck the message if the time is up
      */
-    void pause(long left, String state, String stuck) throws HostConnection.Failure {
+    void pause(long left, String state, String stuck) throws ClusterConnection.Failure {
         long nowNs = System.nanoTime();
         if (left < least) {
             least = left;
@@ -44,7 +44,7 @@ final class Progress {
         }
         if (Duration.ofNanos(nowNs - movedAtNs).compareTo(hosts.timeout) >= 0) {
             HostsStatus status = hosts.status();
-            throw new HostConnection.Failure("no progress for " + hosts.timeout.toSeconds() + " s: " + stuck
+            throw new ClusterConnection.Failure("no progress for " + hosts.timeout.toSeconds() + " s: " + stuck
                     + "\nRun the same command again to continue.\n\n"
                     + (status == null
                             ? hosts.silence()

@@ -31,14 +31,14 @@ final class StatusCommand implements Callable<Integer> {
     private SurveyOptions options = new SurveyOptions();
 
     @Override
-    public Integer call() throws HostConnection.Failure {
+    public Integer call() throws ClusterConnection.Failure {
         try (SurveyOptions links = options;
-                HostConnection hosts = links.connectToHosts()) {
+                ClusterConnection hosts = links.connectToHosts()) {
             return hosts == null ? ofNodes() : ofHosts(hosts);
         }
     }
 
-    private int ofHosts(HostConnection hosts) {
+    private int ofHosts(ClusterConnection hosts) {
         HostsStatus status = options.take(hosts, true);
         if (status == null) {
             options.explainSilence(hosts);

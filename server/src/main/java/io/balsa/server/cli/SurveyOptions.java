@@ -60,21 +60,21 @@ final class SurveyOptions implements AutoCloseable {
      * Reads the files.
      *
      * @return a connection if the members are hosts; null for nodes, which {@link #survey} asks
-     * @throws HostConnection.Failure if there are only addresses, and nobody answers there
+     * @throws ClusterConnection.Failure if there are only addresses, and nobody answers there
      */
     @Nullable
-    HostConnection connectToHosts() throws HostConnection.Failure {
+    ClusterConnection connectToHosts() throws ClusterConnection.Failure {
         nodes = address.load(files);
         requireOneCluster();
         boolean isOfHosts = areHosts || (!address.isGiven() && nodes.stream().anyMatch(NodeFile::isOfHost));
         if (files.isEmpty() || (!isOfHosts && nodes.stream().noneMatch(NodeFile::namesRedisPort))) {
             isOfHosts |= findsHost();
         }
-        return isOfHosts ? new HostConnection(nodes, HOST_PATIENCE, spec.commandLine(), tls) : null;
+        return isOfHosts ? new ClusterConnection(nodes, false, HOST_PATIENCE, spec.commandLine(), tls) : null;
     }
 
     /** Connects to the Raft ports. Without a file, that also reveals the cluster's name. */
-    private boolean findsHost() throws HostConnection.Failure {
+    private boolean findsHost() throws ClusterConnection.Failure {
         BalsaConfig first = nodes.getFirst();
         String cluster = files.isEmpty() ? "" : first.cluster().name();
         List<String> addresses = AddressOption.addressesOf(nodes);
@@ -95,7 +95,7 @@ final class SurveyOptions implements AutoCloseable {
 
     /** Null when no host answers. A second look lets elections end that are under way. */
     @Nullable
-    HostsStatus take(HostConnection hosts, boolean isFirst) {
+    HostsStatus take(ClusterConnection hosts, boolean isFirst) {
         HostsStatus status = isFirst ? hosts.firstStatus() : hosts.status();
         if (isFirst
                 && status != null
@@ -106,7 +106,7 @@ final class SurveyOptions implements AutoCloseable {
         return status;
     }
 
-    void explainSilence(HostConnection hosts) {
+    void explainSilence(ClusterConnection hosts) {
         spec.commandLine().getErr().println("balsa: " + hosts.silence());
         spec.commandLine().getErr().flush();
     }

@@ -8,7 +8,7 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.wire.CursorRequest;
 import io.balsa.journal.chronicle.FeedQueue;
-import io.balsa.server.cli.HostConnection.Failure;
+import io.balsa.server.cli.ClusterConnection.Failure;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -126,7 +126,7 @@ final class TailCommand implements Callable<Integer> {
         BalsaConfig config = cluster.config();
         try (FeedQueue opened = openQueue(config)) {
             queue = opened;
-            cluster.run(config, client -> tail(client, given));
+            cluster.run(client -> tail(client, given));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         } finally {

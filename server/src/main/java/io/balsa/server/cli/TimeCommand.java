@@ -26,9 +26,11 @@ final class TimeCommand {
             mixinStandardHelpOptions = true)
     int reset(
             @Mixin ClusterCall cluster,
+            @Mixin GroupOption group,
             @Option(names = "--keep-deadlines", description = "Each key keeps the date that EXPIRETIME shows instead.")
                     boolean keepDeadlines) {
         int exitCode = cluster.run(
+                group,
                 caller -> caller.resetClusterTime(keepDeadlines, cluster.timeout()),
                 "run it again, which does no harm");
         if (exitCode == ExitCode.OK && cluster.isTable()) {

@@ -50,11 +50,11 @@ final class TopCommand implements Callable<Integer> {
     private final Rates rates = new Rates();
 
     @Override
-    public Integer call() throws HostConnection.Failure {
+    public Integer call() throws ClusterConnection.Failure {
         Given.requirePositive("--interval", intervalSeconds);
         Given.requireWithin("--count", count, 0, Integer.MAX_VALUE);
         try (SurveyOptions links = options;
-                HostConnection hosts = links.connectToHosts()) {
+                ClusterConnection hosts = links.connectToHosts()) {
             if (hosts != null) {
                 return repeat(shown -> showHosts(hosts, shown == 0));
             }
@@ -87,7 +87,7 @@ final class TopCommand implements Callable<Integer> {
         return report.isWell();
     }
 
-    private boolean showHosts(HostConnection hosts, boolean isFirst) {
+    private boolean showHosts(ClusterConnection hosts, boolean isFirst) {
         HostsStatus status = options.take(hosts, isFirst);
         if (status == null) {
             clear();

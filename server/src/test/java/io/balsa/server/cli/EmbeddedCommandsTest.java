@@ -121,7 +121,8 @@ class EmbeddedCommandsTest {
         try (RunningHost host = RunningHost.start(BalsaConfig.parse(
                 settings(1) + "balsa.journal.directory = \"" + folder.resolve("data") + "\"", "host"))) {
             eventually(0, "status --address " + addresses.getFirst(), "on 1 host");
-            eventually(2, "member list --address " + addresses.getFirst(), "the address of a host");
+            eventually(2, "member remove 1 --address " + addresses.getFirst(), "this is a cluster of hosts");
+            eventually(0, "group create --type kv more --address " + addresses.getFirst(), "more");
         }
     }
 

@@ -122,7 +122,11 @@ class HostCommandsTest {
         expect(2, "host replace 1 4", "4 is no member: write ID=HOST:PORT");
         expect(2, "host replace 1 4=" + address(1), "has the id 1, not 4");
         expect(2, "host remove 1", "host 1 has replicas");
-        expect(2, "member list", "is the file of a host");
+        expect(2, "member remove 1", "this is a cluster of hosts");
+        expect(0, "member list", address(1));
+        expect(0, "member list --group g1", "host-1");
+        expect(1, "time reset --group g1", "the cluster time is not ahead");
+        expect(1, "leader transfer --group none", "there is no group none");
 
         double commands = host(1).metrics().value("balsa.host.commands");
         expect(0, "group delete --if-exists g1 none", "deleted group g1", "there is no group none");

@@ -9,9 +9,12 @@ import io.balsa.api.OutcomeException;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
 import io.balsa.internal.host.HostReport;
+import io.balsa.server.cluster.Inquiry;
+import io.balsa.server.cluster.NodeInfo;
 import io.balsa.server.console.StillBusy;
 import io.balsa.server.host.HostSurvey;
 import io.balsa.server.host.HostsStatus;
+import io.balsa.server.survey.RaftPorts;
 import io.balsa.spi.ClientTransport;
 import java.time.Duration;
 import java.util.List;
@@ -23,24 +26,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/** A command's client of running hosts. It turns what goes wrong into messages for an operator. One thread. */
-final class HostConnection implements AutoCloseable {
-    /** Hosts that are silent for this long may be nodes. */
+/** A command's connection to running nodes or hosts. It turns what goes wrong into messages for an operator. One thread. */
+final class ClusterConnection implements AutoCloseable {
+    /** Members that are silent for this long may be of the other kind. */
     private static final long DOUBT_SECONDS = 2;
 
     private static final Duration REPORT = Duration.ofSeconds(1);
     private static final Duration SURVEY = Duration.ofSeconds(5);
 
-    final RaftHostClient client;
     final Duration timeout;
 
     private final ClusterConfig cluster;
     private final List<String> addresses;
-    private final HostSurvey survey;
     private final CommandLine command;
     private final Supplier<ClientTransport> transport;
+    private boolean areHosts;
+    private @Nullable RaftClient nodeClient;
+    private @Nullable RaftHostClient hostClient;
+    private @Nullable HostSurvey survey;
 
-    /** The hosts did not do what was asked. Ends the process with exit code 1, without a stack trace. */
+    /** The cluster did not do what was asked. Ends the process with exit code 1, without a stack trace. */
     static final class Failure extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -49,25 +54,74 @@ final class HostConnection implements AutoCloseable {
         }
     }
 
-    /** @param hosts configurations of one cluster */
-    HostConnection(List<BalsaConfig> hosts, Duration timeout, CommandLine command, TlsOptions tls) {
-        this.transport = tls.transport(hosts.getFirst());
-        this.cluster = hosts.getFirst().cluster();
-        this.addresses = hosts.stream()
-                .flatMap(host -> host.cluster().initialMembers().all().stream())
-                .map(Member::address)
-                .distinct()
-                .toList();
+    /**
+     * @param configs of one cluster
+     * @param areHosts whether its members are known to be hosts
+     */
+    ClusterConnection(
+            List<BalsaConfig> configs, boolean areHosts, Duration timeout, CommandLine command, TlsOptions tls) {
+        this.transport = tls.transport(configs.getFirst());
+        this.cluster = configs.getFirst().cluster();
+        this.addresses = AddressOption.addressesOf(configs);
+        this.areHosts = areHosts;
         this.timeout = timeout;
         this.command = command;
-        this.client = RaftHostClient.start(settings());
-        this.survey = new HostSurvey(client, addresses);
+    }
+
+    /** Whether the members are hosts. Certain once {@link #members} is done. */
+    boolean areHosts() {
+        return areHosts;
+    }
+
+    /** The members, from the leader of the nodes or of the hosts' catalogue. */
+    ClusterOutcome members() {
+        CompletableFuture<ClusterOutcome> answer = cluster().members(timeout);
+        if (!areHosts && isOfOtherKind(answer, false)) {
+            areHosts = true;
+            return members();
+        }
+        return answer.join();
+    }
+
+    /** The client of the nodes, or of the hosts' catalogue. */
+    RaftClient cluster() {
+        if (areHosts) {
+            return client().catalogueClient();
+        }
+        if (nodeClient == null) {
+            nodeClient = settings().group(cluster.groupId()).start();
+        }
+        return nodeClient;
+    }
+
+    /** The client of one group of hosts. */
+    RaftClient group(String name) throws Failure {
+        hosts();
+        try {
+            return client().group(name).join();
+        } catch (CompletionException e) {
+            throw new Failure(String.valueOf((e.getCause() == null ? e : e.getCause()).getMessage()));
+        }
+    }
+
+    /** The client of hosts. */
+    RaftHostClient client() {
+        if (hostClient == null) {
+            hostClient = RaftHostClient.start(settings().submitTimeout(timeout));
+        }
+        return hostClient;
+    }
+
+    private HostSurvey survey() {
+        if (survey == null) {
+            survey = new HostSurvey(client(), addresses);
+        }
+        return survey;
     }
 
     private RaftClient.Builder settings() {
         return RaftClient.builder(addresses)
                 .cluster(cluster.name())
-                .submitTimeout(timeout)
                 .closeTimeout(Duration.ofSeconds(1))
                 .transport(transport);
     }
@@ -75,10 +129,10 @@ final class HostConnection implements AutoCloseable {
     /** The hosts, from the leader of the catalogue. Commands call this first, because it explains why nobody answers. */
     ClusterOutcome.Done hosts() throws Failure {
         try (StillBusy busy = new StillBusy(command.getErr(), "asking the hosts")) {
-            if (unlessNodesAnswer(client.hosts(timeout)) instanceof ClusterOutcome.Done hosts) {
+            if (unlessNodesAnswer(client().hosts(timeout)) instanceof ClusterOutcome.Done hosts) {
                 return hosts;
             }
-            HostsStatus status = survey.take(timeout.compareTo(SURVEY) < 0 ? timeout : SURVEY);
+            HostsStatus status = survey().take(timeout.compareTo(SURVEY) < 0 ? timeout : SURVEY);
             throw new Failure(
                     status == null
                             ? silence()
@@ -90,15 +144,16 @@ final class HostConnection implements AutoCloseable {
     /** Null if no host answers; {@link #silence} then says so. */
     @Nullable
     HostsStatus status() {
-        return survey.take(SURVEY);
+        return survey().take(SURVEY);
     }
 
     /** As {@link #status}, for the first question of a command. */
     @Nullable
     HostsStatus firstStatus() {
         try (StillBusy busy = new StillBusy(command.getErr(), "asking the hosts")) {
+            HostSurvey hosts = survey();
             return unlessNodesAnswer(
-                    CompletableFuture.supplyAsync(() -> survey.take(timeout), Thread::startVirtualThread));
+                    CompletableFuture.supplyAsync(() -> hosts.take(timeout), Thread::startVirtualThread));
         }
     }
 
@@ -107,7 +162,7 @@ final class HostConnection implements AutoCloseable {
     HostReport reportOf(@Nullable Member host) {
         HostReport report = host == null
                 ? null
-                : client.report(host.address(), REPORT)
+                : client().report(host.address(), REPORT)
                         .exceptionally(silent -> null)
                         .join();
         return host != null && report != null && report.id() == host.id() ? report : null;
@@ -118,21 +173,31 @@ final class HostConnection implements AutoCloseable {
                 + "; see that they run, and that the file has their addresses and the name of their cluster";
     }
 
-    /** A node ignores a client of hosts, so after a short silence this asks the same addresses as a client of nodes too. */
-    private <T extends @Nullable Object> T unlessNodesAnswer(CompletableFuture<T> ofHosts) {
-        boolean isAnswered = ofHosts.handle((answer, failure) -> true)
+    /**
+     * Nodes ignore a client of hosts, and hosts a client of nodes. So after a short silence this asks the addresses what they are.
+     *
+     * @return whether they are of the other kind, so that the call will not be answered
+     */
+    private boolean isOfOtherKind(CompletableFuture<?> call, boolean isForHosts) {
+        boolean isAnswered = call.handle((answer, failure) -> true)
                 .completeOnTimeout(false, DOUBT_SECONDS, TimeUnit.SECONDS)
                 .join();
-        if (!isAnswered) {
-            try (RaftClient nodes = settings().group(cluster.groupId()).start()) {
-                CompletableFuture<ClusterOutcome> ofNodes = nodes.members(timeout);
-                CompletableFuture.anyOf(ofHosts, ofNodes).join();
-                if (ofNodes.isDone() && ofNodes.join().isDone()) {
-                    throw new UserError("the members of the cluster " + cluster.name()
-                            + " are nodes of a single group, not hosts; use balsa member, or balsa status"
-                            + " without --hosts");
-                }
-            }
+        if (isAnswered) {
+            return false;
+        }
+        try (RaftPorts ports = new RaftPorts(transport, cluster.name(), cluster.groupId())) {
+            List<NodeInfo> members = ports.identify(addresses).stream()
+                    .map(Inquiry::info)
+                    .filter(info -> info != null && info.isOf(cluster.name()))
+                    .toList();
+            return !members.isEmpty() && members.stream().allMatch(info -> RaftPorts.isHost(info) != isForHosts);
+        }
+    }
+
+    private <T extends @Nullable Object> T unlessNodesAnswer(CompletableFuture<T> ofHosts) {
+        if (!areHosts && isOfOtherKind(ofHosts, true)) {
+            throw new UserError("the members of the cluster " + cluster.name()
+                    + " are nodes of a single group, not hosts; use balsa member, and leave out --group and --hosts");
         }
         return ofHosts.join();
     }
@@ -173,6 +238,11 @@ final class HostConnection implements AutoCloseable {
 
     @Override
     public void close() {
-        client.close();
+        if (nodeClient != null) {
+            nodeClient.close();
+        }
+        if (hostClient != null) {
+            hostClient.close();
+        }
     }
 }

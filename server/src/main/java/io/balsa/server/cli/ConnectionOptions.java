@@ -1,0 +1,73 @@
+package io.balsa.server.cli;
+
+import io.balsa.config.BalsaConfig;
+import io.balsa.server.cluster.NodeInfo;
+import io.balsa.server.survey.RaftPorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The options of the commands that call a running cluster of nodes or hosts. */
+final class ConnectionOptions {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec = CommandSpec.create();
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "Configuration of any node or host of the cluster (HOCON).")
+    private @Nullable Path file;
+
+    @Mixin
+    private AddressOption address = new AddressOption();
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            defaultValue = "60",
+            description = "How long to wait for an answer, or for progress (default: ${DEFAULT-VALUE}).")
+    private int timeoutSeconds = 60;
+
+    @Mixin
+    private TlsOptions tls = new TlsOptions();
+
+    private @Nullable BalsaConfig config;
+    private boolean areHosts;
+
+    Duration timeout() {
+        return Duration.ofSeconds(timeoutSeconds);
+    }
+
+    /** Of the file, or of the cluster that answers at the addresses. */
+    BalsaConfig config() throws ClusterConnection.Failure {
+        if (config == null) {
+            config = find();
+        }
+        return config;
+    }
+
+    private BalsaConfig find() throws ClusterConnection.Failure {
+        Given.requirePositive("--timeout", timeoutSeconds);
+        BalsaConfig given =
+                address.load(file == null ? List.of() : List.of(file)).getFirst();
+        if (file != null) {
+            areHosts = NodeFile.isOfHost(given);
+            return given;
+        }
+        try (RaftPorts ports = new RaftPorts(tls.transport(given), "", 0)) {
+            NodeInfo member = AddressOption.identify(ports, AddressOption.addressesOf(List.of(given)));
+            areHosts = RaftPorts.isHost(member);
+            return AddressOption.named(given, member);
+        }
+    }
+
+    ClusterConnection connect() throws ClusterConnection.Failure {
+        List<BalsaConfig> found = List.of(config());
+        return new ClusterConnection(found, areHosts, timeout(), spec.commandLine(), tls);
+    }
+}
