@@ -81,6 +81,12 @@
             <validValue name="ONCE_BATCH" sinceVersion="6" description="Payload of an entry ONCE_BATCH; the sequence is that of its first command">8</validValue>
             <validValue name="READ" sinceVersion="8" description="A query that any member answers. `session` is the index and `sequence` the age in ns of its `Freshness`">13</validValue>
         </enum>
+        <enum name="CommandOrder" encodingType="uint8" description="When the commands of a session's batch are applied (Rule 60)">
+            <validValue name="NONE" description="Whenever they are new">0</validValue>
+            <validValue name="FIRST" description="Begins a chain: unless the session has passed its number">1</validValue>
+            <validValue name="NEXT" description="Only directly after the command with the number before">2</validValue>
+            <validValue name="OLDEST" description="NEXT from a sender that waits for no earlier command. If it is refused, the chain ends">3</validValue>
+        </enum>
         <enum name="ReplyStatus" encodingType="uint8">
             <validValue name="APPLIED">1</validValue>
             <validValue name="NOT_APPENDED">2</validValue>
@@ -131,6 +137,8 @@
             <validValue name="KEEP_ALIVE" sinceVersion="8">5</validValue>
             <validValue name="CLOSE" sinceVersion="8">6</validValue>
             <validValue name="RESUME" sinceVersion="8" description="The index of the entry becomes the id in the commands of the session, if `command` is the present one">7</validValue>
+            <validValue name="ORDER" sinceVersion="11" description="Switches `CommandOrder` on for all sessions">8</validValue>
+            <validValue name="BEGIN_ORDERED" sinceVersion="11" description="ORDER and BEGIN in one entry; never in a request">9</validValue>
         </enum>
         <enum name="MemberChange" encodingType="uint8">
             <validValue name="PUT">1</validValue>
@@ -268,6 +276,7 @@
             <field name="sequence" id="4" type="int64"/>
             <field name="timeoutMs" id="5" type="int32" description="Remaining patience of the caller"/>
             <field name="kind" id="6" type="RequestKind"/>
+            <field name="order" id="8" type="CommandOrder" sinceVersion="11"/>
             <data name="payload" id="7" type="varDataEncoding"/>
         </group>
     </sbe:message>
@@ -276,7 +285,7 @@
         <field name="leaderId" id="1" type="int32" description="Leader as the sender knows it; 0 when unknown"/>
         <group name="reply" id="2" dimensionType="groupSizeEncoding">
             <field name="correlationId" id="3" type="int64"/>
-            <field name="index" id="4" type="int64" description="Log index of the first command that this answers; of a query the index it saw"/>
+            <field name="index" id="4" type="int64" description="Log index of the first command that this answers; of a query the index it saw. With the reason OUT_OF_ORDER the number that the leader expects, or 0"/>
             <field name="term" id="5" type="int64"/>
             <field name="status" id="6" type="ReplyStatus"/>
             <field name="reason" id="7" type="uint8" description="Code of io.balsa.api.Reason. When applied: 0, or 1 where these results continue those of an earlier reply"/>
@@ -509,6 +518,7 @@
         <field name="sequence" id="7" type="int64"/>
         <field name="payloadLength" id="8" type="int32"/>
         <field name="entryType" id="9" type="EntryType"/>
+        <!-- Since version 11, the byte of padding here is the `CommandOrder` of ONCE and ONCE_BATCH. Earlier versions wrote 0. -->
         <field name="callerId" id="10" type="uint16" offset="54" sinceVersion="7" description="Who sent it, as an earlier entry CALLER of the same term defined; 0: not authenticated"/>
     </sbe:message>
 
@@ -543,6 +553,7 @@
         <field name="holder" id="1" type="int64" description="The id that commands of the session have now; 0: the session has ended"/>
         <field name="idleMs" id="2" type="int64" description="As granted"/>
         <field name="messages" id="3" type="int64" description="Number of the newest message to the session"/>
+        <field name="ordered" id="4" type="BooleanType" sinceVersion="11" description="Absent until `CommandOrder` is on"/>
     </sbe:message>
 
     <!-- In the journal: templates from 30 on. A record is RecordHeader, one of the others, and a trailing copy of the checksum. -->

@@ -49,7 +49,11 @@ public enum Reason {
      * The cluster is read-only, because no majority of its members has room on its disk. Submit again once there is room. Commands for which
      * {@link StateMachine#freesSpace} is true are still accepted, as long as the members' reserves last.
      */
-    DISK_FULL(21);
+    DISK_FULL(21),
+    /** An earlier command of the same {@link CommandStream} failed. Resume the stream, then submit again. */
+    STREAM_BROKEN(22),
+    /** An earlier command of the session is missing. Nodes and clients then send both again, so callers never see this reason. */
+    OUT_OF_ORDER(23);
 
     private static final Reason[] BY_CODE = new Reason[values().length + 1];
 

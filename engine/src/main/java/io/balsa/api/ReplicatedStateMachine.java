@@ -15,6 +15,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * the node or client, which allocates nothing. All methods are thread safe. They copy the bytes of a call before they return, so an array
  * or buffer can be reused at once.
  *
+ * <p>The commands of a node or client are applied in the order of their calls, once every member of the cluster supports that. A command that
+ * fails does not stop later ones, and a query does not wait for commands in flight: {@link #newStream} gives both.
+ *
  * <p>The event loop must not wait for itself: inside an {@link OutcomeHandler} the blocking forms, and {@code get} and {@code join} of an
  * incomplete future, throw {@link IllegalStateException}.
  *
@@ -73,8 +76,7 @@ public interface ReplicatedStateMachine {
 
     /**
      * As {@link #submit(DirectBuffer, int, int, long, OutcomeHandler)} for a batch of commands, at a lower cost per command. The batch is
-     * not a transaction: each command has its own outcome. Commands are sent in order, but one that is lost and retried takes effect after
-     * later ones.
+     * not a transaction: each command has its own outcome.
      *
      * @param commands the commands back to back, each prefixed with its length as a little-endian {@code int}
      * @param firstCorrelationId the correlation id of the first command; the others get consecutive ids
@@ -141,7 +143,7 @@ public interface ReplicatedStateMachine {
     /**
      * Reserves the id of one command, so that it can be stored before the command is submitted. The cluster keeps the outcome of such a
      * command, whatever it is, so {@link #whatBecameOf(CommandId, Duration)} finds it after a crash at any moment. That costs one more log
-     * entry, and the command is not batched.
+     * entry, and the command is not batched or pipelined.
      *
      * @param timeout how long to wait for a session, and then how long the id stays reserved
      * @return fails with a {@link java.util.concurrent.TimeoutException} if no session opens in time, and with an
@@ -170,11 +172,16 @@ public interface ReplicatedStateMachine {
     }
 
     /**
-     * A view whose commands have no session, and so no deduplication. They cost a little less and are never retried: if the leader is lost
+     * A view whose commands have no session, and so no deduplication or order. They cost a little less and are never retried: if the leader is lost
      * while they are in flight, their outcome stays unknown.
      */
     default ReplicatedStateMachine withoutSession() {
         return this;
+    }
+
+    /** A new view whose commands are applied in order and without gaps. */
+    default CommandStream newStream() {
+        throw new UnsupportedOperationException(getClass().getName() + " has no streams");
     }
 
     /**

@@ -7,6 +7,7 @@ import io.balsa.api.RoleName;
 import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.codec.CampaignNowDecoder;
+import io.balsa.codec.CommandOrder;
 import io.balsa.codec.EntryType;
 import io.balsa.codec.IntroductionDecoder;
 import io.balsa.codec.VoteReplyDecoder;
@@ -206,6 +207,11 @@ public final class Raft {
     /** Leader, after {@link #origin}: the {@link EntryFrame#callerId} of the next entries. */
     public void caller(int id) {
         state.log.caller(id);
+    }
+
+    /** Leader, after {@link #origin}: the order of the next entries. */
+    public void order(CommandOrder order) {
+        state.log.order(order);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.balsa.core;
 
+import io.balsa.codec.CommandOrder;
 import io.balsa.codec.EntryType;
 import io.balsa.config.RaftConfig;
 import io.balsa.internal.membership.History;
@@ -156,6 +157,10 @@ final class RaftLog {
     /** After {@link #origin}: who sent the next entries. */
     void caller(int id) {
         writer.caller(id);
+    }
+
+    void order(CommandOrder order) {
+        writer.order(order);
     }
 
     /** The next entry has this stamp, of a later era. The log reaches it only once that entry is appended. */

@@ -28,6 +28,9 @@ public final class BackupSessions {
     /** The schemas of a typed state machine follow, with their length as an {@code int} before them, and then all of the above. */
     public static final long SCHEMAS = -14;
 
+    /** As {@link #EVENTS}, and each session has the position of its ordered commands. */
+    public static final long ORDER = -15;
+
     private BackupSessions() {}
 
     public static void mark(ByteBuffer into, long mark) {
@@ -77,7 +80,7 @@ public final class BackupSessions {
         if (hasMark(sessions, FEED) || hasMark(sessions, FEED_WITH_OWNERS)) {
             return afterRestore(Arrays.copyOfRange(sessions, sectionEnd(sessions), sessions.length));
         }
-        if (!hasMark(sessions, EVENTS)) {
+        if (!hasMark(sessions, EVENTS) && !hasMark(sessions, ORDER)) {
             return hasMark(sessions, EVICTED) ? sessions : new byte[0];
         }
         ByteBuffer bytes = ByteBuffer.allocate(MARK_LENGTH + sessions.length).order(ByteOrder.LITTLE_ENDIAN);

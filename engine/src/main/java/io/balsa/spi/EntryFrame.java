@@ -1,6 +1,7 @@
 package io.balsa.spi;
 
 import io.balsa.api.Command;
+import io.balsa.codec.CommandOrder;
 import io.balsa.codec.EntryDecoder;
 import io.balsa.codec.EntryEncoder;
 import io.balsa.codec.EntryType;
@@ -27,6 +28,7 @@ public final class EntryFrame implements Command {
     private static final int PAYLOAD_LENGTH = EntryDecoder.payloadLengthEncodingOffset();
     private static final int TYPE_SHIFT = (EntryDecoder.entryTypeEncodingOffset() - PAYLOAD_LENGTH) * Byte.SIZE;
     private static final int CALLER_SHIFT = (EntryDecoder.callerIdEncodingOffset() - PAYLOAD_LENGTH) * Byte.SIZE;
+    private static final int ORDER = EntryDecoder.entryTypeEncodingOffset() + 1;
     private static final int CHECKED_FROM = INDEX;
     /** Instead of a length. */
     private static final int CUT_OFF = Integer.MIN_VALUE;
@@ -173,6 +175,15 @@ public final class EntryFrame implements Command {
         return callerId;
     }
 
+    /**
+     * The code of its {@link CommandOrder}.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public int orderRaw() {
+        return buffer.getByte(frameOffset + ORDER);
+    }
+
     /** Whether it holds one or more commands that belong to no session. */
     public boolean isCommand() {
         return type == EntryType.COMMAND.value() || type == EntryType.COMMAND_BATCH.value();
@@ -255,13 +266,20 @@ public final class EntryFrame implements Command {
         private long sequence;
         private long clusterTimeMs;
         private int callerId;
+        private CommandOrder order = CommandOrder.NONE;
 
         /** What the next frame says of its origin; stays until set again. */
         public Writer origin(long session, long sequence, long clusterTimeMs) {
             this.session = session;
             this.sequence = sequence;
             this.clusterTimeMs = clusterTimeMs;
-            return caller(0);
+            return caller(0).order(CommandOrder.NONE);
+        }
+
+        /** Of the next frames, until {@link #origin} is called again. */
+        public Writer order(CommandOrder value) {
+            order = value;
+            return this;
         }
 
         /** The {@link EntryFrame#callerId} of the next frames, until {@link #origin} is called again. */
@@ -291,6 +309,7 @@ public final class EntryFrame implements Command {
                     .payloadLength(payloadLength)
                     .entryType(type)
                     .callerId(callerId);
+            target.putByte(offset + ORDER, (byte) order.value());
             return frameLength;
         }
 

@@ -169,6 +169,7 @@ final class ErrorText {
             case SUPERSEDED -> "the leader changed and another command took its place";
             case CLOSED -> "the node is closing";
             case DIVERGED -> "this node's data differs from the majority's and is being replaced";
+            case STREAM_BROKEN, OUT_OF_ORDER -> "an earlier command of this connection failed";
             case FAILED -> "the store failed to answer, and the node's log says why";
             case WRITE_ROLE_NEEDED -> "this needs a certificate with the role write";
             case OPERATE_ROLE_NEEDED -> "this needs a certificate with the role operate";

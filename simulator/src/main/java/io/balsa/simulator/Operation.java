@@ -31,6 +31,14 @@ public final class Operation {
     private long endedNs = Long.MAX_VALUE;
     private @Nullable Outcome outcome;
     private boolean isAbandoned;
+    private @Nullable Source source;
+
+    /**
+     * The process or stream that took a call, and how often that stream had been resumed.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public record Source(CallForms calls, boolean isStream, int resumes) {}
 
     Operation(long id, SimClient client, Request request, int nodeId, long invokedNs) {
         this.id = id;
@@ -61,7 +69,24 @@ public final class Operation {
     }
 
     /** Hands it to the engine as a call of that kind. @return false when there is no room */
-    boolean placeIn(CallForms calls, int callKind) {
+    boolean placeIn(CallForms process, int callKind) {
+        Source taker = client.sourceIn(process);
+        boolean isOpen = !process.isClosed();
+        boolean isTaken = call(taker.calls(), callKind);
+        source = isTaken && isOpen ? taker : null;
+        return isTaken;
+    }
+
+    /**
+     * Null if the call was refused at once.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public @Nullable Source source() {
+        return source;
+    }
+
+    private boolean call(CallForms calls, int callKind) {
         UnsafeBuffer bytes = new UnsafeBuffer(payload);
         if (!freshness.equals(Freshness.LATEST)) {
             return calls.read(freshness, bytes, 0, payload.length, calls.defaultTimeoutNs(), id, client);

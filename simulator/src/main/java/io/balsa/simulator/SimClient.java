@@ -5,6 +5,8 @@ import io.balsa.api.Freshness;
 import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
+import io.balsa.internal.client.CallForms;
+import io.balsa.internal.client.CallStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +27,11 @@ public final class SimClient implements OutcomeHandler {
     private final List<Operation> open = new ArrayList<>();
     private Caller caller;
     private long lastSequence;
+    private boolean usesStream;
+    private @Nullable Stream stream;
+    private int resumes;
+
+    private record Stream(CallForms process, CallStream state, CallForms calls) {}
 
     SimClient(Simulation simulation, long id, Caller caller) {
         this.simulation = simulation;
@@ -105,6 +112,34 @@ public final class SimClient implements OutcomeHandler {
     /** Asks for a read that may be stale. With a bound on the age, the checkers assume that no clock runs slow. */
     public Operation query(byte[] query, Freshness freshness) {
         return call(new Operation.Request(Operation.Kind.QUERY, ++lastSequence, query, 0, freshness));
+    }
+
+    /**
+     * Whether its calls go through a stream from now on. It opens a new one in each process.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public void useStream(boolean uses) {
+        usesStream = uses;
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public void resumeStream() {
+        if (stream != null && stream.state().isBroken()) {
+            stream.state().resume();
+            resumes++;
+        }
+    }
+
+    Operation.Source sourceIn(CallForms process) {
+        if (!usesStream) {
+            return new Operation.Source(process, false, 0);
+        }
+        if (stream == null || stream.process() != process) {
+            CallStream state = new CallStream();
+            stream = new Stream(process, state, process.in(state));
+        }
+        return new Operation.Source(stream.calls(), true, resumes);
     }
 
     /** Stops waiting. What was asked for may happen all the same. */

@@ -8,6 +8,7 @@ import io.balsa.api.Reason;
 import io.balsa.config.LimitsConfig;
 import io.balsa.internal.client.feed.FeedCalls;
 import io.balsa.internal.eventloop.Wakeup;
+import io.balsa.spi.CommandBatch;
 import java.nio.ByteOrder;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -66,7 +67,11 @@ public final class CallForms implements FeedCalls.Caller {
     private final long defaultTimeoutNs;
 
     /** Of the blocking callers that wait for room, one tries again and again. The others queue here and cost nothing. */
-    private final ReentrantLock retryLock = new ReentrantLock();
+    private final ReentrantLock retryLock;
+
+    // Null except in the forms of a stream.
+    private final @Nullable CallStream stream;
+    private final @Nullable StreamFutures streamFutures;
 
     CallForms(
             CallQueue queue, LimitsConfig limits, NanoClock clock, UnknownOutcomes unknownOutcomes, CallEvents events) {
@@ -80,6 +85,41 @@ public final class CallForms implements FeedCalls.Caller {
         this.withoutSession = new CommandForms(this, queue, PLAIN);
         this.feeds = new FeedCalls(this, clock, limits.feedLeaderTimeoutNs());
         this.session = new SessionCalls(this, queue);
+        this.retryLock = new ReentrantLock();
+        this.stream = null;
+        this.streamFutures = null;
+    }
+
+    private CallForms(CallForms owner, CallStream stream) {
+        this.queue = owner.queue;
+        this.clock = owner.clock;
+        this.unknownOutcomes = owner.unknownOutcomes;
+        this.events = owner.events;
+        this.maxLength = owner.maxLength;
+        this.defaultTimeoutNs = owner.defaultTimeoutNs;
+        this.withSession = new CommandForms(this, queue, SUBMIT);
+        this.withoutSession = owner.withoutSession;
+        this.feeds = owner.feeds;
+        this.session = owner.session;
+        this.retryLock = owner.retryLock;
+        this.stream = stream;
+        this.streamFutures = new StreamFutures(queue);
+    }
+
+    /** The forms whose commands and queries belong to a new stream. */
+    public CallForms in(CallStream newStream) {
+        return new CallForms(this, newStream);
+    }
+
+    /** The stream that a call of that kind belongs to, or null. */
+    @Nullable
+    CallStream streamOf(int kind) {
+        return (kind & (SUBMIT | RESERVED | QUERY | READ)) == 0 ? null : stream;
+    }
+
+    /** The segment that a call of that kind breaks if it fails, or null. */
+    private CallStream.@Nullable Segment segmentOf(int kind) {
+        return stream == null || (kind & (SUBMIT | RESERVED)) == 0 ? null : stream.segment();
     }
 
     /** The calls about the feed and its cursors. */
@@ -126,7 +166,7 @@ public final class CallForms implements FeedCalls.Caller {
         Objects.requireNonNull(handler, "handler");
         Objects.checkFromIndexSize(offset, length, query.capacity());
         checkLength(length);
-        Reason refusal = queue.addRead(freshness, query, offset, length, timeoutNs, handler, correlationId);
+        Reason refusal = addRead(freshness, query, offset, length, timeoutNs, handler, correlationId);
         return refusal == null || refuse(refusal, 1, correlationId, handler);
     }
 
@@ -194,11 +234,22 @@ public final class CallForms implements FeedCalls.Caller {
     /** The outcome as a future, completed off the loop. Refusals are futures that are complete already. */
     public CompletableFuture<Outcome> call(int kind, DirectBuffer payload, int offset, int length, long timeoutNs) {
         Objects.checkFromIndexSize(offset, length, payload.capacity());
+        if (streamFutures != null && streamOf(kind) != null) {
+            return streamFutures.add((target, isFull) ->
+                    isFull ? refused(kind, Reason.BUSY) : place(kind, payload, offset, length, timeoutNs, target));
+        }
         CompletableFuture<Outcome> future = new OutcomeFuture<>(queue.wakeup());
+        Outcome refusal = place(kind, payload, offset, length, timeoutNs, future);
+        return refusal == null ? future : CompletableFuture.completedFuture(refusal);
+    }
+
+    /** @return the refusal, or null if the future gets the outcome */
+    private @Nullable Outcome place(
+            int kind, DirectBuffer payload, int offset, int length, long timeoutNs, CompletableFuture<Outcome> future) {
         Reason refusal = limitedLength(kind, length) > maxLength
                 ? Reason.TOO_LARGE
-                : queue.add(kind, payload, offset, length, timeoutNs, new Waiter(future), 0);
-        return refusal == null ? future : CompletableFuture.completedFuture(refused(refusal));
+                : add(kind, payload, offset, length, timeoutNs, new Waiter(future), 0);
+        return refusal == null ? null : refused(kind, refusal);
     }
 
     /** The outcome by a handler, with the default timeout. */
@@ -224,8 +275,59 @@ public final class CallForms implements FeedCalls.Caller {
         Objects.requireNonNull(handler, "handler");
         Objects.checkFromIndexSize(offset, length, payload.capacity());
         checkLength(limitedLength(kind, length));
-        Reason refusal = queue.add(kind, payload, offset, length, timeoutNs, handler, correlationId);
+        Reason refusal = add(kind, payload, offset, length, timeoutNs, handler, correlationId);
         return refusal == null || refuse(refusal, 1, correlationId, handler);
+    }
+
+    /**
+     * Queues one call.
+     *
+     * @param caller an {@code OutcomeHandler} or a {@link Waiter}
+     * @return null, or why the call was refused
+     */
+    private @Nullable Reason add(
+            int kind, DirectBuffer payload, int offset, int length, long timeoutNs, Object caller, long correlationId) {
+        long nowNs = queue.nowNs();
+        long stamp = queue.lock();
+        try {
+            Reason refusal = queue.refusal(kind, 1, CommandBatch.PREFIX_LENGTH + length);
+            if (refusal == null) {
+                Request request = queue.requestFor(streamOf(kind), kind, length, nowNs, timeoutNs);
+                request.bytes().putBytes(request.reserve(length), payload, offset, length);
+                queue.added(request, length, caller, correlationId);
+            }
+            return refusal;
+        } finally {
+            queue.unlock(stamp);
+        }
+    }
+
+    /** As {@link #add}, for a {@link CallForms#READ} whose freshness is not in its payload. */
+    private @Nullable Reason addRead(
+            Freshness freshness,
+            DirectBuffer query,
+            int offset,
+            int length,
+            long timeoutNs,
+            Object caller,
+            long correlationId) {
+        int whole = Request.ARGUMENTS_LENGTH + length;
+        long nowNs = queue.nowNs();
+        long stamp = queue.lock();
+        try {
+            Reason refusal = queue.refusal(READ, 1, CommandBatch.PREFIX_LENGTH + whole);
+            if (refusal == null) {
+                Request request = queue.requestFor(stream, READ, whole, nowNs, timeoutNs);
+                int at = request.reserve(whole);
+                request.bytes().putLong(at, freshness.index(), ByteOrder.LITTLE_ENDIAN);
+                request.bytes().putLong(at + Long.BYTES, freshness.ageNs(), ByteOrder.LITTLE_ENDIAN);
+                request.bytes().putBytes(at + Request.ARGUMENTS_LENGTH, query, offset, length);
+                queue.added(request, whole, caller, correlationId);
+            }
+            return refusal;
+        } finally {
+            queue.unlock(stamp);
+        }
     }
 
     /** The further forms for commands of that kind, {@link #SUBMIT} or {@link #PLAIN}. */
@@ -250,10 +352,20 @@ public final class CallForms implements FeedCalls.Caller {
      * @throws IllegalStateException on the loop's own thread
      */
     public Outcome callAndWait(int kind, DirectBuffer payload, int offset, int length, long timeoutNs) {
+        CallStream.Segment segment = segmentOf(kind);
+        Outcome outcome = placeAndWait(kind, payload, offset, length, timeoutNs);
+        if (segment != null && !outcome.isApplied()) {
+            // The loop does not know of a wait that was interrupted.
+            segment.stream().breakAfter(segment);
+        }
+        return outcome;
+    }
+
+    private Outcome placeAndWait(int kind, DirectBuffer payload, int offset, int length, long timeoutNs) {
         queue.wakeup().checkMayWait();
         Objects.checkFromIndexSize(offset, length, payload.capacity());
         if (limitedLength(kind, length) > maxLength) {
-            return refused(Reason.TOO_LARGE);
+            return refused(kind, Reason.TOO_LARGE);
         }
         long deadlineNs = CallQueue.deadlineNs(clock.nanoTime(), timeoutNs);
         // A caller that finds others waiting for room waits behind them.
@@ -261,17 +373,17 @@ public final class CallForms implements FeedCalls.Caller {
             Waiter waiter = new Waiter(null);
             Reason refusal = queues
                     ? addInTurn(kind, payload, offset, length, deadlineNs, waiter)
-                    : queue.add(kind, payload, offset, length, deadlineNs - clock.nanoTime(), waiter, 0);
+                    : add(kind, payload, offset, length, deadlineNs - clock.nanoTime(), waiter, 0);
             if (refusal == null) {
                 Outcome outcome = waiter.await(clock, deadlineNs + GRACE_NS, unknownOutcomes);
                 if (kind == RESERVED || !(outcome instanceof Outcome.NotAppended no && no.reason() == Reason.BUSY)) {
                     return outcome;
                 }
             } else if (refusal != Reason.BUSY) {
-                return refused(refusal);
+                return refused(kind, refusal);
             }
             if (queues && isOver(deadlineNs)) {
-                return refused(Reason.BUSY);
+                return refused(kind, Reason.BUSY);
             }
         }
     }
@@ -283,7 +395,7 @@ public final class CallForms implements FeedCalls.Caller {
         }
         try {
             for (long pauseNs = FIRST_PAUSE_NS; ; pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS)) {
-                Reason refusal = queue.add(kind, payload, offset, length, deadlineNs - clock.nanoTime(), waiter, 0);
+                Reason refusal = add(kind, payload, offset, length, deadlineNs - clock.nanoTime(), waiter, 0);
                 if (refusal != Reason.BUSY || isOver(deadlineNs)) {
                     return refusal;
                 }
@@ -332,7 +444,13 @@ public final class CallForms implements FeedCalls.Caller {
         }
     }
 
-    private Outcome refused(Reason reason) {
+    private Outcome refused(int kind, Reason cause) {
+        CallStream of = streamOf(kind);
+        Reason reason = of != null && of.isBroken() && cause != Reason.CLOSED ? Reason.STREAM_BROKEN : cause;
+        CallStream.Segment segment = segmentOf(kind);
+        if (segment != null) {
+            segment.stream().breakAfter(segment);
+        }
         events.onRefused(reason);
         return new Outcome.NotAppended(reason);
     }

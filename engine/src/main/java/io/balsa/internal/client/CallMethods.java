@@ -8,6 +8,7 @@ import io.balsa.api.ClusterOutcome;
 import io.balsa.api.CommandClaim;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandId;
+import io.balsa.api.CommandStream;
 import io.balsa.api.Freshness;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
@@ -108,6 +109,14 @@ public class CallMethods implements ReplicatedStateMachine {
     }
 
     @Override
+    public CommandStream newStream() {
+        if (kind == PLAIN) {
+            throw new UnsupportedOperationException("a stream needs a session: call newStream() on the node or client");
+        }
+        return new StreamMethods(forms, new CallStream());
+    }
+
+    @Override
     public CompletableFuture<Outcome> query(DirectBuffer query, int offset, int length) {
         return forms.call(QUERY, query, offset, length);
     }
@@ -203,22 +212,26 @@ public class CallMethods implements ReplicatedStateMachine {
 
     @Override
     public CompletableFuture<CommandId> reserveId(Duration timeout) {
-        return reservedIds().reserveId(timeout.toNanos());
+        requireSession();
+        return forms.session().reserveId(timeout.toNanos());
     }
 
     @Override
     public CompletableFuture<Outcome> submit(CommandId id, byte[] command, Duration timeout) {
-        return reservedIds().submit(id, command, timeout.toNanos());
+        requireSession();
+        return forms.commands(kind).submit(id, command, timeout.toNanos());
     }
 
     @Override
     public Outcome submitAndWait(CommandId id, byte[] command, Duration timeout) {
-        return reservedIds().submitAndWait(id, command, timeout.toNanos());
+        requireSession();
+        return forms.commands(kind).submitAndWait(id, command, timeout.toNanos());
     }
 
     @Override
     public boolean submit(CommandId id, byte[] command, Duration timeout, long correlationId, OutcomeHandler handler) {
-        return reservedIds().submit(id, command, timeout.toNanos(), correlationId, handler);
+        requireSession();
+        return forms.commands(kind).submit(id, command, timeout.toNanos(), correlationId, handler);
     }
 
     @Override
@@ -246,10 +259,9 @@ public class CallMethods implements ReplicatedStateMachine {
         return cluster.resetTime(keepDeadlines, timeout);
     }
 
-    private SessionCalls reservedIds() {
+    private void requireSession() {
         if (kind == PLAIN) {
             throw new UnsupportedOperationException("a view without a session does not reserve ids");
         }
-        return forms.session();
     }
 }

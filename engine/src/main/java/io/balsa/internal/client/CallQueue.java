@@ -2,16 +2,13 @@ package io.balsa.internal.client;
 
 import static io.balsa.spi.CommandBatch.PREFIX_LENGTH;
 
-import io.balsa.api.Freshness;
 import io.balsa.api.Reason;
 import io.balsa.config.LimitsConfig;
 import io.balsa.internal.eventloop.Wakeup;
 import io.balsa.internal.wire.Envelope;
-import java.nio.ByteOrder;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.StampedLock;
-import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
@@ -88,59 +85,6 @@ final class CallQueue {
         return wakeup;
     }
 
-    /**
-     * Queues one call.
-     *
-     * @param caller an {@code OutcomeHandler} or a {@link Waiter}
-     * @return null, or why the call was refused
-     */
-    @Nullable
-    Reason add(
-            int kind, DirectBuffer payload, int offset, int length, long timeoutNs, Object caller, long correlationId) {
-        long nowNs = nowNs();
-        long stamp = lock();
-        try {
-            Reason refusal = refusal(kind, 1, PREFIX_LENGTH + length);
-            if (refusal == null) {
-                Request request = requestFor(kind, length, nowNs, timeoutNs);
-                request.bytes().putBytes(request.reserve(length), payload, offset, length);
-                added(request, length, caller, correlationId);
-            }
-            return refusal;
-        } finally {
-            unlock(stamp);
-        }
-    }
-
-    /** As {@link #add}, for a {@link CallForms#READ} whose freshness is not in its payload. */
-    @Nullable
-    Reason addRead(
-            Freshness freshness,
-            DirectBuffer query,
-            int offset,
-            int length,
-            long timeoutNs,
-            Object caller,
-            long correlationId) {
-        int whole = Request.ARGUMENTS_LENGTH + length;
-        long nowNs = nowNs();
-        long stamp = lock();
-        try {
-            Reason refusal = refusal(CallForms.READ, 1, PREFIX_LENGTH + whole);
-            if (refusal == null) {
-                Request request = requestFor(CallForms.READ, whole, nowNs, timeoutNs);
-                int at = request.reserve(whole);
-                request.bytes().putLong(at, freshness.index(), ByteOrder.LITTLE_ENDIAN);
-                request.bytes().putLong(at + Long.BYTES, freshness.ageNs(), ByteOrder.LITTLE_ENDIAN);
-                request.bytes().putBytes(at + Request.ARGUMENTS_LENGTH, query, offset, length);
-                added(request, whole, caller, correlationId);
-            }
-            return refusal;
-        } finally {
-            unlock(stamp);
-        }
-    }
-
     long nowNs() {
         return clock.nanoTime();
     }
@@ -149,7 +93,7 @@ final class CallQueue {
         return nowNs + Math.clamp(timeoutNs, 0, FOREVER_NS);
     }
 
-    /** For a caller that takes the steps of {@link #add} itself. @return what {@link #unlock} needs */
+    /** Before a call is queued. @return what {@link #unlock} needs */
     long lock() {
         return lock.writeLock();
     }
@@ -187,12 +131,14 @@ final class CallQueue {
         return calls <= maxPendingCalls && bytes <= maxQueuedBytes;
     }
 
-    /** The open batch, or a new request. Under the lock. */
-    Request requestFor(int kind, int length, long nowNs, long timeoutNs) {
+    /** The open batch, or a new request. Each stream has its own open batch. Under the lock. */
+    Request requestFor(@Nullable CallStream stream, int kind, int length, long nowNs, long timeoutNs) {
         long deadlineNs = deadlineNs(nowNs, timeoutNs);
-        Request batch = open;
+        Request batch = stream == null ? open : stream.open;
+        CallStream.Segment segment = stream == null ? null : stream.segment();
         if (batch != null
                 && batch.kind == kind
+                && batch.segment == segment
                 && Math.abs(deadlineNs - batch.firstDeadlineNs) <= DEADLINE_TOLERANCE_NS
                 && batch.count() < commandsPerTurn
                 && batch.fits(length, maxBatchLength)) {
@@ -201,6 +147,7 @@ final class CallQueue {
         }
         Request request = fromPool(poolFor(kind, length > USUAL_BATCH_LENGTH));
         request.kind = kind;
+        request.segment = segment;
         request.calledAtNs = nowNs;
         request.firstDeadlineNs = deadlineNs;
         request.deadlineNs = deadlineNs;
@@ -222,9 +169,11 @@ final class CallQueue {
             last.next = request;
         }
         last = request;
-        // Commands keep their order among themselves. A read is not ordered with commands in flight, and does not end
-        // the batch.
-        if (request.kind == CallForms.SUBMIT || request.kind == CallForms.PLAIN) {
+        // Only in a stream is a read ordered with commands in flight, so only there does it end the batch.
+        CallStream stream = request.stream();
+        if (stream != null) {
+            stream.open = request.kind == CallForms.SUBMIT ? request : null;
+        } else if (request.kind == CallForms.SUBMIT || request.kind == CallForms.PLAIN) {
             open = request;
         } else if (request.kind == CallForms.CLUSTER || request.kind == CallForms.RESERVED) {
             open = null;
@@ -274,6 +223,10 @@ final class CallQueue {
             if (request == open) {
                 // Also with an open claim, or new claims could keep the batch here for ever.
                 open = null;
+            }
+            CallStream stream = request.stream();
+            if (stream != null && request == stream.open) {
+                stream.open = null;
             }
             if (!all && request.hasOpenClaims() && nowNs - request.deadlineNs < 0) {
                 break;

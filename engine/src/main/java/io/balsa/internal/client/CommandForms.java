@@ -4,14 +4,17 @@ import static io.balsa.spi.CommandBatch.PREFIX_LENGTH;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.balsa.api.CommandClaim;
+import io.balsa.api.CommandId;
+import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The forms that only commands have: many in one call, and a claim. Both return and throw as {@link CallForms} does for a call with a handler.
+ * The forms that only commands have: with a reserved id, many in one call, and a claim. They return and throw as those of {@link CallForms} do.
  * Any thread.
  */
 public final class CommandForms {
@@ -24,6 +27,30 @@ public final class CommandForms {
         this.forms = forms;
         this.queue = queue;
         this.kind = kind;
+    }
+
+    public CompletableFuture<Outcome> submit(CommandId id, byte[] command, long timeoutNs) {
+        DirectBuffer call = withId(id, command);
+        return forms.call(CallForms.RESERVED, call, 0, call.capacity(), timeoutNs);
+    }
+
+    public Outcome submitAndWait(CommandId id, byte[] command, long timeoutNs) {
+        DirectBuffer call = withId(id, command);
+        return forms.callAndWait(CallForms.RESERVED, call, 0, call.capacity(), timeoutNs);
+    }
+
+    public boolean submit(CommandId id, byte[] command, long timeoutNs, long correlationId, OutcomeHandler handler) {
+        DirectBuffer call = withId(id, command);
+        return forms.call(CallForms.RESERVED, call, 0, call.capacity(), timeoutNs, correlationId, handler);
+    }
+
+    private static DirectBuffer withId(CommandId id, byte[] command) {
+        return CallForms.withArguments(
+                Reservations.keyOf(id.session(), id.check()),
+                id.number(),
+                new UnsafeBuffer(command),
+                0,
+                command.length);
     }
 
     /** Queues commands with a length before each, all or none. */
@@ -43,7 +70,7 @@ public final class CommandForms {
             refusal = count == 0 ? null : queue.refusal(kind, count, length);
             for (int i = 0, at = offset; refusal == null && i < count; i++) {
                 int commandLength = commands.getInt(at, LITTLE_ENDIAN);
-                Request request = queue.requestFor(kind, commandLength, nowNs, timeoutNs);
+                Request request = queue.requestFor(forms.streamOf(kind), kind, commandLength, nowNs, timeoutNs);
                 request.bytes().putBytes(request.reserve(commandLength), commands, at + PREFIX_LENGTH, commandLength);
                 queue.added(request, commandLength, handler, firstCorrelationId + i);
                 at += PREFIX_LENGTH + commandLength;
@@ -92,7 +119,7 @@ public final class CommandForms {
         try {
             refusal = queue.refusal(kind, 1, PREFIX_LENGTH + length);
             if (refusal == null) {
-                Request request = queue.requestFor(kind, length, nowNs, timeoutNs);
+                Request request = queue.requestFor(forms.streamOf(kind), kind, length, nowNs, timeoutNs);
                 request.claim(request.reserve(length), length, claim);
                 queue.added(request, length, handler, correlationId);
             }

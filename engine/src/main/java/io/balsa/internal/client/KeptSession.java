@@ -92,11 +92,12 @@ final class KeptSession implements OutcomeHandler {
 
     @Override
     public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
-        if (length < SessionReplyDecoder.BLOCK_LENGTH) {
+        if (length < SessionReplyDecoder.orderedEncodingOffset()) {
             onNotAppended(correlationId, Reason.FAILED);
             return;
         }
         reply.wrap(result, offset, SessionReplyDecoder.BLOCK_LENGTH, SessionReplyDecoder.SCHEMA_VERSION);
+        boolean isOrdered = OwnSession.saysOrdered(result, offset, length);
         SessionChange change = asked;
         SessionCalls.Name resumed = wanted.resumed();
         asked = null;
@@ -106,23 +107,23 @@ final class KeptSession implements OutcomeHandler {
             onKeepAlive(reply.holder());
         } else if (change == SessionChange.BEGIN) {
             heardBefore = Math.min(heardBefore, 0);
-            onOpened(index, new SessionCalls.Name(index, session.ownCheck()));
+            onOpened(index, new SessionCalls.Name(index, session.ownCheck()), isOrdered);
         } else if (reply.holder() == index && resumed != null) {
             heardBefore = Math.min(wanted.lastMessage(), reply.messages());
-            onOpened(index, resumed);
+            onOpened(index, resumed, isOrdered);
         } else {
             replaced = reply.holder();
             heardBefore = replaced == 0 ? -1 : 0;
         }
     }
 
-    private void onOpened(long id, SessionCalls.Name name) {
+    private void onOpened(long id, SessionCalls.Name name, boolean isOrdered) {
         replaced = 0;
         last = id;
         refusal = null;
         intervalNs = TimeUnit.MILLISECONDS.toNanos(Math.max(1, reply.idleMs())) / KEEP_ALIVES;
         pauseNs = intervalNs;
-        session.onOpened(id, name);
+        session.onOpened(id, name, isOrdered);
     }
 
     private void onKeepAlive(long holder) {

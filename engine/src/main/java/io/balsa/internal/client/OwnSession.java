@@ -6,14 +6,12 @@ import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionEntryEncoder;
+import io.balsa.codec.SessionReplyDecoder;
 import io.balsa.codec.SessionTermsEncoder;
 import io.balsa.internal.client.UnknownOutcomes.Doubt;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.SettledCommand;
 import io.balsa.spi.CommandNumber;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -35,12 +33,13 @@ public final class OwnSession {
 
     private final PendingCalls calls;
 
-    private final OutcomeHandler opening = new Opening();
-    private final OutcomeHandler settling = new Settling();
-    private final Map<Long, Doubt> asked = new HashMap<>();
+    private int questionsInFlight;
     private @Nullable KeptSession kept;
     private @Nullable Closing closing;
     private @Nullable Reservations reservations;
+
+    /** Null unless a session has opened before the cluster switched the order on. */
+    private @Nullable Ordering ordering;
 
     private long id;
 
@@ -90,7 +89,21 @@ public final class OwnSession {
     /** Whether commands may leave: with a session, or without one where there is none to be had. */
     public boolean isReady() {
         isWanted |= id == 0;
-        return id != 0 || isWithout || refusal() != null;
+        if (id != 0) {
+            return ordering == null || !ordering.holdsCommands();
+        }
+        return isWithout || refusal() != null;
+    }
+
+    /** Whether the session is open, and the cluster enforces the order of its commands (Rule 60). */
+    boolean isOrdered() {
+        return id != 0 && ordering == null;
+    }
+
+    /** Whether that {@code SessionReply} says that the order is on. */
+    static boolean saysOrdered(DirectBuffer reply, int offset, int length) {
+        int at = SessionReplyDecoder.orderedEncodingOffset();
+        return length > at && reply.getByte(offset + at) != 0;
     }
 
     /** Why commands end without being sent; null when they do not. */
@@ -215,7 +228,9 @@ public final class OwnSession {
         }
     }
 
-    void onOpened(long index, SessionCalls.Name name) {
+    void onOpened(long index, SessionCalls.Name name, boolean isOrdered) {
+        // A new session would have switched the order on if it could; a resumed one has not tried.
+        ordering = isOrdered ? null : new Ordering(name.id() == index ? nowNs + LONG_PAUSE_NS : nowNs);
         isWithout = false;
         isWanted = false;
         id = index;
@@ -249,6 +264,9 @@ public final class OwnSession {
             kept.poll(nowNs, version);
         } else if (isWanted && id == 0 && !isOpening && version >= Features.SESSIONS && nowNs - openAtNs >= 0) {
             open();
+        }
+        if (ordering != null) {
+            ordering.isKnownToLeader = version >= Features.ORDER;
         }
         if (reservations != null) {
             reservations.expire(nowNs);
@@ -299,13 +317,13 @@ public final class OwnSession {
     }
 
     private @Nullable Doubt nextDoubt() {
-        boolean isDue = nowNs - settleAtNs >= 0 && asked.size() < MOST_QUESTIONS && !calls.isClosed();
+        boolean isDue = nowNs - settleAtNs >= 0 && questionsInFlight < MOST_QUESTIONS && !calls.isClosed();
         return isDue ? calls.unknownOutcomes().next() : null;
     }
 
     private void open() {
         isOpening = true;
-        if (!ask(encode(SessionChange.OPEN, 0, lowestNumber(), ownCheck(), 0), PATIENCE_NS, 0, opening)) {
+        if (!ask(encode(SessionChange.OPEN, 0, lowestNumber(), ownCheck(), 0), PATIENCE_NS, 0, new Opening())) {
             isOpening = false;
         }
     }
@@ -317,11 +335,11 @@ public final class OwnSession {
             end(doubt, new Outcome.Unknown(Reason.FORGOTTEN));
             return true;
         }
-        asked.put(doubt.number(), doubt);
+        questionsInFlight++;
         DirectBuffer request = encode(SessionChange.SETTLE, command.session(), command.number(), command.check(), 0);
-        boolean isAsked = ask(request, PATIENCE_NS, command.number(), settling);
+        boolean isAsked = ask(request, PATIENCE_NS, 0, new Settling(doubt));
         if (!isAsked) {
-            asked.remove(doubt.number());
+            questionsInFlight--;
             calls.unknownOutcomes().putBack(doubt);
         }
         return isAsked;
@@ -329,12 +347,13 @@ public final class OwnSession {
 
     private void end(Doubt doubt, Outcome outcome) {
         calls.numbers().close(doubt.number(), 1);
+        calls.unknownOutcomes().onSettled(doubt);
         doubt.settle(outcome);
     }
 
-    private void askLater(long number) {
+    private void askLater(Doubt doubt) {
         settleAtNs = nowNs + PAUSE_NS;
-        calls.unknownOutcomes().again(Objects.requireNonNull(asked.remove(number)));
+        calls.unknownOutcomes().again(doubt);
     }
 
     /** A request about a session. A leader of an earlier release ignores the terms. */
@@ -394,13 +413,53 @@ public final class OwnSession {
         }
     }
 
+    /** Asks the leader to switch the order on, at most once a second and only before a command. Commands wait for the answer. */
+    private final class Ordering implements OutcomeHandler {
+        private boolean isKnownToLeader;
+        private boolean isAsking;
+        private long askAtNs;
+
+        Ordering(long askAtNs) {
+            this.askAtNs = askAtNs;
+        }
+
+        boolean holdsCommands() {
+            if (!isAsking && isKnownToLeader && nowNs - askAtNs >= 0) {
+                isAsking = true;
+                ask(encode(SessionChange.ORDER, id, 0, check, 0), PATIENCE_NS, 0, this);
+            }
+            return isAsking;
+        }
+
+        @Override
+        public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
+            if (ordering == this) {
+                ordering = null;
+            }
+        }
+
+        @Override
+        public void onNotAppended(long correlationId, Reason reason) {
+            isAsking = false;
+            askAtNs = nowNs + LONG_PAUSE_NS;
+        }
+
+        @Override
+        public void onUnknown(long correlationId, Reason reason) {
+            onNotAppended(correlationId, reason);
+        }
+    }
+
     /** Hears of the new session. */
     private final class Opening implements OutcomeHandler {
         @Override
         public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
             isOpening = false;
             // An entry OPEN stores no check, and has no reply.
-            onOpened(index, new SessionCalls.Name(index, length == 0 ? 0 : ownCheck()));
+            onOpened(
+                    index,
+                    new SessionCalls.Name(index, length == 0 ? 0 : ownCheck()),
+                    saysOrdered(result, offset, length));
         }
 
         @Override
@@ -422,23 +481,32 @@ public final class OwnSession {
 
     /** Hears what became of a command. */
     private final class Settling implements OutcomeHandler {
-        @Override
-        public void onApplied(long number, long index, DirectBuffer result, int offset, int length) {
-            end(Objects.requireNonNull(asked.remove(number)), SettledCommand.read(result, offset, length));
+        private final Doubt doubt;
+
+        Settling(Doubt doubt) {
+            this.doubt = doubt;
         }
 
         @Override
-        public void onNotAppended(long number, Reason reason) {
+        public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
+            questionsInFlight--;
+            end(doubt, SettledCommand.read(result, offset, length));
+        }
+
+        @Override
+        public void onNotAppended(long correlationId, Reason reason) {
+            questionsInFlight--;
             if (isDenial(reason)) {
-                end(Objects.requireNonNull(asked.remove(number)), new Outcome.Unknown(reason));
+                end(doubt, new Outcome.Unknown(reason));
             } else {
-                askLater(number);
+                askLater(doubt);
             }
         }
 
         @Override
-        public void onUnknown(long number, Reason reason) {
-            askLater(number);
+        public void onUnknown(long correlationId, Reason reason) {
+            questionsInFlight--;
+            askLater(doubt);
         }
     }
 }

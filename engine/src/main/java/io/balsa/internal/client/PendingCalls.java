@@ -2,22 +2,19 @@ package io.balsa.internal.client;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.balsa.api.CommandId;
-import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.config.LimitsConfig;
 import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.internal.eventloop.Wakeup;
-import io.balsa.internal.platform.BoundedBuffer;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.wire.ResultBlock;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayList;
 import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,14 +36,17 @@ public final class PendingCalls {
     private final CallQueue queue;
     private final CallForms forms;
     private final Completions completions;
-    private final CallEvents events;
+    private final OutcomeDelivery delivery;
     private final int check;
     private final Interrupts interrupts = new Interrupts();
     private final OpenNumbers numbers = new OpenNumbers();
     private final UnknownOutcomes unknownOutcomes = new UnknownOutcomes();
+    private final Sequencer sequencer = new Sequencer(numbers, unknownOutcomes);
 
-    /** A handler can read its own result and nothing beyond. */
-    private final UnsafeBuffer result = BoundedBuffer.make();
+    /** Streams in which a request has ended, so that others may be released or cancelled; null until there is one. */
+    private @Nullable ArrayDeque<CallStream> dueStreams;
+
+    private int endedRequests;
 
     // A token is a slot in its lower half and the generation of that slot in its upper half.
     private IntArrayList freeSlots = new IntArrayList();
@@ -79,11 +79,11 @@ public final class PendingCalls {
     /** @param pool lends the buffers of the loop that takes these calls; callers' threads never use it */
     public PendingCalls(LimitsConfig limits, NanoClock clock, int chance, CallEvents events, BufferPool pool) {
         this.pool = pool;
-        this.events = events;
         firstGeneration = chance;
         check = chance == 0 ? 1 : chance;
         queue = new CallQueue(limits, clock);
         completions = new Completions(queue);
+        delivery = new OutcomeDelivery(queue, completions, events, interrupts);
         forms = new CallForms(queue, limits, clock, unknownOutcomes, events);
         forms.feeds().seed(chance);
     }
@@ -106,18 +106,68 @@ public final class PendingCalls {
 
     /** Takes what callers have queued. Requests that expired meanwhile end here. @return how many calls there were */
     public int take(long nowNs, Consumer<Request> taker) {
+        sequencer.onTurn(nowNs);
         int calls = 0;
+        while (dueStreams != null && !dueStreams.isEmpty()) {
+            calls += advance(dueStreams.remove(), taker);
+        }
         taken = queue.take(nowNs);
         for (Request request = nextTaken(); request != null; request = nextTaken()) {
             calls += request.count();
+            CallStream stream = request.stream();
             // A call may be younger than the time of this turn, and one without any time has expired all the same.
             if (nowNs - request.deadlineNs >= 0 || request.deadlineNs == request.calledAtNs) {
                 notAppended(request, Reason.DEADLINE);
+            } else if (stream == null) {
+                taker.accept(request);
+            } else if (request.isCancelled) {
+                notAppended(request, Reason.STREAM_BROKEN);
+            } else {
+                release(stream, taker);
+            }
+        }
+        return calls;
+    }
+
+    /** Ends the cancelled requests of a stream that cannot be applied any more, and releases others. @return calls that were released */
+    private int advance(CallStream stream, Consumer<Request> taker) {
+        stream.isScheduled = false;
+        for (Request request = stream.takeCancellations(); request != null; ) {
+            Request next = request.nextInStream;
+            if (request.isCancelled && !request.mayApply()) {
+                notAppended(request, Reason.STREAM_BROKEN);
+            }
+            request = next;
+        }
+        return release(stream, taker);
+    }
+
+    private int release(CallStream stream, Consumer<Request> taker) {
+        int calls = 0;
+        for (Request request = stream.release(); request != null; request = stream.release()) {
+            calls += request.count();
+            if (request != last) {
+                // Requests are sent in the order of this list, and later ones have left meanwhile.
+                link(request.previous, request.next);
+                link(last, request);
+                link(request, null);
+            }
+            if (request.isCancelled) {
+                notAppended(request, Reason.STREAM_BROKEN);
             } else {
                 taker.accept(request);
             }
         }
         return calls;
+    }
+
+    /** Changes whenever a request ends. */
+    int endedRequests() {
+        return endedRequests;
+    }
+
+    Sequencer sequencer() {
+        return sequencer;
     }
 
     private @Nullable Request nextTaken() {
@@ -161,6 +211,12 @@ public final class PendingCalls {
         Request previous = before == null ? last : before.previous;
         link(previous, request);
         link(request, before);
+        CallStream stream = request.stream();
+        if (stream != null && before == null) {
+            stream.add(request);
+        } else if (stream != null && before != null) {
+            stream.insert(request, before);
+        }
         if (requests++ == 0 || request.deadlineNs - sweepAtNs < 0) {
             sweepAtNs = request.deadlineNs;
         }
@@ -195,7 +251,7 @@ public final class PendingCalls {
     public void releaseBuffers() {
         queue.releaseBuffers();
         numbers.shrink();
-        BoundedBuffer.unwrap(result);
+        delivery.releaseBuffers();
         if (requests == 0 && slots.length > FIRST_SLOTS) {
             removeSlots();
         }
@@ -257,6 +313,7 @@ public final class PendingCalls {
         }
         openCalls -= parts.length;
         queue.releaseBytes(batch.size() - movedBytes);
+        sequencer.onSplit(batch, parts);
         remove(batch);
         return parts[0];
     }
@@ -268,39 +325,27 @@ public final class PendingCalls {
         request.nextIndex = block.index() + count;
         // The rest of a batch is applied too, whatever a later reply says.
         request.isInDoubt = true;
+        if (request.isChained()) {
+            sequencer.onApplied(count);
+        }
+        CallStream stream = request.stream();
+        if (stream != null && !request.isRead()) {
+            stream.onCommandApplied(request.nextIndex - 1);
+        }
         DirectBuffer results = block.buffer();
         if (count == 1) {
-            applied(request, block.index(), block.term(), results, block.offset(), block.length());
+            delivery.applied(request, block.index(), block.term(), results, block.offset(), block.length());
         } else {
             for (int i = 0, at = block.offset(); i < count; i++) {
                 int length = results.getInt(at, LITTLE_ENDIAN);
-                applied(request, block.index() + i, block.term(), results, at + ResultBlock.PREFIX_LENGTH, length);
+                delivery.applied(
+                        request, block.index() + i, block.term(), results, at + ResultBlock.PREFIX_LENGTH, length);
                 at += ResultBlock.PREFIX_LENGTH + length;
             }
         }
         if (request.unanswered() == 0) {
             remove(request);
         }
-    }
-
-    private void applied(Request request, long index, long term, DirectBuffer results, int offset, int length) {
-        long correlationId = request.nextCorrelationId();
-        Object caller = request.takeCaller();
-        if (caller instanceof Waiter waiter) {
-            try {
-                waiter.setApplied(index, term, results, offset, length);
-            } finally {
-                completions.add(waiter);
-            }
-            return;
-        }
-        result.wrap(results, offset, length);
-        try {
-            ((OutcomeHandler) caller).onApplied(correlationId, index, result, 0, length);
-        } catch (Throwable e) {
-            handlerFailed(e);
-        }
-        interrupts.putAside();
     }
 
     /** The last sending certainly had no effect. Where an earlier one may have had an effect, the outcome is unknown. */
@@ -313,51 +358,23 @@ public final class PendingCalls {
         fail(request, reason, true);
     }
 
-    private void fail(Request request, Reason reason, boolean isUnknown) {
+    private void fail(Request request, Reason cause, boolean isUnknown) {
+        Reason reason = request.isCancelled && !isUnknown ? Reason.STREAM_BROKEN : cause;
+        if (request.isChained() && !isUnknown) {
+            sequencer.voidFrom(request);
+        }
+        CallStream stream = request.stream();
+        if (stream != null && !request.isRead()) {
+            stream.onCommandFailed(request);
+        }
         // The numbers of unknown outcomes stay open until the cluster has said what became of them.
         release(request, request.unanswered(), !isUnknown);
         while (request.unanswered() > 0) {
-            events.onRefused(reason);
             UnknownOutcomes.Doubt doubt =
-                    isUnknown && request.number != 0 ? unknownOutcomes.begin(request.nextId()) : null;
-            long correlationId = request.nextCorrelationId();
-            Object caller = request.takeCaller();
-            if (caller instanceof Waiter waiter) {
-                if (isUnknown) {
-                    waiter.setUnknown(reason, doubt);
-                } else {
-                    waiter.setNotAppended(reason);
-                }
-                completions.add(waiter);
-            } else {
-                fail((OutcomeHandler) caller, correlationId, reason, isUnknown, doubt == null ? null : doubt.id());
-            }
+                    isUnknown && request.number != 0 ? unknownOutcomes.beginUndecided(request) : null;
+            delivery.failed(request, reason, isUnknown, doubt);
         }
         remove(request);
-    }
-
-    private void fail(
-            OutcomeHandler handler, long correlationId, Reason reason, boolean isUnknown, @Nullable CommandId id) {
-        try {
-            if (id != null) {
-                handler.onUnknown(correlationId, reason, id);
-            } else if (isUnknown) {
-                handler.onUnknown(correlationId, reason);
-            } else {
-                handler.onNotAppended(correlationId, reason);
-            }
-        } catch (Throwable e) {
-            handlerFailed(e);
-        }
-        interrupts.putAside();
-    }
-
-    /** What a handler throws concerns one caller, and the others wait for their outcomes. Only a lack of memory ends the loop. */
-    private void handlerFailed(Throwable e) {
-        if (e instanceof OutOfMemoryError error) {
-            completions.ranOutOfMemory(error);
-        }
-        events.onHandlerFailed(e);
     }
 
     /** Before the handlers run, so that they find room for their next calls. */
@@ -379,11 +396,27 @@ public final class PendingCalls {
 
     private void remove(Request request) {
         hold(request, false);
+        sequencer.remove(request);
         link(request.previous, request.next);
         slots[(int) request.token] = null;
         freeSlots.pushInt((int) request.token);
         requests--;
+        endedRequests++;
+        CallStream stream = request.stream();
+        if (stream != null) {
+            stream.remove(request);
+            schedule(stream);
+        }
         queue.recycle(request);
+    }
+
+    /** The stream advances in {@link #take}, because requests end while their list is being iterated. */
+    private void schedule(CallStream stream) {
+        if (stream.hasWork() && !stream.isScheduled) {
+            stream.isScheduled = true;
+            dueStreams = dueStreams == null ? new ArrayDeque<>() : dueStreams;
+            dueStreams.add(stream);
+        }
     }
 
     /** Ends requests whose deadline has passed. @return how many */

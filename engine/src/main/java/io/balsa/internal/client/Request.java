@@ -6,10 +6,12 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.balsa.api.CommandClaim;
 import io.balsa.api.CommandId;
+import io.balsa.codec.CommandOrder;
 import io.balsa.codec.RequestKind;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.CommandBatch;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.BitUtil;
@@ -45,6 +47,10 @@ public final class Request implements CommandClaim.Owner {
     long calledAtNs;
     long firstDeadlineNs;
     long deadlineNs;
+
+    /** Null unless its calls belong to a stream. */
+    CallStream.@Nullable Segment segment;
+
     private final Runnable wake;
     private final UnsafeBuffer bytes = new UnsafeBuffer(new byte[INITIAL_BYTES]);
     private final AtomicInteger openClaims = new AtomicInteger();
@@ -91,6 +97,30 @@ public final class Request implements CommandClaim.Owner {
 
     /** Index of the command after those that are answered. */
     long nextIndex;
+
+    Sequencer.Stage stage = Sequencer.Stage.NONE;
+
+    /** As it was last sent. */
+    CommandOrder order = CommandOrder.NONE;
+
+    /** Whether the sending in flight is certain not to be applied, because its chain has ended. */
+    boolean isVoid;
+
+    @Nullable
+    Request previousInStream;
+
+    @Nullable
+    Request nextInStream;
+
+    /** Whether its stream has not released it yet. */
+    boolean isGated;
+
+    /** Whether an earlier command of its stream has failed. */
+    boolean isCancelled;
+
+    /** Delivers the outcomes that follow its own in its stream; null for none. */
+    @Nullable
+    List<Runnable> deferred;
 
     private boolean isSealed;
     private int answered;
@@ -180,9 +210,10 @@ public final class Request implements CommandClaim.Owner {
         Request forCall(int position);
     }
 
-    /** Takes over the kind and the times of another request. */
+    /** Takes over the kind, the stream and the times of another request. */
     Request like(Request other) {
         kind = other.kind;
+        segment = other.segment;
         calledAtNs = other.calledAtNs;
         deadlineNs = other.deadlineNs;
         return this;
@@ -233,6 +264,14 @@ public final class Request implements CommandClaim.Owner {
         isReserved = false;
         isInDoubt = false;
         isTooLarge = false;
+        order = CommandOrder.NONE;
+        isVoid = false;
+        segment = null;
+        previousInStream = null;
+        nextInStream = null;
+        isGated = false;
+        isCancelled = false;
+        deferred = null;
     }
 
     /** Bytes that it keeps beyond those of a new one, roughly. */
@@ -267,7 +306,33 @@ public final class Request implements CommandClaim.Owner {
 
     /** Whether it may have been applied, or may be later, for all that this process knows. */
     boolean mayApply() {
-        return isInDoubt || (sentIn != NOT_SENT && !isRead());
+        return isInDoubt || (sentIn != NOT_SENT && !isRead() && !isVoid);
+    }
+
+    /** Whether it has numbers in a chain of the {@link Sequencer}. */
+    boolean isChained() {
+        return order != CommandOrder.NONE;
+    }
+
+    public CommandOrder order() {
+        return order;
+    }
+
+    @Nullable
+    CallStream stream() {
+        return segment == null ? null : segment.stream();
+    }
+
+    /** Of a single call: whether its caller blocks until the outcome. */
+    boolean isBlocking() {
+        return lastCaller instanceof Waiter waiter && waiter.future() == null;
+    }
+
+    /** Makes a read with a freshness reflect that index too. */
+    void raiseLeastIndex(long index) {
+        if (kind == CallForms.READ && index > leastIndex()) {
+            bytes.putLong(HEADER_LENGTH + PREFIX_LENGTH, index, LITTLE_ENDIAN);
+        }
     }
 
     /** Whether it is a query, with or without a freshness. */

@@ -1,5 +1,6 @@
 package io.balsa.internal.client;
 
+import io.balsa.codec.CommandOrder;
 import io.balsa.codec.RequestKind;
 import io.balsa.codec.RequestsEncoder;
 import io.balsa.codec.RequestsEncoder.RequestEncoder;
@@ -60,6 +61,7 @@ final class RequestFrame {
                 .sequence(isFresh ? request.ageNs() : sequence)
                 .timeoutMs(Math.clamp(Math.ceilDiv(request.deadlineNs() - nowNs, NS_PER_MS), 1, Integer.MAX_VALUE))
                 .kind(isFresh ? RequestKind.READ : request.wireKind())
+                .order(request.order)
                 .putPayload(request.buffer(), request.offset(), request.length());
     }
 
@@ -86,6 +88,7 @@ final class RequestFrame {
                 .sequence(0)
                 .timeoutMs(0)
                 .kind(RequestKind.PROBE)
+                .order(CommandOrder.NONE)
                 .putPayload(frame, 0, 0);
         send(sink);
     }

@@ -36,6 +36,8 @@ public final class Sender {
 
     private final PendingCalls calls;
     private final OwnSession session;
+    private final Sequencer sequencer;
+    private final Retries retries;
     private final RequestFrame frame;
     private final Checksum checksum = new Checksum();
     private final ResultBlock results = new ResultBlock();
@@ -52,6 +54,9 @@ public final class Sender {
 
     private boolean waitsForSession;
     private boolean waitsForNewerLeader;
+    private boolean waitsForStream;
+    /** {@link PendingCalls#endedRequests} when {@link #unsent} was last made. */
+    private int listedAtEnded;
     /** The kinds of calls that the node at the other end takes. */
     private int takenKinds = -1;
 
@@ -89,6 +94,8 @@ public final class Sender {
     public Sender(PendingCalls calls, OwnSession session, Envelope envelope, long process, LimitsConfig limits) {
         this.calls = calls;
         this.session = session;
+        this.sequencer = calls.sequencer();
+        this.retries = new Retries(calls, session, () -> isStale = true);
         this.frame = new RequestFrame(envelope, calls.pool());
         this.process = process;
         this.ownBatchLimit = PendingCalls.batchLimit(limits);
@@ -107,6 +114,9 @@ public final class Sender {
             return;
         }
         calls.hold(request, true);
+        if (request.kind == CallForms.SUBMIT) {
+            sequencer.add(request);
+        }
         // While no leader is known, requests expire and their tokens stay.
         isStale |= unsent.size() > 2 * calls.requestCount() + Long.SIZE;
         if (!isStale) {
@@ -116,7 +126,7 @@ public final class Sender {
 
     /** The leader answers a read that the node was to answer itself, linearizably. */
     public void forward(Request query) {
-        sendAgain(query);
+        retries.sendAgain(query);
     }
 
     /** The node answers this read itself. */
@@ -209,6 +219,7 @@ public final class Sender {
 
     /** The next request that can leave, ready to be sent; null when there is none. It stays the next until {@link #head} moves. */
     private @Nullable Request peek(long nowNs) {
+        isStale |= waitsForStream && listedAtEnded != calls.endedRequests();
         Request request = isStale ? null : peekOn(nowNs);
         while (isStale || (waitsForSession && session.isReady()) || (waitsForNewerLeader && session.isAnswered())) {
             listUnsent();
@@ -224,7 +235,7 @@ public final class Sender {
     /** As {@link #peek}, within the present list. Null also when that has become stale. */
     private @Nullable Request peekOn(long nowNs) {
         isStale |= waitsForSession && session.isReady();
-        for (; head < unsent.size() && !isStale; head++) {
+        for (; !isStale && (head < unsent.size() || listNextCommand()); head++) {
             Request request = calls.find(unsent.getLong(head));
             if (request == null) {
                 continue;
@@ -238,6 +249,7 @@ public final class Sender {
                 isStale = true;
                 return null;
             } else if (mayLeave(request)) {
+                sequencer.onSending(request);
                 request.seal(checksum);
                 return request;
             } else {
@@ -247,14 +259,29 @@ public final class Sender {
         return null;
     }
 
+    /** Lists a batch that had to wait for earlier ones, or that sending has gone back to. @return false when none may leave */
+    private boolean listNextCommand() {
+        Request request = (takenKinds & CallForms.SUBMIT) == 0 ? null : sequencer.next(session);
+        if (request == null) {
+            return false;
+        }
+        if (!request.isUnsent()) {
+            retries.repeatIfHarmless(request);
+        }
+        unsent.addLong(request.token);
+        return true;
+    }
+
     private void listUnsent() {
         unsent.clear();
         head = 0;
         isStale = false;
         waitsForSession = false;
         waitsForNewerLeader = false;
+        waitsForStream = false;
+        listedAtEnded = calls.endedRequests();
         for (Request request = calls.first(); request != null; request = request.next) {
-            if (request.isUnsent()) {
+            if (request.isUnsent() && !request.isGated) {
                 request = mustSplit(request) ? calls.split(request) : request;
                 unsent.addLong(request.token);
             }
@@ -282,8 +309,11 @@ public final class Sender {
                 calls.notAppended(request, Objects.requireNonNullElse(session.refusal(), Reason.FORGOTTEN));
                 return false;
             }
-            calls.numbers().close(request.number, request.count());
-            request.number = 0;
+            sequencer.dropNumbers(request);
+        }
+        if (request.isCancelled && !(request.isChained() && request.mayApply())) {
+            calls.giveUp(request, Reason.STREAM_BROKEN, Reason.STREAM_BROKEN);
+            return false;
         }
         if (!session.isReady()) {
             waitsForSession = true;
@@ -292,10 +322,28 @@ public final class Sender {
         Reason refusal = session.refusal();
         if (refusal != null) {
             calls.notAppended(request, refusal);
-        } else if (request.number == 0 && session.isOpen()) {
+        }
+        return refusal == null && admit(request);
+    }
+
+    private boolean admit(Request request) {
+        if (request.stage == Sequencer.Stage.WAITING) {
+            if (sequencer.next(session) != request) {
+                return false;
+            }
+            sequencer.admit(request, session);
+        }
+        if (request.segment != null
+                && !request.isChained()
+                && (request.previousInStream != null || calls.unknownOutcomes().mayApplyAny())) {
+            // The replicas do not check this batch's order, so its stream has only one in flight.
+            waitsForStream = true;
+            return false;
+        }
+        if (request.number == 0 && session.isOpen()) {
             session.number(request);
         }
-        return refusal == null;
+        return true;
     }
 
     /** A frame of replies came, and was found whole. A reply to nothing in flight is late or repeated, and ignored. */
@@ -339,9 +387,9 @@ public final class Sender {
                     ? Reason.of(reply.reason())
                     : Reason.LEADER_LOST;
             if (status == ReplyStatus.NOT_APPENDED.value()) {
-                onNotAppended(request, reason, listener);
+                retries.onNotAppended(request, reason, reply.index(), listener);
             } else {
-                onUnknown(request, reason, listener);
+                retries.onUnknown(request, reason, listener);
             }
             return true;
         }
@@ -363,7 +411,7 @@ public final class Sender {
         if (request != null && request.sentIn == LOCAL_READ) {
             calls.notAppended(request, reason);
         } else if (request != null) {
-            onNotAppended(request, reason, NO_LISTENER);
+            retries.onNotAppended(request, reason, 0, NO_LISTENER);
         }
     }
 
@@ -373,7 +421,7 @@ public final class Sender {
         if (request != null && request.sentIn == LOCAL_READ) {
             calls.unknown(request, reason);
         } else if (request != null) {
-            onUnknown(request, reason, NO_LISTENER);
+            retries.onUnknown(request, reason, NO_LISTENER);
         }
     }
 
@@ -398,65 +446,6 @@ public final class Sender {
         }
         calls.applied(request, block);
         return true;
-    }
-
-    /** An entry that another leader replaced is no reason to give up commands of a session. Neither is a full queue, once they may be applied. */
-    private void onNotAppended(Request request, Reason reason, Listener listener) {
-        boolean isOnce = request.number != 0;
-        boolean isElsewhere = reason == Reason.NO_LEADER || reason == Reason.NOT_LEADER || reason == Reason.CLOSED;
-        if (!isOnce && request.answered() > 0) {
-            calls.unknown(request, Reason.LEADER_LOST);
-        } else if ((OwnSession.isDenial(reason) || reason == Reason.DISK_FULL) && request.isInDoubt) {
-            calls.unknown(request, reason);
-        } else if (reason == Reason.TOO_LARGE && request.count() > 1) {
-            request.isTooLarge = true;
-            sendAgain(request);
-        } else if (isOnce && reason == Reason.FORGOTTEN) {
-            session.onForgotten(request.number);
-            sendAgain(request);
-        } else if (isElsewhere || (isOnce && (reason == Reason.SUPERSEDED || request.isInDoubt))) {
-            sendAgain(request);
-            listener.onRefused(reason);
-        } else {
-            calls.notAppended(request, reason);
-        }
-    }
-
-    private void onUnknown(Request request, Reason reason, Listener listener) {
-        if (request.isRead() || request.kind == CallForms.LOOKUP || request.number != 0) {
-            repeatIfHarmless(request);
-            listener.onRefused(Reason.NOT_LEADER);
-        } else {
-            calls.unknown(request, reason);
-        }
-    }
-
-    private void sendAgain(Request request) {
-        calls.renew(request);
-        calls.hold(request, true);
-        request.sentIn = NOT_SENT;
-        isStale = true;
-    }
-
-    /** Reading again changes nothing, and commands of a session nothing more. @return false for a request that might take effect twice */
-    private boolean repeatIfHarmless(Request request) {
-        boolean isRead = request.isRead()
-                || request.kind == CallForms.LOOKUP
-                || (request.kind == CallForms.CLUSTER
-                        && ClusterCalls.asksForMembers(request.buffer(), request.offset(), request.length()));
-        if (!isRead && request.number == 0) {
-            return false;
-        }
-        request.isInDoubt |= !isRead;
-        sendAgain(request);
-        return true;
-    }
-
-    /** Sends a request once more under the same token, by which the same leader recognizes it. */
-    private void retransmit(Request request) {
-        request.isInDoubt = true;
-        request.sentIn = REPEATED;
-        isStale = true;
     }
 
     /** Whether any node owes a reply. */
@@ -497,7 +486,7 @@ public final class Sender {
     /** What was sent in an earlier epoch is not answered any more. It is sent again where that is harmless, and else ends as unknown. */
     public void loseSentBefore(long epoch) {
         forEachSentBefore(epoch, request -> {
-            if (!repeatIfHarmless(request)) {
+            if (!retries.repeatIfHarmless(request)) {
                 calls.unknown(request, Reason.LEADER_LOST);
             }
         });
@@ -505,7 +494,7 @@ public final class Sender {
 
     /** What was sent in an earlier epoch may have been lost on its way, or be answered yet: what may be sent twice is sent again. */
     public void repeatSentBefore(long epoch) {
-        forEachSentBefore(epoch, this::repeatIfHarmless);
+        forEachSentBefore(epoch, retries::repeatIfHarmless);
     }
 
     /** Another leader would not recognize the changes and transfers that wait to be sent once more: they count as sent in that epoch. */
@@ -529,7 +518,7 @@ public final class Sender {
         for (Request request = calls.first(); request != null; request = request.next) {
             if (isSentBefore(epoch, request) && request.number != 0) {
                 isAny = true;
-                retransmit(request);
+                retries.retransmit(request);
             }
         }
         return isAny;
@@ -564,11 +553,11 @@ public final class Sender {
             return false;
         }
         forEachSentBefore(probedEpoch - age, request -> {
-            if (request.sentIn < firstEpoch || repeatIfHarmless(request)) {
+            if (request.sentIn < firstEpoch || retries.repeatIfHarmless(request)) {
                 return;
             }
             if (request.kind == CallForms.CLUSTER) {
-                retransmit(request);
+                retries.retransmit(request);
             } else {
                 calls.unknown(request, Reason.LEADER_LOST);
             }

@@ -2,7 +2,6 @@ package io.balsa.internal.client;
 
 import io.balsa.api.CommandId;
 import io.balsa.api.Outcome;
-import io.balsa.api.OutcomeHandler;
 import io.balsa.codec.SessionChange;
 import io.balsa.internal.wire.SettledCommand;
 import java.util.HexFormat;
@@ -83,30 +82,6 @@ public final class SessionCalls {
 
     public CompletableFuture<CommandId> reserveId(long timeoutNs) {
         return whenOpen(session -> session.reserve(timeoutNs), timeoutNs);
-    }
-
-    public CompletableFuture<Outcome> submit(CommandId id, byte[] command, long timeoutNs) {
-        DirectBuffer call = withId(id, command);
-        return forms.call(CallForms.RESERVED, call, 0, call.capacity(), timeoutNs);
-    }
-
-    public Outcome submitAndWait(CommandId id, byte[] command, long timeoutNs) {
-        DirectBuffer call = withId(id, command);
-        return forms.callAndWait(CallForms.RESERVED, call, 0, call.capacity(), timeoutNs);
-    }
-
-    public boolean submit(CommandId id, byte[] command, long timeoutNs, long correlationId, OutcomeHandler handler) {
-        DirectBuffer call = withId(id, command);
-        return forms.call(CallForms.RESERVED, call, 0, call.capacity(), timeoutNs, correlationId, handler);
-    }
-
-    private static DirectBuffer withId(CommandId id, byte[] command) {
-        return CallForms.withArguments(
-                Reservations.keyOf(id.session(), id.check()),
-                id.number(),
-                new UnsafeBuffer(command),
-                0,
-                command.length);
     }
 
     /** Closing this process does not end its session. */

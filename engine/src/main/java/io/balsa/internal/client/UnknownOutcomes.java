@@ -19,12 +19,20 @@ public final class UnknownOutcomes {
     private final OutcomeTable<Doubt> told = new OutcomeTable<>();
     private volatile boolean isOver;
 
+    /** Commands that were given up and may still be applied, and those among them that a later chain would not exclude. */
+    private int undecided;
+
+    private int undecidedUnchained;
+
     /** One such command. */
     public final class Doubt {
         /** Null for a caller that gave up before its command had an outcome. */
         private final @Nullable CommandId id;
 
         private final CompletableFuture<Outcome> answer = new CompletableFuture<>();
+
+        private boolean isUndecided;
+        private boolean isUnchained;
 
         private Doubt(@Nullable CommandId id) {
             this.id = id;
@@ -62,6 +70,35 @@ public final class UnknownOutcomes {
         Doubt doubt = new Doubt(id);
         unsettled.add(doubt);
         return doubt;
+    }
+
+    /** As {@link #begin}, for the next command of a request that may still be applied. Loop thread. */
+    Doubt beginUndecided(Request request) {
+        Doubt doubt = begin(request.nextId());
+        doubt.isUndecided = true;
+        doubt.isUnchained = !request.isChained();
+        count(doubt, 1);
+        return doubt;
+    }
+
+    /** The cluster has answered. Loop thread. */
+    void onSettled(Doubt doubt) {
+        count(doubt, -1);
+    }
+
+    private void count(Doubt doubt, int change) {
+        undecided += doubt.isUndecided ? change : 0;
+        undecidedUnchained += doubt.isUnchained ? change : 0;
+    }
+
+    /** Whether a command that was given up may still be applied. Loop thread. */
+    boolean mayApplyAny() {
+        return undecided > 0;
+    }
+
+    /** Whether it may even be applied after a later chain has begun. Loop thread. */
+    boolean mayApplyUnchained() {
+        return undecidedUnchained > 0;
     }
 
     /** A caller gives up before the loop has told it anything. The call's own outcome settles it. Any thread. */

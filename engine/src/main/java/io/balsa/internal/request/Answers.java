@@ -53,6 +53,15 @@ public final class Answers implements LoopPart {
         }
     }
 
+    /** Refuses a remote batch whose predecessor is missing. */
+    void outOfOrder(Requester requester, long expectedNumber) {
+        context.counters().refused(Reason.OUT_OF_ORDER);
+        ReplyBatch batch = batchFor(requester);
+        if (batch != null) {
+            batch.outOfOrder(requester.correlationId, expectedNumber);
+        }
+    }
+
     public void unknown(Requester requester, Reason reason) {
         if (requester.kind == Requester.LOCAL) {
             sender.onUnknown(requester.correlationId, reason);

@@ -28,9 +28,17 @@ final class DuplicateFilter {
     private long sequence;
     private long onceSession;
     private int lastCall;
+    /** The sending of {@link #lastCall}, from {@link #shrink} until the next request. */
+    private long keptSending = NONE;
+
     private long lastNumber;
     /** Highest number of a first command among the sendings before the last. */
     private long earlierNumber;
+
+    /** The number after the ordered commands that were appended in {@link #orderTerm}. */
+    private long expectedNumber;
+
+    private long orderTerm;
 
     /** What the replicated state knows of sessions. */
     @FunctionalInterface
@@ -57,12 +65,17 @@ final class DuplicateFilter {
      * @param number     of its first command in that session
      */
     boolean isNewSending(long itsSession, long correlationId, long number) {
+        if (keptSending != NONE) {
+            remember(lastCall, keptSending);
+            keptSending = NONE;
+        }
         if (itsSession > onceSession || furtherCalls() == MOST_CALLS) {
             onceSession = itsSession;
             Arrays.fill(sendings, NONE);
             furtherSendings = null;
             lastNumber = 0;
             earlierNumber = 0;
+            expectedNumber = 0;
         }
         if (itsSession != onceSession) {
             return false;
@@ -81,6 +94,17 @@ final class DuplicateFilter {
         return isNew;
     }
 
+    /** The highest number with which a batch continues this sender's chain in the log; 0 if that is not known. */
+    long expectedNumber(long term) {
+        return term == orderTerm ? expectedNumber : 0;
+    }
+
+    /** An ordered batch that ends before that number was appended. */
+    void onAppended(long term, long endNumber) {
+        expectedNumber = Math.max(expectedNumber(term), endNumber);
+        orderTerm = term;
+    }
+
     /**
      * Forgets all sendings but the last, when they take much memory and the session has released their commands. A duplicate of one of them
      * is then appended, and every replica skips it.
@@ -90,14 +114,9 @@ final class DuplicateFilter {
         if (!isLarge || lastNumber == 0 || !releases.hasReleased(onceSession, earlierNumber)) {
             return;
         }
-        long last = remember(lastCall, 0);
+        keptSending = remember(lastCall, 0);
         sendings = none(FIRST_CALLS);
         furtherSendings = null;
-        if (lastCall >= 0 && lastCall < FIRST_CALLS) {
-            sendings[lastCall] = last;
-        } else {
-            further().put(lastCall, last);
-        }
     }
 
     private Long2LongHashMap further() {

@@ -2,6 +2,7 @@ package io.balsa.internal.request;
 
 import io.balsa.api.Identity;
 import io.balsa.api.Reason;
+import io.balsa.codec.CommandOrder;
 import io.balsa.codec.CursorChange;
 import io.balsa.codec.EntryType;
 import io.balsa.codec.RequestKind;
@@ -63,6 +64,9 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
     /** Schema version of that frame. */
     private int version;
 
+    /** Of the request that is being handled. */
+    private CommandOrder order = CommandOrder.NONE;
+
     private int commandsInTurn;
 
     public Proposals(
@@ -120,13 +124,15 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
 
     private void onRemote(RequestDecoder request, DuplicateFilter seen, DirectBuffer payload, int offset, int length) {
         int raw = request.kindRaw();
-        if (raw != RequestKind.READ.value()
-                && (raw < RequestKind.SUBMIT.value() || raw > RequestKind.ONCE_BATCH.value())) {
+        boolean hasOrder =
+                version >= Features.ORDER && (raw == RequestKind.ONCE.value() || raw == RequestKind.ONCE_BATCH.value());
+        if (!isKnownKind(raw) || (hasOrder && request.orderRaw() > CommandOrder.OLDEST.value())) {
             // Of a newer version; no reason on the wire says that, so the sender has to find it lost.
             context.counters().dropped(DropReason.CONTENT);
             return;
         }
         RequestKind kind = request.kind();
+        order = hasOrder ? request.order() : CommandOrder.NONE;
         Reason denial = client == null ? null : context.authorizer().refusal(client, kind, payload, offset, length);
         if (denial != null) {
             deny(request, seen, denial);
@@ -149,7 +155,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
                     }
                 }
                 case SESSION -> changeSession(SpaceGate.reasonFor(version), payload, offset, length);
-                default -> submitRemote(kind, sessionOf(request), request.sequence(), payload, offset, length);
+                default -> submitRemote(request, seen, payload, offset, length);
             }
         }
     }
@@ -180,7 +186,10 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
 
     /** Commands of a session that are sent twice are in the log twice, and applied once. */
     private void submitRemote(
-            RequestKind kind, long session, long sequence, DirectBuffer payload, int offset, int length) {
+            RequestDecoder request, DuplicateFilter seen, DirectBuffer payload, int offset, int length) {
+        RequestKind kind = request.kind();
+        long session = sessionOf(request);
+        long sequence = request.sequence();
         int count = isBatch(kind) ? CommandBatch.count(payload, offset) : 1;
         if (!raft.takesCommands()
                 || schemas.beforeRequest() == Raft.NOT_LEADER
@@ -189,6 +198,9 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
             answers.notAppended(from, Reason.NOT_LEADER);
         } else if (space.refuses(isBatch(kind), payload, offset, length)) {
             answers.notAppended(from, SpaceGate.reasonFor(version));
+        } else if (order == CommandOrder.NEXT && CommandNumber.number(sequence) > seen.expectedNumber(raft.term())) {
+            // This only saves space in the log: every replica checks the order when it applies.
+            answers.outOfOrder(from, seen.expectedNumber(raft.term()));
         } else if (isOnce(kind) && !service.takes(session, sequence, count)) {
             answers.notAppended(from, Reason.BUSY);
         } else if (isBatch(kind) && length > raft.maxBatchLength()) {
@@ -200,6 +212,8 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
             }
             if (!appendCommands(kind, session, sequence, payload, offset, length)) {
                 answers.notAppended(from, Reason.BUSY);
+            } else if (order != CommandOrder.NONE) {
+                seen.onAppended(raft.term(), CommandNumber.number(sequence) + count);
             }
         }
     }
@@ -207,6 +221,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
     @Override
     public boolean take(Request request, long session, long sequence) {
         from.local(request.token());
+        order = request.order();
         if (request.kind() == CallForms.CLUSTER) {
             if (!changeCursor(Reason.DISK_FULL, request.buffer(), request.offset(), request.length())) {
                 cluster.take(from, request.buffer(), request.offset(), request.length());
@@ -275,6 +290,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         }
         raft.origin(session, sequence, context.clock().nowMs());
         raft.caller((int) callerId);
+        raft.order(order);
         return awaitOutcome(raft.append(type, payload, offset, length));
     }
 
@@ -342,7 +358,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         }
         Reason withoutSpace = switch (change) {
             // The commands that wait for the session leave without one, and each gets its own refusal.
-            case OPEN -> Reason.FAILED;
+            case OPEN, ORDER -> Reason.FAILED;
             case BEGIN, RESUME, KEEP_ALIVE -> diskFull;
             default -> Reason.BUSY;
         };
@@ -391,6 +407,11 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
             context.counters().add(Counter.COMMANDS, commandsInTurn);
             commandsInTurn = 0;
         }
+    }
+
+    private static boolean isKnownKind(int raw) {
+        return raw == RequestKind.READ.value()
+                || (raw >= RequestKind.SUBMIT.value() && raw <= RequestKind.ONCE_BATCH.value());
     }
 
     private static boolean isBatch(RequestKind kind) {

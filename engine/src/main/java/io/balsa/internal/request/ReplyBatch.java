@@ -71,6 +71,11 @@ public final class ReplyBatch {
         refuse(correlationId, ReplyStatus.NOT_APPENDED, reason);
     }
 
+    void outOfOrder(long correlationId, long expectedNumber) {
+        refuse(correlationId, ReplyStatus.NOT_APPENDED, Reason.OUT_OF_ORDER);
+        reply.index(expectedNumber);
+    }
+
     void unknown(long correlationId, Reason reason) {
         refuse(correlationId, ReplyStatus.UNKNOWN, reason);
     }

@@ -72,9 +72,25 @@ final class SessionRequests {
         SessionEntryDecoder request =
                 new SessionEntryDecoder().wrap(entry, 0, TERMS_AT, SessionEntryDecoder.SCHEMA_VERSION);
         int raw = request.changeRaw();
-        if (raw < SessionChange.OPEN.value() || raw > SessionChange.RESUME.value() || request.command() > MAX_NUMBER) {
+        if (raw < SessionChange.OPEN.value() || raw > SessionChange.ORDER.value() || request.command() > MAX_NUMBER) {
             return Reason.FAILED;
         }
+        boolean opens = raw == SessionChange.OPEN.value() || raw == SessionChange.BEGIN.value();
+        if (raw == SessionChange.ORDER.value() && !mayUseOrder()) {
+            return Reason.FAILED;
+        }
+        if (opens
+                && !mayUseOrder()
+                && isFirstLeader()
+                && mayHearWithin(Features.ORDER, context.raftConfig().heartbeatIntervalNs())) {
+            // The last member of a new cluster is about to reply, and the first commands need their order too.
+            return Reason.BUSY;
+        }
+        return prepare(request, opens && !service.hasOrder() && mayUseOrder());
+    }
+
+    private @Nullable Reason prepare(SessionEntryDecoder request, boolean beginsOrder) {
+        int raw = request.changeRaw();
         boolean needsEvents = raw >= SessionChange.BEGIN.value();
         boolean hasEvents = mayUseEvents(needsEvents && raw != SessionChange.CLOSE.value());
         if (needsEvents && !hasEvents) {
@@ -85,7 +101,7 @@ final class SessionRequests {
         Reason refusal = refusal(change, request);
         if (refusal == null) {
             requested = request.change();
-            encode(change, hasEvents);
+            encode(beginsOrder ? SessionChange.BEGIN_ORDERED : change, hasEvents);
         }
         return refusal;
     }
@@ -134,7 +150,17 @@ final class SessionRequests {
                         change == SessionChange.RESOLVE
                                 ? service.sessionConfig().maxResultBytes()
                                 : service.sessionConfig().maxOpen());
-        raft.members().requireVersion(Features.SESSION_EVENTS);
+        boolean isOrder = change == SessionChange.ORDER || change == SessionChange.BEGIN_ORDERED;
+        raft.members().requireVersion(isOrder ? Features.ORDER : Features.SESSION_EVENTS);
+    }
+
+    /** Rule 60: a member of an earlier release would apply batches that the others skip, so it stops at the entry that switches the order on. */
+    private boolean mayUseOrder() {
+        return service.hasOrder() || isSupportedByAll(Features.ORDER);
+    }
+
+    private boolean isSupportedByAll(int version) {
+        return raft.members().configurationIndex() <= raft.commitIndex() && versions.areAllFrom(version, raft);
     }
 
     /**
@@ -148,8 +174,7 @@ final class SessionRequests {
         if ((isAskedFor || service.wantsSessionEvents()) && isFirstLeader()) {
             return !versions.isAnyBefore(Features.SESSION_EVENTS, raft);
         }
-        return raft.members().configurationIndex() <= raft.commitIndex()
-                && versions.areAllFrom(Features.SESSION_EVENTS, raft);
+        return isSupportedByAll(Features.SESSION_EVENTS);
     }
 
     /** Versions are not stored, so a later leader cannot tell a member that never ran from an older one that is down. */
@@ -170,20 +195,23 @@ final class SessionRequests {
 
     /** A new leader has not heard every member yet. One that is away for longer must not keep commands waiting. */
     private boolean mayHearSoon(int version) {
+        return mayHearWithin(
+                version, SESSION_ELECTION_TIMEOUTS * context.raftConfig().electionTimeoutNs());
+    }
+
+    private boolean mayHearWithin(int version, long timeoutNs) {
         long nowNs = context.clock().nowNs();
         if (missedTerm != raft.term()) {
             missedTerm = raft.term();
             missedSinceNs = nowNs;
         }
-        return !versions.isAnyBefore(version, raft)
-                && nowNs - missedSinceNs
-                        < SESSION_ELECTION_TIMEOUTS * context.raftConfig().electionTimeoutNs();
+        return !versions.isAnyBefore(version, raft) && nowNs - missedSinceNs < timeoutNs;
     }
 
     /** Once a turn. */
     void poll() {
         if (service.hasSessionEvents()) {
-            raft.members().requireVersion(Features.SESSION_EVENTS);
+            raft.members().requireVersion(service.hasOrder() ? Features.ORDER : Features.SESSION_EVENTS);
         }
     }
 }

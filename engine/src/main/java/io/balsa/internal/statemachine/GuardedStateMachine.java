@@ -85,7 +85,8 @@ public final class GuardedStateMachine {
     }
 
     /**
-     * Begins the next entry. The commands of a session are applied all or not at all (Rule 38): when all are new. When all were applied before,
+     * Begins the next entry. The commands of a session are applied all or not at all (Rule 38): when all are new, and
+     * in order (Rule 60). When all were applied before,
      * their retained results are returned. Anything between is a late copy of a batch that its sender has split or given up.
      *
      * @return why the entry is skipped; null when {@link #next} follows
@@ -112,6 +113,9 @@ public final class GuardedStateMachine {
             isRepeated = !known.results.areNew(first, entry.indexCount());
             if (isRepeated && !known.results.areKept(first, entry.indexCount())) {
                 return Reason.DEADLINE;
+            }
+            if (!isRepeated && service.hasOrder() && !known.advance(entry.orderRaw(), first, entry.indexCount())) {
+                return Reason.OUT_OF_ORDER;
             }
             session = known;
             if (known.publicId != entry.session()) {

@@ -266,6 +266,11 @@ public final class Service implements Effects {
         return sessions.hasEvents();
     }
 
+    /** Whether an entry has switched the order of commands on (Rule 60). */
+    public boolean hasOrder() {
+        return sessions.hasOrder();
+    }
+
     /** Whether the state machine overrides a method for session events. Only a leader may ask: nothing replicated depends on it. */
     public boolean wantsSessionEvents() {
         return wantsSessionEvents;

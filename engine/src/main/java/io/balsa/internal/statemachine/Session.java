@@ -1,6 +1,7 @@
 package io.balsa.internal.statemachine;
 
 import io.balsa.api.Identity;
+import io.balsa.codec.CommandOrder;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class Session {
     private static final int HEADER_LENGTH = 3 * Long.BYTES;
     private static final int TERMS_LENGTH = 3 * Long.BYTES + 2 * Integer.BYTES;
+    private static final int ORDER_LENGTH = Long.BYTES + 1;
 
     final long id;
     final RetainedResults results;
@@ -40,6 +42,12 @@ final class Session {
     private long activeMs;
     private long messages;
 
+    /** No ordered command with a lower number is applied any more. */
+    private long nextNumber;
+
+    /** Whether the command before {@link #nextNumber} was applied, so that its chain can go on. */
+    private boolean hasChain;
+
     Session(long id, long timeoutMs, long nowMs, BlockPool pool) {
         this.results = new RetainedResults(pool);
         this.id = id;
@@ -71,6 +79,22 @@ final class Session {
         return isOpenTo(caller);
     }
 
+    /** Rule 60: decides whether a batch of new commands is applied. {@code order}: the code of its {@link CommandOrder}. */
+    boolean advance(int order, long first, int count) {
+        if (order == CommandOrder.NONE.value()) {
+            return true;
+        }
+        if (first < nextNumber) {
+            return false;
+        }
+        boolean isInOrder = order == CommandOrder.FIRST.value() || (hasChain && first == nextNumber);
+        if (isInOrder || order == CommandOrder.OLDEST.value()) {
+            nextNumber = first + count;
+            hasChain = isInOrder;
+        }
+        return isInOrder;
+    }
+
     /** The client sent something. */
     void touch(long nowMs) {
         activeMs = Math.max(activeMs, nowMs);
@@ -92,7 +116,11 @@ final class Session {
 
     /** Most bytes that {@link #write} takes. */
     long maxLength() {
-        return HEADER_LENGTH + results.maxLength() + TERMS_LENGTH + (kept == null ? 0 : kept.maxLength());
+        return HEADER_LENGTH
+                + results.maxLength()
+                + TERMS_LENGTH
+                + ORDER_LENGTH
+                + (kept == null ? 0 : kept.maxLength());
     }
 
     void write(ByteBuffer into) {
@@ -123,6 +151,16 @@ final class Session {
         idleMs = from.getLong();
         check = from.getInt();
         kept = KeptOutcomes.read(from);
+    }
+
+    /** Follows {@link #writeTerms} once the order is on. */
+    void writeOrder(ByteBuffer into) {
+        into.putLong(nextNumber).put((byte) (hasChain ? 1 : 0));
+    }
+
+    void readOrder(ByteBuffer from) {
+        nextNumber = from.getLong();
+        hasChain = from.get() != 0;
     }
 
     /** Only for the cache of the last session. */

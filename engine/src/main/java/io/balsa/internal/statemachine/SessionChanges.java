@@ -50,10 +50,13 @@ final class SessionChanges {
         if (kind.value() >= SessionChange.BEGIN.value() && entry.length() >= WITH_TERMS) {
             readTerms();
             switchEventsOn();
+            if (kind == SessionChange.ORDER || kind == SessionChange.BEGIN_ORDERED) {
+                sessions.switchOrderOn();
+            }
         }
         switch (kind) {
             case OPEN -> open();
-            case BEGIN -> reply(open(), result);
+            case BEGIN, BEGIN_ORDERED -> reply(open(), result);
             case SETTLE, RESOLVE -> settle(claim(sessions.find(change.session())), result);
             case KEEP_ALIVE -> reply(keepAlive(claim(sessions.find(change.session()))), result);
             case CLOSE -> reply(close(claim(sessions.find(change.session()))), result);
@@ -97,7 +100,7 @@ final class SessionChanges {
         Session session = create();
         session.owner = caller;
         session.check = check;
-        if (change.change() == SessionChange.BEGIN) {
+        if (change.change() != SessionChange.OPEN) {
             session.results.release(change.command());
         }
         sessions.open(session, nowMs);
@@ -151,11 +154,14 @@ final class SessionChanges {
     }
 
     /** The template {@code SessionReply}. */
-    private static void reply(@Nullable Session session, ResultBuffer result) {
+    private void reply(@Nullable Session session, ResultBuffer result) {
         result.withoutLimit()
                 .putLong(session == null ? 0 : session.holder)
                 .putLong(session == null ? 0 : session.idleMs)
                 .putLong(session == null ? 0 : session.messages());
+        if (sessions.hasOrder()) {
+            result.putBoolean(true);
+        }
     }
 
     private void settle(@Nullable Session session, ResultBuffer answer) {

@@ -61,6 +61,7 @@ final class Sessions {
     private byte @Nullable [] backup;
 
     private boolean hasEvents;
+    private boolean hasOrder;
 
     /** Of the last entry, once events are on. */
     private long term;
@@ -93,6 +94,15 @@ final class Sessions {
     void switchEventsOn(long entryTerm) {
         hasEvents = true;
         term = entryTerm;
+    }
+
+    /** Whether the order of commands is enforced (Rule 60). Implies {@link #hasEvents}. */
+    boolean hasOrder() {
+        return hasOrder;
+    }
+
+    void switchOrderOn() {
+        hasOrder = true;
     }
 
     /** How many are open. */
@@ -291,13 +301,16 @@ final class Sessions {
         byte[] identities = callers.isEmpty() ? new byte[0] : callersToBytes(open);
         ByteBuffer bytes = buffer(new byte[Math.toIntExact(length + messagesLength + identities.length + Long.BYTES)]);
         if (hasEvents) {
-            BackupSessions.mark(bytes, BackupSessions.EVENTS);
+            BackupSessions.mark(bytes, hasOrder ? BackupSessions.ORDER : BackupSessions.EVENTS);
             bytes.putLong(term);
         }
         for (Session session : open) {
             session.write(bytes);
             if (hasEvents) {
                 session.writeTerms(bytes);
+            }
+            if (hasOrder) {
+                session.writeOrder(bytes);
             }
         }
         if (!sent.isEmpty() || identities.length > 0) {
@@ -334,12 +347,14 @@ final class Sessions {
         Sessions sessions = new Sessions();
         if (BackupSessions.hasMark(content, BackupSessions.EVICTED)) {
             sessions.hasEvents = true;
+            sessions.hasOrder = BackupSessions.hasMark(BackupSessions.withoutMark(content), BackupSessions.ORDER);
             sessions.backup = content;
             return of(BackupSessions.withoutMark(content)) == null ? null : sessions;
         }
         ByteBuffer bytes = buffer(content);
         try {
-            if (BackupSessions.hasMark(content, BackupSessions.EVENTS)) {
+            sessions.hasOrder = BackupSessions.hasMark(content, BackupSessions.ORDER);
+            if (sessions.hasOrder || BackupSessions.hasMark(content, BackupSessions.EVENTS)) {
                 sessions.switchEventsOn(
                         bytes.position(BackupSessions.MARK_LENGTH).getLong());
             }
@@ -368,6 +383,9 @@ final class Sessions {
         Session session = Session.read(id, from, pool);
         if (hasEvents) {
             session.readTerms(from);
+        }
+        if (hasOrder) {
+            session.readOrder(from);
         }
         add(session);
     }

@@ -56,5 +56,8 @@ public final class Features {
     /** A host answers {@code StatusRequest} with its whole report. */
     public static final int HOST_STATUS = 11;
 
+    /** A session's commands are applied in the order of their numbers. */
+    public static final int ORDER = 11;
+
     private Features() {}
 }

@@ -300,7 +300,7 @@ public final class ReceivedFrame {
     }
 
     /** Whether what follows the fixed block, which ends at {@code offset}, fits before {@code end}. */
-    private static boolean fits(int templateId, DirectBuffer frame, int offset, int end) {
+    private boolean fits(int templateId, DirectBuffer frame, int offset, int end) {
         return switch (templateId) {
             case AppendEntriesDecoder.TEMPLATE_ID,
                     SnapshotOfferDecoder.TEMPLATE_ID,
@@ -313,7 +313,14 @@ public final class ReceivedFrame {
                 int frames = afterData(frame, offset, end);
                 yield frames >= 0 && afterData(frame, frames, end) >= 0;
             }
-            case RequestsDecoder.TEMPLATE_ID -> groupFits(RequestDecoder.sbeBlockLength(), frame, offset, end);
+            case RequestsDecoder.TEMPLATE_ID ->
+                groupFits(
+                        version() < Features.ORDER
+                                ? RequestDecoder.orderEncodingOffset()
+                                : RequestDecoder.sbeBlockLength(),
+                        frame,
+                        offset,
+                        end);
             case RepliesDecoder.TEMPLATE_ID -> groupFits(ReplyDecoder.sbeBlockLength(), frame, offset, end);
             case WelcomeDecoder.TEMPLATE_ID -> groupFits(MemberDecoder.sbeBlockLength(), frame, offset, end);
             case MessagesDecoder.TEMPLATE_ID -> groupFits(MessageDecoder.sbeBlockLength(), frame, offset, end);

@@ -129,7 +129,7 @@ class BatchCallsTest {
     }
 
     @Test
-    void aLostBatchIsSentAgainAndTakesEffectAfterThoseBehindIt() {
+    void aLostBatchIsSentAgainAndTakesEffectBeforeThoseBehindIt() {
         useLimits(TestConfigs.limitsBuilder().commandsPerTurn(2));
         BatchCaller caller = BatchCaller.at(cluster, Place.FOLLOWER);
         dropFrame(cluster.follower(), cluster.leader(), RequestsDecoder.TEMPLATE_ID, 1);
@@ -137,7 +137,7 @@ class BatchCallsTest {
         caller.awaitOutcomes();
 
         assertThat(caller.applied).hasSize(6);
-        assertThat(cluster.leader().adder.added).containsExactly(3L, 4L, 5L, 6L, 1L, 2L);
+        assertThat(cluster.leader().adder.added).containsExactly(1L, 2L, 3L, 4L, 5L, 6L);
     }
 
     @Test

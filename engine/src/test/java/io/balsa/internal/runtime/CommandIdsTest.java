@@ -88,7 +88,7 @@ class CommandIdsTest {
     void aReservedIdAnswersAfterACrashWhetherOrNotItWasUsed() {
         Remote client = cluster.keptAlive();
         CommandId used = client.answer(client.calls.session().reserveId(TIMEOUT_NS));
-        cluster.await(client.calls.session().submit(used, Adder.add(5), TIMEOUT_NS))
+        cluster.await(client.calls.commands(CallForms.SUBMIT).submit(used, Adder.add(5), TIMEOUT_NS))
                 .asLong();
         cluster.pass(100);
         client.submit(Adder.add(1)).asLong();
@@ -106,7 +106,7 @@ class CommandIdsTest {
         CommandId id = client.answer(client.calls.session().reserveId(TIMEOUT_NS));
         assertThat(whatBecameOf(id)).isInstanceOf(Outcome.NotAppended.class);
 
-        assertThat(cluster.await(client.calls.session().submit(id, Adder.add(5), TIMEOUT_NS)))
+        assertThat(cluster.await(client.calls.commands(CallForms.SUBMIT).submit(id, Adder.add(5), TIMEOUT_NS)))
                 .isInstanceOf(Outcome.NotAppended.class);
         assertThat(nodes.leader().adder.sum()).isZero();
     }
@@ -118,12 +118,12 @@ class CommandIdsTest {
         CommandId late = client.answer(client.calls.session().reserveId(TIMEOUT_NS));
         Outcome refused = new Outcome.Unknown(Reason.FAILED);
 
-        cluster.await(client.calls.session().submit(id, Adder.add(5), TIMEOUT_NS))
+        cluster.await(client.calls.commands(CallForms.SUBMIT).submit(id, Adder.add(5), TIMEOUT_NS))
                 .asLong();
-        assertThat(cluster.await(client.calls.session().submit(id, Adder.add(5), TIMEOUT_NS)))
+        assertThat(cluster.await(client.calls.commands(CallForms.SUBMIT).submit(id, Adder.add(5), TIMEOUT_NS)))
                 .isEqualTo(refused);
         nodes.clock.advanceNs(TIMEOUT_NS);
-        assertThat(cluster.await(client.calls.session().submit(late, Adder.add(5), TIMEOUT_NS)))
+        assertThat(cluster.await(client.calls.commands(CallForms.SUBMIT).submit(late, Adder.add(5), TIMEOUT_NS)))
                 .isEqualTo(refused);
 
         assertThat(whatBecameOf(late)).isInstanceOf(Outcome.NotAppended.class);
@@ -140,7 +140,7 @@ class CommandIdsTest {
         assertThat(whatBecameOf(new CommandId(id.session(), id.number(), 0))).isEqualTo(FORGOTTEN);
         assertThat(whatBecameOf(new CommandId(1L << 40, 1L << 40, 1))).isEqualTo(FORGOTTEN);
 
-        assertThat(cluster.await(client.calls.session().submit(id, Adder.add(5), TIMEOUT_NS))
+        assertThat(cluster.await(client.calls.commands(CallForms.SUBMIT).submit(id, Adder.add(5), TIMEOUT_NS))
                         .asLong())
                 .isEqualTo(5);
     }
@@ -161,7 +161,7 @@ class CommandIdsTest {
         CommandId foreign = new CommandId(id.session(), id.number(), id.check() + 1);
 
         assertThat(whatBecameOf(foreign)).isEqualTo(FORGOTTEN);
-        assertThat(cluster.await(client.calls.session().submit(id, Adder.add(5), TIMEOUT_NS))
+        assertThat(cluster.await(client.calls.commands(CallForms.SUBMIT).submit(id, Adder.add(5), TIMEOUT_NS))
                         .asLong())
                 .isEqualTo(5);
         assertThat(whatBecameOf(foreign)).isEqualTo(FORGOTTEN);
@@ -175,9 +175,9 @@ class CommandIdsTest {
         CommandId shorter = client.answer(client.calls.session().reserveId(TIMEOUT_NS));
         nodes.clock.advanceNs(TIMEOUT_NS);
 
-        assertThat(cluster.await(client.calls.session().submit(shorter, Adder.add(1), TIMEOUT_NS)))
+        assertThat(cluster.await(client.calls.commands(CallForms.SUBMIT).submit(shorter, Adder.add(1), TIMEOUT_NS)))
                 .isEqualTo(new Outcome.Unknown(Reason.FAILED));
-        assertThat(cluster.await(client.calls.session().submit(longer, Adder.add(5), TIMEOUT_NS))
+        assertThat(cluster.await(client.calls.commands(CallForms.SUBMIT).submit(longer, Adder.add(5), TIMEOUT_NS))
                         .asLong())
                 .isEqualTo(5);
         assertThat(whatBecameOf(shorter)).isInstanceOf(Outcome.NotAppended.class);

@@ -15,6 +15,7 @@ import io.balsa.api.RoleName;
 import io.balsa.api.StateMachine;
 import io.balsa.config.DivergenceConfig;
 import io.balsa.internal.client.CallForms;
+import io.balsa.internal.client.CallStream;
 import io.balsa.internal.client.MessageTaker;
 import io.balsa.internal.client.SessionMessage;
 import io.balsa.internal.eventloop.Clocks;
@@ -90,6 +91,19 @@ class LoopAllocationTest {
     }
 
     @Test
+    void aStreamOfCommandsAndQueriesAllocatesNothing() {
+        CallForms stream = calls.get((leader() + 1) % 3).in(new CallStream());
+        LongSupplier mixed = () -> {
+            for (int i = 0; i < BATCH; i++) {
+                stream.call(
+                        i == BATCH / 2 ? CallForms.QUERY : CallForms.SUBMIT, command, 0, command.capacity(), i, tally);
+            }
+            return awaitBatch();
+        };
+        assertThat(bytesPerCall(mixed)).isLessThan(MAX_BYTES_PER_COMMAND);
+    }
+
+    @Test
     void aQueryAllocatesNothing() {
         assertThat(bytesPerCall(queriesToLeader)).isLessThan(MAX_BYTES_PER_COMMAND);
         assertThat(bytesPerCall(queriesToFollower)).isLessThan(MAX_BYTES_PER_COMMAND);
@@ -122,6 +136,10 @@ class LoopAllocationTest {
                 forms.read(freshness, command, 0, command.capacity(), forms.defaultTimeoutNs(), i, tally);
             }
         }
+        return awaitBatch();
+    }
+
+    private long awaitBatch() {
         long target = tally.applied + BATCH;
         while (tally.applied < target && tally.refused == 0) {
             turnAll();

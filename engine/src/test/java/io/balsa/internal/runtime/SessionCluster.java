@@ -3,6 +3,7 @@ package io.balsa.internal.runtime;
 import io.balsa.api.Freshness;
 import io.balsa.api.Outcome;
 import io.balsa.config.LoopConfig;
+import io.balsa.config.RaftConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
@@ -28,7 +29,7 @@ final class SessionCluster {
     static final long TIMEOUT_NS = 60_000_000_000L;
     static final long SESSION_MS = 1_000;
 
-    final TurnedCluster nodes = new TurnedCluster(3);
+    final TurnedCluster nodes;
     private final List<Remote> running = new ArrayList<>();
     private int processes;
 
@@ -93,6 +94,11 @@ final class SessionCluster {
     }
 
     SessionCluster() {
+        this(TestConfigs.raft());
+    }
+
+    SessionCluster(RaftConfig raft) {
+        nodes = new TurnedCluster(3, raft, TestConfigs.limits());
         nodes.keepSnapshots(new SnapshotConfig(1 << 20, 0, 0, 1 << 30));
         nodes.hearsSessions = true;
         restartAll();

@@ -51,6 +51,8 @@ public final class Checkers implements StepObserver, NodeObserver {
             RecoveryTruth::new,
             RepairKeepsPromises::new,
             ExactlyOnce::new,
+            SessionOrder::new,
+            StreamPrefix::new,
             MessagesInOrder::new,
             FreshReads::new,
             SnapshotTruth::new,

@@ -30,6 +30,7 @@ public final class Nemesis {
     private static final int JOURNALS = (1 << 24) + 4343;
     private static final int CLOCKS = 1 << 27;
     private static final int BATCHES = 1 << 28;
+    private static final int STREAMS = 61 << 20;
     private static final int FEED = 5_201;
     private static final int CLIENT_RESTARTS = 1 << 22;
     private static final int DIVERGENCES = 48 << 20;
@@ -79,6 +80,8 @@ public final class Nemesis {
         plan = withFeed(plan, new Chance(seed).branch(FEED));
         boolean hasSessions = plan.parameters().get(Parameter.SESSIONS) != 0;
         plan = hasSessions ? withShortSessions(plan, new Chance(seed).branch(EXPIRY)) : plan;
+        int streams = hasSessions ? new Chance(seed).branch(STREAMS).below(2) : 0;
+        plan = plan.with(plan.parameters().with(Parameter.STREAMS, streams));
         plan = new BatchTrouble(new Chance(seed).branch(BATCHES), plan).draw();
         plan = plan.and(NarrowLinks.draw(new Chance(seed).branch(NARROW_LINKS), plan));
         plan = plan.and(JournalTrouble.draw(new Chance(seed).branch(JOURNALS), plan));

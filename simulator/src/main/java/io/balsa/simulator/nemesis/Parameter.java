@@ -97,6 +97,8 @@ public enum Parameter {
     FEED(0, 0, 2),
     /** 1: remote clients restart, keep and resume sessions, ask by command ids, and read stale state. */
     CLIENT_RESTARTS(0, 0, 1),
+    /** 1: with sessions, clients and bursts make most of their calls in streams, and resume those that break. */
+    STREAMS(0, 0, 1),
     /** 1: the cluster goes from plain text to required TLS; 2: it requires TLS from the start. Clients change certificates. Never drawn. */
     IDENTITIES(0, 0, 2),
     /** Of the turns: the node or client releases its buffers afterwards. 0: loops are not elastic. Never drawn. */
@@ -122,6 +124,7 @@ public enum Parameter {
         APART.add(OLD_NODES);
         APART.add(FEED);
         APART.add(CLIENT_RESTARTS);
+        APART.add(STREAMS);
         APART.add(IDENTITIES);
         APART.add(RELEASE_PERCENT);
     }

@@ -50,13 +50,16 @@ final class Bursts {
         }
         int longest = Math.clamp(burst.bytes(), 1, parameters.get(Parameter.COMMAND_BYTES));
         long timeoutMs = timeoutMs(burst);
+        Load.drawStream(client, parameters, chance);
         for (int i = 0; i < burst.commands(); i++) {
             if (chance.below(COMMANDS_OF_A_TIMEOUT) == 0) {
                 timeoutMs = timeoutMs(burst);
+                Load.drawStream(client, parameters, chance);
             }
             int key = 1 + chance.below(parameters.get(Parameter.KEYS));
             judge.begin(client, new Call.Wish(Call.Kind.WRITE, key, 1 + chance.below(longest), timeoutMs));
         }
+        client.useStream(false);
         return true;
     }
 

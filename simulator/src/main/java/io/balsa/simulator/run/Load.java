@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class Load {
     private static final int PERCENT = 100;
     private static final int COMPARE_AND_SET_PERCENT = 20;
+    private static final int STREAM_PERCENT = 70;
+    private static final int RESUME_PERCENT = 80;
     private static final int MOVE_PERCENT = 10;
     private static final int CALLS_OF_A_BURST = 8;
     /** Times the time between calls: so that this is what a burst and a rest come to, on average. */
@@ -80,6 +82,16 @@ final class Load {
         return null;
     }
 
+    /** Draws whether a client's next calls go through its stream, and whether it resumes that first. */
+    static void drawStream(SimClient client, Parameters parameters, Chance chance) {
+        if (parameters.get(Parameter.STREAMS) != 0 && parameters.get(Parameter.SESSIONS) != 0) {
+            client.useStream(chance.below(PERCENT) < STREAM_PERCENT);
+            if (chance.below(PERCENT) < RESUME_PERCENT) {
+                client.resumeStream();
+            }
+        }
+    }
+
     private int drawNode() {
         List<Node> nodes = simulation.nodes();
         return nodes.get(chance.below(nodes.size())).id();
@@ -110,6 +122,7 @@ final class Load {
             if (isOver) {
                 return;
             }
+            drawStream(client, parameters, chance);
             lookAfterCalls();
             int room = parameters.get(Parameter.IN_FLIGHT) - calls.size();
             if (room > 0) {
@@ -118,6 +131,7 @@ final class Load {
                     calls.add(judge.begin(client, wish()));
                 }
             }
+            client.useStream(false);
             think();
         }
 

@@ -96,6 +96,18 @@ class ModelCheck {
     }
 
     @ParameterizedTest
+    @MethodSource("orders")
+    void commandsKeepTheirOrder(Path configuration) throws IOException, InterruptedException {
+        requireSafe("BalsaOrder", configuration);
+    }
+
+    @ParameterizedTest
+    @MethodSource("orderMutants")
+    void orderThatBreaksARuleIsCaught(Path configuration) throws IOException, InterruptedException {
+        requireCaught("BalsaOrder", configuration);
+    }
+
+    @ParameterizedTest
     @MethodSource("repairs")
     void repairIsSafe(Path configuration) throws IOException, InterruptedException {
         requireSafe("BalsaRepair", configuration);
@@ -153,6 +165,14 @@ class ModelCheck {
 
     static List<Path> repairMutants() throws IOException {
         return configurations("repair-mutants");
+    }
+
+    static List<Path> orders() throws IOException {
+        return configurations("orders");
+    }
+
+    static List<Path> orderMutants() throws IOException {
+        return configurations("order-mutants");
     }
 
     static List<Path> batches() throws IOException {

@@ -1,0 +1,175 @@
+package io.balsa.internal.client;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one {@link io.balsa.api.CommandStream} (Rule 61). It lists the stream's pending requests, releases either consecutive commands or
+ * consecutive queries for sending, cancels what follows a failed command, and holds back outcomes that arrive early. {@link Sequencer} ensures
+ * that a command which is already in flight cannot be applied without those before it. Loop thread, unless noted.
+ */
+public final class CallStream {
+    /** The calls between two resumes. A failure cancels only calls of its own segment. */
+    final class Segment {
+        private volatile boolean isBroken;
+
+        private Segment(boolean isBroken) {
+            this.isBroken = isBroken;
+        }
+
+        CallStream stream() {
+            return CallStream.this;
+        }
+    }
+
+    /** The batch that callers fill. Guarded by the lock of {@link CallQueue}. */
+    @Nullable
+    Request open;
+
+    /** Whether {@link PendingCalls} has it in its queue of streams to advance. */
+    boolean isScheduled;
+
+    private volatile Segment segment = new Segment(false);
+    private @Nullable Request first;
+    private @Nullable Request last;
+
+    /** This request and all later ones are not released yet. */
+    private @Nullable Request firstGated;
+
+    private boolean hasNewCancellations;
+    private long appliedIndex;
+
+    /** Of the next call. Any thread. */
+    Segment segment() {
+        return segment;
+    }
+
+    /** Any thread. */
+    public boolean isBroken() {
+        return segment.isBroken;
+    }
+
+    /** Any thread. */
+    public synchronized void resume() {
+        if (segment.isBroken) {
+            segment = new Segment(false);
+        }
+    }
+
+    /** A command of that segment failed on its caller's thread. The calls before it go on, so their segment stays intact. Any thread. */
+    synchronized void breakAfter(Segment failed) {
+        if (segment == failed && !failed.isBroken) {
+            segment = new Segment(true);
+        }
+    }
+
+    /** Appends a request that the loop has taken from the queue. */
+    void add(Request request) {
+        request.isCancelled = Objects.requireNonNull(request.segment).isBroken;
+        request.isGated = true;
+        link(last, request);
+        link(request, null);
+        if (firstGated == null) {
+            firstGated = request;
+        }
+    }
+
+    /** Inserts a part of a released batch that is being split. */
+    void insert(Request part, Request batch) {
+        part.isCancelled = batch.isCancelled;
+        link(batch.previousInStream, part);
+        link(part, batch);
+    }
+
+    private void link(@Nullable Request earlier, @Nullable Request later) {
+        if (earlier == null) {
+            first = later;
+        } else {
+            earlier.nextInStream = later;
+        }
+        if (later == null) {
+            last = earlier;
+        } else {
+            later.previousInStream = earlier;
+        }
+    }
+
+    /**
+     * Releases the next request if it may be in flight together with the earlier ones.
+     *
+     * @return null if there is none, or it has to wait
+     */
+    @Nullable
+    Request release() {
+        Request request = firstGated;
+        if (request == null) {
+            return null;
+        }
+        Request previous = request.previousInStream;
+        if (previous != null && previous.isRead() != request.isRead()) {
+            return null;
+        }
+        firstGated = request.nextInStream;
+        request.isGated = false;
+        request.raiseLeastIndex(appliedIndex);
+        return request;
+    }
+
+    void onCommandApplied(long index) {
+        appliedIndex = Math.max(appliedIndex, index);
+    }
+
+    /** Before the failure is delivered. */
+    void onCommandFailed(Request failed) {
+        Segment broken = Objects.requireNonNull(failed.segment);
+        broken.isBroken = true;
+        for (Request later = failed.nextInStream;
+                later != null && later.segment == broken && !later.isCancelled;
+                later = later.nextInStream) {
+            later.isCancelled = true;
+        }
+        hasNewCancellations |= failed.nextInStream != null;
+    }
+
+    /** The oldest request, if some may have been cancelled since the last call; else null. */
+    @Nullable
+    Request takeCancellations() {
+        boolean hasAny = hasNewCancellations;
+        hasNewCancellations = false;
+        return hasAny ? first : null;
+    }
+
+    /** Whether there are requests to release or to cancel. */
+    boolean hasWork() {
+        return firstGated != null || hasNewCancellations;
+    }
+
+    /** Delivers an outcome once that request and all before it have ended. Only faults and retries make outcomes arrive early. */
+    static void deliverAfter(Request earlier, Runnable delivery) {
+        List<Runnable> deferred = earlier.deferred == null ? new ArrayList<>() : earlier.deferred;
+        deferred.add(delivery);
+        earlier.deferred = deferred;
+    }
+
+    /** Removes a request that has ended, and delivers the outcomes that waited only for it. */
+    void remove(Request request) {
+        Request previous = request.previousInStream;
+        link(previous, request.nextInStream);
+        if (firstGated == request) {
+            firstGated = request.nextInStream;
+        }
+        List<Runnable> deferred = request.deferred;
+        if (deferred == null) {
+            return;
+        }
+        if (previous == null) {
+            deferred.forEach(Runnable::run);
+        } else if (previous.deferred == null) {
+            previous.deferred = deferred;
+        } else {
+            previous.deferred.addAll(deferred);
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.balsa.internal.client;
+
+import io.balsa.api.CommandId;
+import io.balsa.api.OutcomeHandler;
+import io.balsa.api.Reason;
+import io.balsa.internal.platform.BoundedBuffer;
+import io.balsa.internal.platform.Interrupts;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Passes each outcome to its caller: to a handler at once, to a {@link Waiter} through {@link Completions}, and in a stream in order. Loop thread. */
+final class OutcomeDelivery {
+    /** A handler can read its own result and nothing beyond. */
+    private final UnsafeBuffer result = BoundedBuffer.make();
+
+    private final CallQueue queue;
+    private final Completions completions;
+    private final CallEvents events;
+    private final Interrupts interrupts;
+
+    OutcomeDelivery(CallQueue queue, Completions completions, CallEvents events, Interrupts interrupts) {
+        this.queue = queue;
+        this.completions = completions;
+        this.events = events;
+        this.interrupts = interrupts;
+    }
+
+    /** The first call of the request without an outcome was applied. */
+    void applied(Request request, long index, long term, DirectBuffer results, int offset, int length) {
+        long correlationId = request.nextCorrelationId();
+        Object caller = request.takeCaller();
+        Request earlier = request.previousInStream;
+        if (earlier == null) {
+            deliver(caller, correlationId, index, term, results, offset, length);
+        } else {
+            UnsafeBuffer copy = copyOf(results, offset, length);
+            defer(earlier, () -> deliver(caller, correlationId, index, term, copy, 0, length));
+        }
+    }
+
+    private static UnsafeBuffer copyOf(DirectBuffer source, int offset, int length) {
+        byte[] copy = new byte[length];
+        source.getBytes(offset, copy);
+        return new UnsafeBuffer(copy);
+    }
+
+    /** The call counts as pending until its outcome is delivered. */
+    private void defer(Request earlier, Runnable delivery) {
+        queue.releaseCalls(-1);
+        CallStream.deliverAfter(earlier, () -> {
+            queue.releaseCalls(1);
+            delivery.run();
+        });
+    }
+
+    private void deliver(
+            Object caller, long correlationId, long index, long term, DirectBuffer results, int offset, int length) {
+        if (caller instanceof Waiter waiter) {
+            try {
+                waiter.setApplied(index, term, results, offset, length);
+            } finally {
+                completions.add(waiter);
+            }
+            return;
+        }
+        result.wrap(results, offset, length);
+        try {
+            ((OutcomeHandler) caller).onApplied(correlationId, index, result, 0, length);
+        } catch (Throwable e) {
+            handlerFailed(e);
+        }
+        interrupts.putAside();
+    }
+
+    /** The first call of the request without an outcome has failed. */
+    void failed(Request request, Reason reason, boolean isUnknown, UnknownOutcomes.@Nullable Doubt doubt) {
+        events.onRefused(reason);
+        long correlationId = request.nextCorrelationId();
+        Object caller = request.takeCaller();
+        Request earlier = request.previousInStream;
+        if (earlier == null) {
+            deliver(caller, correlationId, reason, isUnknown, doubt);
+        } else {
+            defer(earlier, () -> deliver(caller, correlationId, reason, isUnknown, doubt));
+        }
+    }
+
+    private void deliver(
+            Object caller,
+            long correlationId,
+            Reason reason,
+            boolean isUnknown,
+            UnknownOutcomes.@Nullable Doubt doubt) {
+        if (caller instanceof Waiter waiter) {
+            if (isUnknown) {
+                waiter.setUnknown(reason, doubt);
+            } else {
+                waiter.setNotAppended(reason);
+            }
+            completions.add(waiter);
+        } else {
+            fail((OutcomeHandler) caller, correlationId, reason, isUnknown, doubt == null ? null : doubt.id());
+        }
+    }
+
+    private void fail(
+            OutcomeHandler handler, long correlationId, Reason reason, boolean isUnknown, @Nullable CommandId id) {
+        try {
+            if (id != null) {
+                handler.onUnknown(correlationId, reason, id);
+            } else if (isUnknown) {
+                handler.onUnknown(correlationId, reason);
+            } else {
+                handler.onNotAppended(correlationId, reason);
+            }
+        } catch (Throwable e) {
+            handlerFailed(e);
+        }
+        interrupts.putAside();
+    }
+
+    /** What a handler throws concerns one caller, and the others wait for their outcomes. Only a lack of memory ends the loop. */
+    private void handlerFailed(Throwable e) {
+        if (e instanceof OutOfMemoryError error) {
+            completions.ranOutOfMemory(error);
+        }
+        events.onHandlerFailed(e);
+    }
+
+    void releaseBuffers() {
+        BoundedBuffer.unwrap(result);
+    }
+}

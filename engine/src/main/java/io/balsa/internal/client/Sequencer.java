@@ -1,0 +1,213 @@
+package io.balsa.internal.client;
+
+import io.balsa.codec.CommandOrder;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admits the commands of this process's session for sending, in the order of their calls (Rule 60).
+ *
+ * <p>The batches in flight form one chain of consecutive numbers, and replicas apply a batch only directly after the one before it. A new chain
+ * begins only when every earlier command has an outcome. So once a batch is certain never to be applied, so are all after it: they are void, and
+ * are sent again under new numbers. After a refusal, sending goes back to the refused batch, with a pause and a smaller window. Loop thread.
+ */
+final class Sequencer {
+    private static final long MIN_PAUSE_NS = 1_000_000;
+    private static final long MAX_PAUSE_NS = 32_000_000;
+    private static final long UNLIMITED = Long.MAX_VALUE / 2;
+
+    /** Where a request stands. */
+    enum Stage {
+        /** Not subject to the order. */
+        NONE,
+        /** To be admitted, perhaps again. An earlier sending may still be answered. */
+        WAITING,
+        ADMITTED
+    }
+
+    private final OpenNumbers numbers;
+    private final UnknownOutcomes unknownOutcomes;
+
+    /** The oldest batch without an outcome. */
+    private @Nullable Request oldest;
+
+    /** This batch and all later ones wait; all earlier ones are admitted. */
+    private @Nullable Request cursor;
+
+    /** The number that continues the chain; 0 if none can. */
+    private long chainEnd;
+
+    /** How many commands may be in flight before the next batch. */
+    private long window = UNLIMITED;
+
+    private boolean isPaused;
+    private long pauseNs;
+    private long pausedAtNs;
+    private long nowNs;
+
+    Sequencer(OpenNumbers numbers, UnknownOutcomes unknownOutcomes) {
+        this.numbers = numbers;
+        this.unknownOutcomes = unknownOutcomes;
+    }
+
+    void onTurn(long turnNs) {
+        nowNs = turnNs;
+        isPaused &= nowNs - pausedAtNs < pauseNs;
+    }
+
+    /** Takes a batch that is the last of the pending requests. */
+    void add(Request request) {
+        request.stage = Stage.WAITING;
+        oldest = oldest == null ? request : oldest;
+        cursor = cursor == null ? request : cursor;
+    }
+
+    /** The batch that may be admitted now, or null. */
+    @Nullable
+    Request next(OwnSession session) {
+        Request request = cursor;
+        return request != null && !isPaused && session.isReady() && mayAdmit(request, session) ? request : null;
+    }
+
+    private boolean mayAdmit(Request request, OwnSession session) {
+        if (!session.isOrdered()) {
+            return true;
+        }
+        if (request.isReserved) {
+            // Its number is out of sequence, so it is sent alone.
+            return request == oldest && !unknownOutcomes.mayApplyAny();
+        }
+        if (!request.isChained() && unknownOutcomes.mayApplyUnchained()) {
+            return false;
+        }
+        if (request == oldest) {
+            return true;
+        }
+        boolean follows = request.isChained() || (chainEnd == numbers.next() && session.has(chainEnd - 1));
+        return follows && inFlightBefore(request.isChained() ? request.number : chainEnd) <= window;
+    }
+
+    private long inFlightBefore(long number) {
+        return number - Objects.requireNonNull(oldest).number;
+    }
+
+    /** Admits the batch that {@link #next} returned. */
+    void admit(Request request, OwnSession session) {
+        request.stage = Stage.ADMITTED;
+        cursor = after(request);
+        if (request.isReserved || !session.isOrdered()) {
+            chainEnd = 0;
+            if (request.isReserved && request.segment == null && request.isBlocking()) {
+                // Calls that are made before this one returns are concurrent with it, and need not wait.
+                remove(request);
+            }
+        } else if (!request.isChained()) {
+            request.order = request == oldest ? CommandOrder.FIRST : CommandOrder.NEXT;
+            session.number(request);
+            chainEnd = numbers.next();
+        }
+    }
+
+    /** Before each sending. The oldest batch has no predecessor to wait for, so the replicas are to decide on it for good. */
+    void onSending(Request request) {
+        if (request == oldest && request.order == CommandOrder.NEXT) {
+            request.order = CommandOrder.OLDEST;
+        }
+    }
+
+    /** The leader has no room for this admitted batch. */
+    void onBusy(Request refused) {
+        window = inFlightBefore(refused.number);
+        rewind(refused);
+        pause(2 * pauseNs);
+    }
+
+    /** The leader lacks a predecessor of this admitted batch. {@code expected}: the number that it needs next, or 0. */
+    void onGap(Request refused, long expected) {
+        Request from = Objects.requireNonNull(oldest);
+        while (from != refused && from.number + from.count() <= expected) {
+            from = Objects.requireNonNull(after(from));
+        }
+        window = Math.min(window, inFlightBefore(numbers.next())) / 2;
+        rewind(from);
+        pause(MIN_PAUSE_NS);
+    }
+
+    /** Gives the refusals of later batches time to arrive. A batch that is sent again without its refusal is in doubt. */
+    private void pause(long ns) {
+        isPaused = true;
+        pausedAtNs = nowNs;
+        pauseNs = Math.clamp(ns, MIN_PAUSE_NS, MAX_PAUSE_NS);
+    }
+
+    /** This batch of the chain and all later ones are to be sent again. */
+    void rewind(Request from) {
+        if (from.stage == Stage.ADMITTED) {
+            cursor = from;
+        }
+        for (Request request = from; request != null && request.stage == Stage.ADMITTED; request = after(request)) {
+            request.stage = Stage.WAITING;
+        }
+    }
+
+    /** The commands are never applied under their present numbers. */
+    void dropNumbers(Request request) {
+        if (request.isChained()) {
+            voidFrom(request);
+        } else {
+            numbers.close(request.number, request.count());
+            request.number = 0;
+        }
+    }
+
+    /** No sending of this batch of the chain is ever applied, and so none of a later batch. */
+    void voidFrom(Request from) {
+        rewind(from);
+        chainEnd = 0;
+        for (Request request = from; request != null && request.isChained(); request = after(request)) {
+            numbers.close(request.number, request.count());
+            request.number = 0;
+            request.order = CommandOrder.NONE;
+            request.isInDoubt = false;
+            request.isVoid = !request.isUnsent();
+            if (request.isVoid && request != from) {
+                pause(MIN_PAUSE_NS);
+            }
+        }
+    }
+
+    /** So many commands of the chain were applied, which makes room at the leader. */
+    void onApplied(int commands) {
+        window = Math.min(UNLIMITED, window + Math.ceilDiv(commands, 2));
+        isPaused = false;
+        pauseNs = 0;
+    }
+
+    /** Before a batch is removed whose parts were inserted before it. */
+    void onSplit(Request batch, Request[] parts) {
+        for (Request part : parts) {
+            part.stage = batch.stage;
+            part.order = batch.isChained() && part.number != batch.number ? CommandOrder.NEXT : batch.order;
+        }
+        oldest = oldest == batch ? parts[0] : oldest;
+        cursor = cursor == batch ? parts[0] : cursor;
+    }
+
+    /** Before a request leaves the list of pending requests. */
+    void remove(Request request) {
+        request.stage = Stage.NONE;
+        cursor = cursor == request ? after(request) : cursor;
+        oldest = oldest == request ? after(request) : oldest;
+        if (oldest == null) {
+            window = UNLIMITED;
+        }
+    }
+
+    private static @Nullable Request after(Request request) {
+        Request later = request.next;
+        while (later != null && later.stage == Stage.NONE) {
+            later = later.next;
+        }
+        return later;
+    }
+}
