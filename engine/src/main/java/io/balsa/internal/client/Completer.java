@@ -1,64 +1,125 @@
 package io.balsa.internal.client;
 
 import io.balsa.internal.platform.Interrupts;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells callers their outcomes, on a thread of its own that sleeps while there are none. When what is chained to a future
- * holds that thread up, others help out, so that a chain that waits for another call does not wait forever.
+ * Completes the futures and wakes the blocked callers of one node, client or group, off its event loop. The loop signals it once a turn. If
+ * a dependent stage blocks the completing thread, spare threads take over, so that a stage can wait for a later call.
+ *
+ * <p>Threads are started on demand, so an idle group has none. Nodes and clients {@linkplain #keepThread keep one}.
  */
-public final class Completer implements Runnable, Completions.Consumer {
+public final class Completer implements Completions.Consumer {
     private static final long MOMENT_NS = 1_000_000;
     private static final long LONGEST_PAUSE_NS = 1_000_000_000;
 
+    /** The completer that the current thread works for. */
+    private static final ScopedValue<Completer> CURRENT = ScopedValue.newInstance();
+
     private final Completions completions;
-    private final Executor spareThreads;
+    private final Executor threads;
     private final int maxSpares;
+    private final boolean mayWait;
+
+    /** Signals since the completing thread was last idle; 0 while it is. */
+    private final AtomicLong signals = new AtomicLong();
+
     private final AtomicInteger spares = new AtomicInteger();
-    private final Set<Thread> telling = ConcurrentHashMap.newKeySet();
-    private volatile @Nullable Thread sleeper;
-    private volatile boolean ended;
+    private @Nullable Thread kept;
+    private volatile boolean isEnded;
+
+    /** A completer on virtual threads. */
+    public Completer(Completions completions, int maxSpares) {
+        this(completions, Thread::startVirtualThread, maxSpares, true);
+    }
 
     /**
-     * @param spareThreads runs helpers, each on a thread of its own, best a virtual one
-     * @param maxSpares    most of them at a time
+     * @param maxSpares further threads while dependent stages block the first
+     * @param mayWait whether {@code threads} are real ones, and not the simulator's
      */
-    public Completer(Completions completions, Executor spareThreads, int maxSpares) {
+    public Completer(Completions completions, Executor threads, int maxSpares, boolean mayWait) {
         this.completions = completions;
-        this.spareThreads = spareThreads;
+        this.threads = threads;
         this.maxSpares = maxSpares;
+        this.mayWait = mayWait;
+    }
+
+    /** Starts a thread that stays until the end, so that callers get their outcomes even if the heap is full. Before the loop starts. */
+    public void keepThread(String name) {
+        kept = Thread.ofVirtual().name(name).start(marked(this::completeUntilEnd));
+    }
+
+    private Runnable marked(Runnable task) {
+        return () -> ScopedValue.where(CURRENT, this).run(task);
     }
 
     @Override
-    public void run() {
-        telling.add(Thread.currentThread());
-        try {
-            while (!ended || !completions.isEmpty()) {
-                if (completions.drain() == 0 && !ended) {
-                    sleep();
-                }
-            }
-        } finally {
-            telling.remove(Thread.currentThread());
+    public void onReady() {
+        if (signals.getAndIncrement() != 0) {
+            return;
+        }
+        if (kept != null) {
+            LockSupport.unpark(kept);
+        } else {
+            threads.execute(marked(this::complete));
         }
     }
 
-    /** Ends {@link #run} once everybody is told. The loop has turned for the last time. */
+    private void complete() {
+        long seen;
+        do {
+            seen = signals.get();
+            completions.drain();
+        } while (!signals.compareAndSet(seen, 0));
+    }
+
+    private void completeUntilEnd() {
+        while (!isEnded || signals.get() != 0) {
+            if (signals.get() != 0) {
+                complete();
+            } else {
+                // A dependent stage may have interrupted this thread, which would never park again.
+                Thread.interrupted();
+                LockSupport.park(this);
+            }
+        }
+    }
+
+    @Override
+    public void onStuck() {
+        if (spares.incrementAndGet() <= maxSpares) {
+            threads.execute(marked(this::help));
+        } else {
+            spares.decrementAndGet();
+        }
+    }
+
+    private void help() {
+        try {
+            completions.drain();
+        } finally {
+            spares.decrementAndGet();
+        }
+    }
+
     @Override
     public void end() {
-        if (!ended) {
-            ended = true;
-            LockSupport.unpark(sleeper);
-            spareThreads.execute(this::watch);
+        if (isEnded) {
+            return;
+        }
+        onReady();
+        isEnded = true;
+        LockSupport.unpark(kept);
+        if (mayWait && !completions.isEmpty()) {
+            threads.execute(this::watch);
         }
     }
 
-    /** Does what the turns of the loop did: finds out that whoever tells is held up. */
+    /** After the loop's last turn, detects in its place that the completing threads are blocked. */
     private void watch() {
         long pauseNs = MOMENT_NS;
         long seen = completions.taken();
@@ -72,10 +133,10 @@ public final class Completer implements Runnable, Completions.Consumer {
         }
     }
 
-    /** Waits until the loop has ended and everybody is told, at most so long. Who is being told does not wait for itself. */
+    /** Returns at once inside a dependent stage, which would wait for itself. */
     @Override
     public void awaitEnd(long timeoutNs) {
-        if (telling.contains(Thread.currentThread())) {
+        if (!mayWait || (CURRENT.isBound() && CURRENT.get() == this)) {
             return;
         }
         Interrupts interrupts = new Interrupts();
@@ -88,45 +149,6 @@ public final class Completer implements Runnable, Completions.Consumer {
     }
 
     private boolean isOver() {
-        return ended && completions.isEmpty() && telling.isEmpty();
-    }
-
-    @Override
-    public void onReady() {
-        Thread thread = sleeper;
-        if (thread != null) {
-            sleeper = null;
-            LockSupport.unpark(thread);
-        }
-    }
-
-    @Override
-    public void onStuck() {
-        if (spares.incrementAndGet() <= maxSpares) {
-            spareThreads.execute(this::help);
-        } else {
-            spares.decrementAndGet();
-        }
-    }
-
-    private void help() {
-        telling.add(Thread.currentThread());
-        try {
-            completions.drain();
-        } finally {
-            telling.remove(Thread.currentThread());
-            spares.decrementAndGet();
-        }
-    }
-
-    private void sleep() {
-        // What was chained to a future may have interrupted this thread, which would never sleep again.
-        Thread.interrupted();
-        sleeper = Thread.currentThread();
-        // Seen by the loop before it looks for a sleeper, or by this thread now.
-        if (completions.isEmpty() && !ended) {
-            LockSupport.park(this);
-        }
-        sleeper = null;
+        return isEnded && signals.get() == 0 && spares.get() == 0;
     }
 }

@@ -38,14 +38,13 @@ public final class NodeThreads {
                 setup.raft.heartbeatIntervalNs());
         ShardThreads threads =
                 new ShardThreads(LOG, RoleLog.nameOf(setup.identity), config, shard, setup.journal, listener);
-        Completer completer = new Completer(
-                completions, Thread::startVirtualThread, setup.limits.backlogs().maxCompleterThreads());
+        Completer completer = new Completer(completions, setup.limits.backlogs().maxCompleterThreads());
         NodeHandle handle = new NodeHandle(setup.identity, loop, threads.runner(), completer, closeTimeoutNs);
         loop.parts.stages.latencies().timeSyncs(setup.journal, nodeId);
         listener.onOutOfMemory(completions::ranOutOfMemory);
         logStart(setup, loop);
 
-        Thread.ofVirtual().name("balsa-completer-" + nodeId).start(completer);
+        completer.keepThread("balsa-completer-" + nodeId);
         MessageThread messages = heard == null ? null : startMessages(config, loop, heard);
         threads.start(failure -> {
             if (messages != null) {

@@ -16,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What callers are told once no loop turns any more, or none can answer. */
 @Timeout(60)
@@ -72,16 +74,39 @@ class LastOutcomesTest {
         assertThat(outcomes.stream().filter(outcome -> !outcome.isDone())).isEmpty();
     }
 
-    @Test
-    void aChainMayWaitForAnotherCallAlsoAfterTheEndOfTheLoop() throws Exception {
-        Completer completer = new Completer(pendingCalls.completions(), Thread::startVirtualThread, 4);
+    private Completer connectCompleter(boolean keepsThread) {
+        Completer completer = new Completer(pendingCalls.completions(), 4);
         pendingCalls.connect(() -> {}, completer);
+        if (keepsThread) {
+            completer.keepThread("completer");
+        }
+        return completer;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void closingWaitsForDependentStagesExceptInsideOne(boolean keepsThread) {
+        Completer completer = connectCompleter(keepsThread);
+        CompletableFuture<Void> closing = submit().thenRun(() -> completer.awaitEnd(2 * PATIENCE_NS));
+        CompletableFuture<Outcome> later = submit();
+
+        endLoop();
+        completer.end();
+        completer.awaitEnd(PATIENCE_NS / 2);
+
+        assertThat(closing).isCompleted();
+        assertThat(later).isCompleted();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aChainMayWaitForAnotherCallAlsoAfterTheEndOfTheLoop(boolean keepsThread) throws Exception {
+        Completer completer = connectCompleter(keepsThread);
         CompletableFuture<Outcome> first = submit();
         CompletableFuture<Outcome> second = submit();
         CompletableFuture<Outcome> chained = first.thenApply(outcome -> second.join());
 
         endLoop();
-        Thread.startVirtualThread(completer);
         completer.end();
 
         assertThat(chained.get(10, TimeUnit.SECONDS)).isEqualTo(new Outcome.NotAppended(Reason.CLOSED));

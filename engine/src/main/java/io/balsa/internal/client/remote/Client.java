@@ -42,9 +42,7 @@ public final class Client implements ClientHandle {
         ClientLoop loop = new ClientLoop(settings, transport, pendingCalls, clock, session);
         loop.closeSessionAtEnd();
         completer = new Completer(
-                pendingCalls.completions(),
-                Thread::startVirtualThread,
-                settings.limits().backlogs().maxCompleterThreads());
+                pendingCalls.completions(), settings.limits().backlogs().maxCompleterThreads());
         ClientSettings.Messages wanted = settings.messages();
         messages = wanted == null
                 ? null
@@ -88,7 +86,7 @@ public final class Client implements ClientHandle {
     }
 
     private void startThreads() {
-        Thread.ofVirtual().name("balsa-client-completer-" + name).start(completer);
+        completer.keepThread("balsa-client-completer-" + name);
         if (messages != null) {
             messages.start("balsa-client-messages-" + name);
         }

@@ -2,13 +2,13 @@ package io.balsa.internal.host.client;
 
 import io.balsa.api.Reason;
 import io.balsa.internal.client.CallEvents;
+import io.balsa.internal.client.Completer;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.remote.ClientHandle;
 import io.balsa.internal.client.remote.ClientLoop;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.eventloop.Wakeup;
 import io.balsa.internal.host.FrameInbox;
-import io.balsa.internal.host.OnDemandCompleter;
 import io.balsa.internal.host.RunQueue;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.spi.ClientTransport;
@@ -29,7 +29,7 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
     final ClientLoop loop;
     private final ClientShard shard;
     private final PendingCalls calls;
-    private final OnDemandCompleter completer;
+    private final Completer completer;
     private final FrameInbox inbox;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final long closeTimeoutNs;
@@ -45,7 +45,7 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
         this.groupId = settings.groupId();
         this.closeTimeoutNs = settings.limits().closeTimeoutNs();
         calls = new PendingCalls(settings.limits(), shard.clock, (int) id, CallEvents.logged(), shard.pool);
-        completer = new OnDemandCompleter(
+        completer = new Completer(
                 calls.completions(),
                 shard.completers,
                 settings.limits().backlogs().maxCompleterThreads(),
@@ -133,8 +133,8 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
     @Override
     public void close() {
         stop();
-        if (!shard.isOnLoop()) {
-            Interrupts.await(stopped, STEPS_OF_CLOSE * closeTimeoutNs);
+        if (!shard.isOnLoop() && Interrupts.await(stopped, STEPS_OF_CLOSE * closeTimeoutNs)) {
+            completer.awaitEnd(closeTimeoutNs);
         }
     }
 

@@ -9,9 +9,9 @@ import io.balsa.config.DivergenceConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
 import io.balsa.core.Raft;
+import io.balsa.internal.client.Completer;
 import io.balsa.internal.eventloop.LoopControl;
 import io.balsa.internal.eventloop.LoopThread;
-import io.balsa.internal.host.OnDemandCompleter;
 import io.balsa.internal.host.RunQueue;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
@@ -230,7 +230,7 @@ public final class Replica extends RunQueue.Item {
         thread = new LoopThread(
                 shard.setup.isVirtual(), name, loop, shard.setup.clocks().monotonic(), control);
         LimitsConfig limits = shard.setup.config().limits();
-        OnDemandCompleter completer = new OnDemandCompleter(
+        Completer completer = new Completer(
                 loop.pendingCalls().completions(),
                 shard.setup.completers(),
                 limits.backlogs().maxCompleterThreads(),
