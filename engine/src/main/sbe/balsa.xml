@@ -465,9 +465,15 @@
         <field name="groupId" id="3" type="int32"/>
     </sbe:message>
 
+    <sbe:message name="ReadmissionRequest" id="72" sinceVersion="11" description="A readmitted host asks the leader of a group to readmit its replica. The envelope is that of its catalogue's replica">
+        <field name="life" id="1" type="int64" sinceVersion="11" description="The incarnation of the refused replica"/>
+        <field name="origin" id="2" type="int32" sinceVersion="11" description="And its origin"/>
+        <field name="groupId" id="3" type="int32" sinceVersion="11"/>
+    </sbe:message>
+
     <!-- Between a client and a host. The envelope has the catalogue's group id. -->
 
-    <sbe:message name="HostReportRequest" id="40" sinceVersion="6" description="Answered by HostReport, without a hello and without a leader"/>
+    <sbe:message name="HostReportRequest" id="40" sinceVersion="6" description="Answered by HostReport. From version 11 on, StatusRequest takes its place"/>
 
     <sbe:message name="HostReport" id="41" sinceVersion="6">
         <data name="report" id="1" type="varDataEncoding" description="A version byte, and io.balsa.internal.host.HostReport"/>

@@ -197,6 +197,14 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
+     * Readmits a running host that lost its data, as {@link RaftNode#readmit} does with a member. The future completes when it votes in the
+     * catalogue. Its groups then readmit it by themselves.
+     */
+    public CompletableFuture<ClusterOutcome> readmitHost(int host, Duration timeout) {
+        return catalogueNode.readmit(host, timeout);
+    }
+
+    /**
      * Has every replica on this host, the catalogue's too, take a snapshot of all that is in its log now, for {@code balsa backup}. A replica
      * that has such a snapshot writes none.
      *

@@ -105,6 +105,11 @@ public final class RaftHostClient implements AutoCloseable {
         return calls.changeMembers(change, timeout);
     }
 
+    /** As {@link RaftHost#readmitHost}. */
+    public CompletableFuture<ClusterOutcome> readmitHost(int host, Duration timeout) {
+        return calls.readmit(host, timeout);
+    }
+
     /**
      * What the host at an address says about itself, also while the catalogue has no leader. The future fails with a
      * {@link java.util.concurrent.TimeoutException} if no host of this cluster answers there in time.

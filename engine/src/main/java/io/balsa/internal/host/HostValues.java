@@ -13,6 +13,9 @@ import java.util.stream.Stream;
 
 /** Converts a {@link HostReport} to and from the named values of a {@code StatusReply}. */
 public final class HostValues {
+    /** The groups in which a host has lost its vote with its data, and not got it back yet. */
+    public static final String READMITTING = "readmitting";
+
     private HostValues() {}
 
     public static Map<String, String> of(HostReport report) {

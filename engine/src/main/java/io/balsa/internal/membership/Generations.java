@@ -28,7 +28,7 @@ public final class Generations {
     }
 
     /** The life of a directory of that generation which was started so often. */
-    static long lifeOf(int generation, long starts) {
+    public static long lifeOf(int generation, long starts) {
         return ((long) generation << SHIFT) + starts;
     }
 }

@@ -1,11 +1,17 @@
 package io.balsa.server.cli;
 
 import io.balsa.RaftClient;
+import io.balsa.api.ClusterOutcome;
+import io.balsa.api.ClusterRefusal;
 import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
 import io.balsa.config.Address;
+import io.balsa.internal.host.HostReport;
+import io.balsa.internal.host.HostValues;
+import io.balsa.server.host.HostsStatus;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -85,15 +91,53 @@ final class MemberCommand {
     @Command(
             description = {
                 "Takes a member in again whose data directory is empty or an older copy.",
-                "Its node must run. Its earlier directories are never listened to again."
+                "Its node or host must run. Its earlier directories are never listened to again."
             },
             mixinStandardHelpOptions = true)
     int readmit(@Mixin ClusterCall cluster, @Parameters(paramLabel = "ID", description = "Who lost its data.") int id) {
         Given.requirePositive("the ID of a member", id);
         return cluster.run(
-                (connection, _) ->
-                        nodes(connection).readmit(id, cluster.timeout()).join(),
+                (connection, present) -> connection.areHosts()
+                        ? readmitHost(connection, present.membership().find(id), cluster.isTable())
+                        : connection.cluster().readmit(id, cluster.timeout()).join(),
                 "run the command again");
+    }
+
+    /** Waits until the host votes in all its groups. */
+    private static ClusterOutcome readmitHost(ClusterConnection hosts, @Nullable Member host, boolean showsProgress)
+            throws ClusterConnection.Failure {
+        if (host == null) {
+            return new ClusterOutcome.Refused(ClusterRefusal.UNKNOWN_MEMBER);
+        }
+        HostReport report = hosts.client()
+                .report(host.address(), hosts.timeout)
+                .exceptionally(silent -> null)
+                .join();
+        if (report == null || !report.values().containsKey(HostValues.READMITTING)) {
+            return new ClusterOutcome.Refused(
+                    report == null ? ClusterRefusal.SILENT_MEMBER : ClusterRefusal.EARLIER_RELEASE);
+        }
+        ClusterOutcome outcome =
+                hosts.client().readmitHost(host.id(), hosts.timeout).join();
+        Progress progress = new Progress(hosts, showsProgress);
+        while (outcome.isDone()) {
+            report = hosts.reportOf(host);
+            HostReport.Groups left =
+                    report == null ? null : HostReport.Groups.in(report.values(), HostValues.READMITTING);
+            if (left == null || left.names().equals(List.of("catalogue"))) {
+                progress.pause("host " + host.id() + " has not confirmed yet that it has the catalogue");
+            } else if (left.count() > 0) {
+                String state = HostsStatus.count(left.count(), "group") + " still to readmit host " + host.id();
+                progress.pause(
+                        left.count(),
+                        state,
+                        state + ": " + HostsStatus.names(left)
+                                + "\nEach needs a leader that runs this release, and a majority without that host.");
+            } else {
+                break;
+            }
+        }
+        return outcome;
     }
 
     private static int change(ClusterCall cluster, From from, MembershipChange wanted) {

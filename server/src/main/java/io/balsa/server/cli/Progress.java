@@ -11,12 +11,18 @@ final class Progress {
     private static final long LINE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ClusterConnection hosts;
+    private final boolean isShown;
     private long least = Long.MAX_VALUE;
     private long movedAtNs = System.nanoTime();
     private long printedAtNs = movedAtNs - LINE_NS;
     private String printed = "";
 
     Progress(ClusterConnection hosts) {
+        this(hosts, true);
+    }
+
+    Progress(ClusterConnection hosts, boolean isShown) {
+        this.isShown = isShown;
         this.hosts = hosts;
     }
 
@@ -37,7 +43,7 @@ final class Progress {
             least = left;
             movedAtNs = nowNs;
         }
-        if (!state.equals(printed) && nowNs - printedAtNs >= LINE_NS) {
+        if (isShown && !state.equals(printed) && nowNs - printedAtNs >= LINE_NS) {
             hosts.print(state);
             printed = state;
             printedAtNs = nowNs;

@@ -4,6 +4,7 @@ import io.balsa.api.Member;
 import io.balsa.internal.host.HostReport;
 import io.balsa.internal.host.HostReport.CatalogueView;
 import io.balsa.internal.host.HostReport.Groups;
+import io.balsa.internal.host.HostValues;
 import io.balsa.server.survey.TlsReport;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -119,6 +120,12 @@ public record HostsStatus(
         }
         if (report.catalogue().leader() == 0) {
             problems.add("knows no leader of the catalogue");
+        }
+        Groups readmitting = Groups.in(report.values(), HostValues.READMITTING);
+        if (!report.values().getOrDefault("refused_by_members", "no").equals("no")) {
+            problems.add("the others refuse its data; put that back, or run balsa member readmit " + report.id());
+        } else if (readmitting.count() > 0) {
+            problems.add("not readmitted yet to " + names(readmitting));
         }
         add(problems, report.leaderless(), "leaderless");
         add(problems, report.blocked(), "blocked");

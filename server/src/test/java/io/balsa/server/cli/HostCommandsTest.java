@@ -138,6 +138,30 @@ class HostCommandsTest {
     }
 
     @Test
+    @Tag("thorough")
+    void aHostWithAnEmptyDiskOrAnOldCopyIsReadmitted() throws IOException {
+        startWithGroups(3);
+        Path data = directory.resolve("data3");
+        host(3).close();
+        Files.move(data, directory.resolve("old"));
+        start(3);
+        eventually(() -> expect(1, "status", "run balsa member readmit 3"));
+        expect(1, "member readmit 9", "no member has that id");
+        expect(0, "member readmit 3", address(3));
+        assertAllValuesOn(3, 3);
+
+        host(3).close();
+        Files.move(data, directory.resolve("new"));
+        Files.move(directory.resolve("old"), data);
+        start(3);
+        eventually(() -> expect(1, "status", "run balsa member readmit 3"));
+        expect(0, "member readmit 3", address(3));
+        eventually(() -> expect(0, "status", "all are healthy"));
+        host(2).close();
+        assertAllValuesOn(3, 3);
+    }
+
+    @Test
     void statusAndTopNameABoundedNumberOfUnhealthyGroups() throws IOException {
         founders = 1;
         start(1);

@@ -200,6 +200,11 @@ public final class Catalogue implements StateMachine {
         return others.isEmpty() ? null : new GroupSpec(spec.id(), spec.name(), spec.type(), others);
     }
 
+    /** The id of the next group that is created. */
+    public int nextId() {
+        return state.nextId;
+    }
+
     public long origin() {
         return state.origin;
     }

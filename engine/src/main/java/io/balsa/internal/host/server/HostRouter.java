@@ -3,6 +3,7 @@ package io.balsa.internal.host.server;
 import io.balsa.codec.GroupSleepDecoder;
 import io.balsa.codec.HostHeartbeatDecoder;
 import io.balsa.codec.HostReportRequestDecoder;
+import io.balsa.codec.ReadmissionRequestDecoder;
 import io.balsa.internal.request.Principal;
 import io.balsa.internal.runtime.LongFrames;
 import io.balsa.internal.wire.FrameReceiver;
@@ -58,6 +59,8 @@ final class HostRouter implements FrameReceiver {
                 && switch (header.template()) {
                     case HostHeartbeatDecoder.TEMPLATE_ID ->
                         isFromHost() && shard.hosts.onHeartbeat(header, frame, length);
+                    case ReadmissionRequestDecoder.TEMPLATE_ID ->
+                        isFromHost() && shard.readmission.onRequest(header, frame, length);
                     case GroupSleepDecoder.TEMPLATE_ID -> onSleep(frame, length);
                     default -> toGroup(GroupTransport.PEER, frame, offset, length);
                 };

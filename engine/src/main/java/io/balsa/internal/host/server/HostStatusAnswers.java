@@ -109,6 +109,7 @@ final class HostStatusAnswers {
         values.remove("group_id");
         // Unlimited in length; the report names a few.
         values.remove("raft_plain_text_clients");
+        HostReport.Groups.of(shard.readmission.waitingGroups()).putInto(values, HostValues.READMITTING);
         return values;
     }
 }

@@ -47,12 +47,12 @@ public final class Replica extends RunQueue.Item {
     }
 
     final GroupSpec spec;
+    final Journal journal;
     final GroupTransport transport;
     /** Completed when the loop exists, and exceptionally if it never will. */
     final CompletableFuture<NodeHandle> started = new CompletableFuture<>();
 
     private final Shard shard;
-    private final Journal journal;
     private final Membership initialMembers;
     private final Supplier<StateMachine> stateMachine;
     private State state = State.NEW;
@@ -78,6 +78,8 @@ public final class Replica extends RunQueue.Item {
     boolean isBlocked;
     /** How often the shard has found it blocked for long. */
     long longBlocks;
+    /** Has asked this leader for its readmission since the last turn; 0 for none. */
+    int hostToReadmit;
     /** Set by the router until the next turn. */
     boolean hasClientFrame;
 
@@ -253,6 +255,7 @@ public final class Replica extends RunQueue.Item {
         sleeping.beforeTurn(nowNs, isHeld);
         work = running.turn();
         Raft raft = running.raft();
+        beginReadmission(raft);
         boolean isMisplaced = !isCatalogue() && raft.takesCommands() && shard.placement.isDue(raft);
         if (isMisplaced && nowNs - placeAtNs >= 0) {
             shard.placement.step(raft);
@@ -325,6 +328,14 @@ public final class Replica extends RunQueue.Item {
                     : Math.clamp(4 * tickNs, Math.min(FIRST_TICK_NS, longestNs), longestNs);
             shard.queue.addAt(this, nowNs + tickNs);
         }
+    }
+
+    /** The core may refuse for now; the host asks again. */
+    private void beginReadmission(Raft raft) {
+        if (hostToReadmit != 0 && raft.takesCommands() && raft.members().readmit(hostToReadmit) == null) {
+            work++;
+        }
+        hostToReadmit = 0;
     }
 
     /** Hands leadership over and finishes the calls in flight, within the close timeout; then ends. */

@@ -130,7 +130,7 @@ final class Replicas implements Catalogue.Listener {
 
     @Override
     public void onPlaced(Catalogue.Entry group) {
-        GroupSpec spec = catalogue.specOfEmptyReplica(group, hosts.self());
+        GroupSpec spec = shard.readmission.specOfEmptyReplica(group);
         if (spec != null && find(spec.id()) == null && !journal.isDeleted(spec.id())) {
             Journal view = journal.open(spec.id());
             spec.keepIn(view);

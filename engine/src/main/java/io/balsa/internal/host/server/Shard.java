@@ -58,6 +58,7 @@ public final class Shard implements Loop {
     final RunQueue<Replica> queue;
     final HostLinks hosts;
     final Placement placement;
+    final HostReadmission readmission;
     final Catalogue catalogue = new Catalogue();
     final HostSecurity security = new HostSecurity(this);
     final ReplicaWakeups wakeups = new ReplicaWakeups(this);
@@ -114,6 +115,7 @@ public final class Shard implements Loop {
                 () -> new Catalogue.Defaults(hostConfig.maxGroups(), hostConfig.replicas(), memberHosts()));
         replicas = new Replicas(this);
         catalogueReplica = replicas.catalogueReplica;
+        readmission = new HostReadmission(this, replicas);
     }
 
     /** Of the host's journal and transport. Its group id keeps a host and a single node out of each other's directories. */
@@ -158,7 +160,8 @@ public final class Shard implements Loop {
         long nowNs = nowNs();
         hosts.onTime(nowNs);
         int work = receive() + journal.poll(wakeups) + tasks.poll() + runPosted();
-        hosts.poll(disk.poll(nowNs) && !isStopping);
+        hosts.poll(disk.poll(nowNs) && !isStopping && readmission.isAdmitted());
+        readmission.poll(nowNs);
         queue.collect(nowNs);
         // Its calls and its heartbeats must not wait for thousands of other groups.
         if (queue.moveToFront(catalogueReplica)) {

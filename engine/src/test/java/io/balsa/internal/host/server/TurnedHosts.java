@@ -80,8 +80,7 @@ final class TurnedHosts {
 
         private Host(int id) {
             this.id = id;
-            journal = new MemoryJournal(
-                    disks.computeIfAbsent(id, unused -> new MemoryDisk()), keepsSnapshots ? store(id) : null);
+            journal = openJournal(id);
             transport = aroundTransports.apply(network.transport(id));
             shard = new Shard(new HostSetup(
                     config(id),
@@ -209,7 +208,7 @@ final class TurnedHosts {
         }
     }
 
-    private BalsaConfig config(int id) {
+    BalsaConfig config(int id) {
         StringBuilder members = new StringBuilder();
         for (int founder = 1; founder <= founders; founder++) {
             members.append("{ id = %d, address = \"%s\" }\n".formatted(founder, MemoryNetwork.address(founder)));
@@ -245,6 +244,19 @@ final class TurnedHosts {
         Host host = requireNonNull(up.remove(id));
         host.transport.close();
         host.journal.disk().crash();
+    }
+
+    /** Kills a host, and discards its data. */
+    void wipe(int id) {
+        kill(id);
+        disks.remove(id);
+        stores.remove(id);
+    }
+
+    /** The journal of a host that does not run. */
+    MemoryJournal openJournal(int id) {
+        return new MemoryJournal(
+                disks.computeIfAbsent(id, unused -> new MemoryDisk()), keepsSnapshots ? store(id) : null);
     }
 
     /** Creates groups named {@code g1} and so on, and waits until they sleep. */
