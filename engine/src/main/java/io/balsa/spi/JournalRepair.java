@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal, not part of the API.
  */
 public interface JournalRepair {
+    /** The note in which a host keeps the votes of its groups a second time. Without it, a host's damaged journal is refused. */
+    String HOST_VOTES = "votes";
+
     /**
      * Consecutive entries of one term.
      *
@@ -107,7 +110,8 @@ public interface JournalRepair {
 
     /**
      * Entries of which the log has no intact copy, ascending. Reads of them wait until they are patched, truncated or purged, unless the old
-     * segments of a rebuild still have them.
+     * segments of a rebuild still have them. In the journal beneath a host's groups, a read of a hole ends at once, with length 0 and the last
+     * index of the hole.
      */
     List<Range> holes();
 

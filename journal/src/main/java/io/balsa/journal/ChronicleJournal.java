@@ -24,15 +24,14 @@ public final class ChronicleJournal {
 
     /**
      * Opens the journal that the configuration describes; see {@link #open(NodeIdentity, JournalConfig)}. Unlike that method, it
-     * opens the damaged journal of a node, which then repairs it.
+     * opens the damaged journal of a node or a host, which then repairs it.
      *
      * @throws JournalException also when the longest command would not fit into a record
      */
     public static Journal open(NodeIdentity identity, BalsaConfig config) {
         check(config, identity.groupId() == HOST_GROUP_ID ? HOST_OVERHEAD : 0);
         ScrubConfig scrub = config.section(ScrubConfig.class);
-        RecordJournal journal =
-                open(identity, config.section(JournalConfig.class), identity.groupId() != HOST_GROUP_ID);
+        RecordJournal journal = open(identity, config.section(JournalConfig.class), true);
         journal.scrubber().start(identity.nodeId(), scrub);
         return journal;
     }

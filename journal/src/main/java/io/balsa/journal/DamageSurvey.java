@@ -76,6 +76,7 @@ final class DamageSurvey implements SegmentScan.Visitor {
      * What a new log must respect, and where it starts.
      *
      * @param places how many are damaged
+     * @param end    of the damaged log; null if it is lost
      */
     record Result(
             RepairNote note,
@@ -85,7 +86,8 @@ final class DamageSurvey implements SegmentScan.Visitor {
             long incarnation,
             Salt salt,
             Salvage salvage,
-            int places) {}
+            int places,
+            @Nullable LogEnd end) {}
 
     DamageSurvey(RecordStore store, IdentityNote identity, RepairNote earlier) {
         this.store = store;
@@ -163,7 +165,8 @@ final class DamageSurvey implements SegmentScan.Visitor {
                 Math.max(incarnation, copy == null ? 0 : copy.incarnation()),
                 salt,
                 salvage,
-                (int) Math.max(1, places));
+                (int) Math.max(1, places),
+                end);
     }
 
     /** @param extent replaces the mark and the incarnation, once those describe the new log */

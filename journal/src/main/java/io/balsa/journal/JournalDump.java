@@ -6,6 +6,7 @@ import io.balsa.journal.chronicle.NewDirectory;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.snapshot.SnapshotFiles;
 import io.balsa.spi.JournalException;
+import io.balsa.spi.JournalRepair;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
@@ -325,6 +326,8 @@ public final class JournalDump {
         try (Stream<Path> files = Files.list(data)) {
             // Closing the file of the lock would release it.
             notes = files.filter(file -> String.valueOf(file.getFileName()).matches("(?!lock$|mark$)[a-z-]+"))
+                    // A host with an intact log writes these again when it starts.
+                    .filter(file -> !String.valueOf(file.getFileName()).startsWith(JournalRepair.HOST_VOTES))
                     .filter(file -> Files.isRegularFile(file) && file.toFile().length() <= LONGEST_NOTE)
                     .sorted()
                     .toList();
@@ -386,10 +389,13 @@ public final class JournalDump {
     }
 
     private String describeDamage(IdentityNote note, DamageException damage) {
-        boolean isHost = note.identity().groupId() == ChronicleJournal.HOST_GROUP_ID;
-        DamageSurvey.Result survey = isHost ? null : new DamageSurvey(store, note, RepairNote.load(store)).run();
+        DamageSurvey.Result survey = Opening.survey(store, note, RepairNote.load(store));
         if (survey == null) {
             return "REFUSED: " + damage.getMessage();
+        }
+        if (Opening.isOfHost(note.identity())) {
+            return "DAMAGED: " + Refusal.causeOf(damage)
+                    + ". Start the host: it repairs its groups from their intact entries and from other hosts";
         }
         return "DAMAGED: " + Refusal.causeOf(damage) + ". The node is in term " + survey.term() + " with vote "
                 + survey.votedFor() + ", and its log had reached "

@@ -29,7 +29,7 @@ final class KeptNotes {
         listener = newListener;
     }
 
-    byte[] read(String name) {
+    static byte[] read(RecordStore store, String name) {
         try {
             byte[] note = store.note(name);
             return note == null ? new byte[0] : note;

@@ -39,6 +39,15 @@ final class LogState {
         configurations.addAll(before);
     }
 
+    /** In place of a replay: the log has these indexes, all of one term. */
+    void startWithHoles(long first, long last, long ofTerm) {
+        firstIndex = first;
+        lastIndex = last;
+        if (last > 0) {
+            runs.append(Math.max(1, first - 1), ofTerm);
+        }
+    }
+
     /** Null when the log may begin anew behind that snapshot, or what would be lost. */
     @Nullable
     String whyNotStartAfter(SnapshotHead head) {

@@ -1,13 +1,15 @@
 package io.balsa.journal;
 
 import io.balsa.spi.CarrierSafeLogger;
+import io.balsa.spi.JournalRepair;
 import io.balsa.spi.LogEnd;
+import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Recovered;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a journal starts from: the recovered log, or after damage an empty one that the engine rebuilds.
+ * What a journal starts from: the recovered log, or after damage an empty one that the engine rebuilds. A host keeps a {@link SparseLog}.
  *
  * @param salvage the intact entries of the damaged log, until the new one has reached the floor
  * @param places  how many damaged ones are still to be repaired
@@ -41,13 +43,18 @@ record Opening(
         try {
             recovery = recover(store, identity, note, config, snapshots);
         } catch (DamageException damage) {
-            DamageSurvey.Result survey = isRepaired ? new DamageSurvey(store, identity, note).run() : null;
+            DamageSurvey.Result survey = isRepaired ? survey(store, identity, note) : null;
             if (survey == null) {
                 throw damage;
             }
+            recovery = new Recovery(store, identity.identity(), survey.note(), config.indexEntries(), snapshots);
+            if (isOfHost(identity.identity())) {
+                SparseLog log = new SparseLog(store, identity, survey);
+                recovery.resume(survey, log);
+                return new Opening(recovery, note, log.salvage(), survey.places(), Refusal.causeOf(damage));
+            }
             // Before the new log exists, or a restart would take it for all that this node has promised.
             survey.note().save(store);
-            recovery = new Recovery(store, identity.identity(), survey.note(), config.indexEntries(), snapshots);
             recovery.restart(survey);
             warnOfImpossibleTerm(store, recovery);
             return new Opening(recovery, survey.note(), survey.salvage(), survey.places(), Refusal.causeOf(damage));
@@ -62,6 +69,17 @@ record Opening(
             resumed.save(store);
         }
         return new Opening(recovery, resumed, survey.salvage(), 1, null);
+    }
+
+    /** Null if the damage cannot be repaired. */
+    static DamageSurvey.@Nullable Result survey(RecordStore store, IdentityNote identity, RepairNote note) {
+        boolean lacksVotes =
+                isOfHost(identity.identity()) && KeptNotes.read(store, JournalRepair.HOST_VOTES).length == 0;
+        return lacksVotes ? null : new DamageSurvey(store, identity, note).run();
+    }
+
+    static boolean isOfHost(NodeIdentity identity) {
+        return identity.groupId() == ChronicleJournal.HOST_GROUP_ID;
     }
 
     private static Recovery recover(

@@ -129,7 +129,7 @@ public final class RecordJournal implements Journal {
         startIncarnation(recovery, isRepaired);
         this.recovered = opening.recovered(incarnation, writer.position());
         this.commit = new GroupCommit(store, writer.position(), votes);
-        this.repairs = new Repairs(store, threads, opening, new Patches());
+        this.repairs = new Repairs(store, threads, opening, new Patches(), Opening.isOfHost(identity));
         this.reads = new ColdReads(store, threads, repairs);
         this.purge = new Purge(store, threads, commit::segmentEnds);
         this.notes = new KeptNotes(store, threads, commit::fail);
@@ -407,7 +407,7 @@ public final class RecordJournal implements Journal {
 
     @Override
     public byte[] note(String name) {
-        return notes.read(name);
+        return KeptNotes.read(store, name);
     }
 
     @Override
@@ -589,6 +589,7 @@ public final class RecordJournal implements Journal {
         closed = true;
         new Closing(store, threads, snapshots, scrubber).within(config.closeNs(), () -> {
             if (commit.failure() == null) {
+                notes.write();
                 votes.close(state);
             }
         });

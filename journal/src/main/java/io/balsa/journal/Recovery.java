@@ -30,6 +30,7 @@ final class Recovery implements StreamWalk.Visitor {
 
     private long firstSegment = 1;
     private boolean isVoteFromCopy;
+    private @Nullable SparseLog sparse;
 
     Recovery(RecordStore store, NodeIdentity identity, int indexEntries) {
         this(store, identity, RepairNote.NONE, indexEntries, () -> 0);
@@ -50,6 +51,19 @@ final class Recovery implements StreamWalk.Visitor {
         state.vote(survey.term(), survey.votedFor());
         walk.restart(survey.position(), survey.salt(), survey.incarnation());
         firstSegment = survey.note().firstSegment();
+    }
+
+    /** In place of {@link #run}: the damaged log of a host goes on with its holes. */
+    void resume(DamageSurvey.Result survey, SparseLog log) {
+        restart(survey);
+        log.restore(state, index);
+        sparse = log;
+    }
+
+    /** Null unless the log has been resumed with holes. */
+    @Nullable
+    SparseLog sparse() {
+        return sparse;
     }
 
     /**
@@ -312,11 +326,14 @@ final class Recovery implements StreamWalk.Visitor {
 
     /** Newest segment that is part of the stream; 0 for none. */
     long lastSegment() {
-        return walk.lastSegment();
+        return sparse == null ? walk.lastSegment() : sparse.lastSegment();
     }
 
     /** Lowest segment that must be there. Without one it is the next: an open that was cut short may have used up lower numbers. */
     long lowestSegment() {
+        if (sparse != null && index.lowestSegment() != 0) {
+            return index.lowestSegment();
+        }
         return intact == 0 ? nextSegment() : Math.max(requiredSegment, segments.getFirst());
     }
 

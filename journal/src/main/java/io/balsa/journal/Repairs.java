@@ -43,6 +43,9 @@ final class Repairs implements JournalRepair {
     private final EntryIndex index;
     private final Salvage salvage;
     private final RepairNote note;
+    /** Whether this is the log of a host, whose holes are purged and never patched. See {@link SparseLog}. */
+    private final boolean isSparse;
+
     private final Queue<Runnable> results = new ConcurrentLinkedQueue<>();
     /** Damaged segments of the log, each with a number that changes when more of it is damaged. */
     private final Map<Long, Long> damaged = new TreeMap<>();
@@ -104,7 +107,8 @@ final class Repairs implements JournalRepair {
     /** Takes the outcome of work on a segment, on the loop. A missing or unreadable file gives {@code ifLost}. */
     private record Result<T>(T ifLost, Consumer<T> onDone, Consumer<IOException> onNotOpened) {}
 
-    Repairs(RecordStore store, JournalThreads threads, Opening opening, Writer writer) {
+    Repairs(RecordStore store, JournalThreads threads, Opening opening, Writer writer, boolean isSparse) {
+        this.isSparse = isSparse;
         this.store = store;
         this.threads = threads;
         this.writer = writer;
@@ -115,6 +119,13 @@ final class Repairs implements JournalRepair {
         floor = note.floor();
         found = opening.places();
         hasOldSegments = !note.oldSegments(store).isEmpty();
+        SparseLog sparse = opening.recovery().sparse();
+        if (sparse != null) {
+            damaged.putAll(sparse.damaged());
+            // The stream breaks before the new segment, so all earlier ones must go.
+            damagedUpTo = state.lastIndex();
+            findHoles();
+        }
         if (opening.damage() != null) {
             LOG.log(
                     Level.ERROR,
@@ -222,7 +233,7 @@ final class Repairs implements JournalRepair {
 
     /** Whether {@link #holes} lists all known damage, and would still do so after a power cut. */
     private boolean isSettled(long durable) {
-        return unscanned.isEmpty() && durable >= patchedUpTo;
+        return unscanned.isEmpty() && durable >= patchedUpTo && (!isSparse || state.firstIndex() > damagedUpTo);
     }
 
     /** The floor goes only when the log that reaches it is durable, and the old segments only when that is recorded. */
@@ -313,18 +324,22 @@ final class Repairs implements JournalRepair {
         return index.saltOf(segment < note.firstSegment() ? Long.MAX_VALUE : segment);
     }
 
-    private void onScanned(long segment, String what, List<Salvage.Piece> pieces) {
+    private void onScanned(long segment, String what, List<Salvage.Piece> scanned) {
         scanning.remove(segment);
         unscanned.remove(segment);
         isChanged = true;
         if (!isKept(segment)) {
             return;
         }
+        List<Salvage.Piece> pieces = scanned;
+        if (isSparse) {
+            long last = index.firstIndexFrom(segment + 1) - 1;
+            pieces = SparseLog.upTo(last, scanned);
+            damagedUpTo = Math.max(damagedUpTo, last);
+        }
         salvage.removeSegments(one -> one == segment);
         pieces.forEach(salvage::add);
-        long extent = pieces.stream()
-                .mapToLong(piece -> piece.last() - piece.first() + 1)
-                .sum();
+        long extent = Salvage.count(pieces);
         Long before = damaged.put(segment, extent);
         if (before == null || before != extent) {
             found++;
@@ -370,7 +385,7 @@ final class Repairs implements JournalRepair {
             List<Range> runs = runsIn(segment);
             int before = missing.size();
             runs.forEach(run -> missing.addAll(run.without(salvage.held(run.term(), note.firstSegment()))));
-            damagedUpTo = missing.size() > before ? runs.getLast().last() : damagedUpTo;
+            damagedUpTo = missing.size() > before && !isSparse ? runs.getLast().last() : damagedUpTo;
         }
         holes = List.copyOf(missing);
         needsOldSegments = holes.stream()
@@ -407,6 +422,12 @@ final class Repairs implements JournalRepair {
         if (!isInLog(read.range().head())) {
             answers.add(events -> events.onRead(read.token(), first, first - 1, NOTHING, 0, 0));
             return true;
+        }
+        for (Range hole : isSparse ? holes : List.<Range>of()) {
+            if (hole.contains(first)) {
+                answers.add(events -> events.onRead(read.token(), first, hole.last(), NOTHING, 0, 0));
+                return true;
+            }
         }
         if (postponed.containsKey(index.segmentOf(index.find(first))) || !has(first, term)) {
             return false;

@@ -32,6 +32,13 @@ final class Salvage {
         }
     }
 
+    /** The number of entries in those pieces. */
+    static long count(List<Piece> pieces) {
+        return pieces.stream()
+                .mapToLong(piece -> piece.last() - piece.first() + 1)
+                .sum();
+    }
+
     void add(Piece piece) {
         terms.computeIfAbsent(piece.term(), term -> new TreeSet<>(ORDER)).add(piece);
     }

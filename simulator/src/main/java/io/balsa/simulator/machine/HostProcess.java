@@ -43,7 +43,7 @@ public final class HostProcess {
         tasks = new SimBackgroundTasks(machine.time(), machine.snapshots(), machine.pace(), embedder::wake);
         machine.snapshots().open();
         RecordJournal underlying =
-                new RecordJournal(machine.store(), Shard.identity(config), records, threads, machine::snapshots);
+                new RecordJournal(machine.store(), Shard.identity(config), records, threads, machine::snapshots, true);
         journal = SharedJournal.open(
                 underlying, Shard.journalSettings(config.section(HostConfig.class)), threads::finishTasks);
         transport = new SimTransport(machine.network(), config.cluster().nodeId(), embedder::wake);

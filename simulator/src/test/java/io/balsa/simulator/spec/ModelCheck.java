@@ -120,6 +120,18 @@ class ModelCheck {
     }
 
     @ParameterizedTest
+    @MethodSource("hostRepairs")
+    void hostRepairIsSafe(Path configuration) throws IOException, InterruptedException {
+        requireSafe("BalsaHostRepair", configuration);
+    }
+
+    @ParameterizedTest
+    @MethodSource("hostRepairMutants")
+    void hostRepairThatBreaksARuleIsCaught(Path configuration) throws IOException, InterruptedException {
+        requireCaught("BalsaHostRepair", configuration);
+    }
+
+    @ParameterizedTest
     @MethodSource("copies")
     void copiesOutvoteNoRightReplica(Path configuration) throws IOException, InterruptedException {
         requireSafe("BalsaCopies", configuration);
@@ -161,6 +173,14 @@ class ModelCheck {
 
     static List<Path> repairs() throws IOException {
         return configurations("repairs");
+    }
+
+    static List<Path> hostRepairs() throws IOException {
+        return configurations("host-repairs");
+    }
+
+    static List<Path> hostRepairMutants() throws IOException {
+        return configurations("host-repair-mutants");
     }
 
     static List<Path> repairMutants() throws IOException {

@@ -53,6 +53,10 @@ final class Compactor {
     private long freedBytes;
 
     private long surveyedAtBytes;
+    /** Blocks before this one are to be purged whatever the size of the log, because some of them are damaged. */
+    private long damagedBefore;
+
+    private boolean isSurveyDue;
 
     Compactor(
             Journal underlying,
@@ -75,6 +79,21 @@ final class Compactor {
     void addLiveBytes(long change) {
         liveBytes += change;
         freedBytes += Math.max(0, -change);
+    }
+
+    /** Copies all that is needed up to that block forward, and purges the log. The copies find the holes of the groups. */
+    void evacuate(long block) {
+        damagedBefore = block + 1;
+        isSurveyDue = true;
+    }
+
+    /** A group may have stopped needing a damaged block. */
+    void onReleased() {
+        isSurveyDue |= isEvacuating();
+    }
+
+    private boolean isEvacuating() {
+        return purgedBefore < damagedBefore;
     }
 
     void onCopyEnded() {
@@ -102,9 +121,11 @@ final class Compactor {
     int step() {
         switch (phase) {
             case IDLE -> {
-                if (size.totalBytes() - surveyedAtBytes + freedBytes < settings.retainedBytes() / SURVEYS) {
+                if (!isSurveyDue
+                        && size.totalBytes() - surveyedAtBytes + freedBytes < settings.retainedBytes() / SURVEYS) {
                     return 0;
                 }
+                isSurveyDue = false;
                 beginSurvey(false);
             }
             case SURVEY -> survey();
@@ -145,7 +166,7 @@ final class Compactor {
                 continue;
             }
             cursor++;
-            neededBlock = Math.min(neededBlock, group.state().oldestBlock());
+            neededBlock = Math.min(neededBlock, group.oldestBlock());
             Extents extents = group.state().extents();
             if (extents.bytes() >= settings.snapshotBytes() && extents.oldestBlock() < oldBefore) {
                 snapshotsWanted.offerInt(group.id());
@@ -164,14 +185,15 @@ final class Compactor {
             underlying.purgeBefore(purgedBefore);
             size.purgeBefore(purgedBefore);
         }
+        boolean isTooLong = size.bytesFrom(purgedBefore) > limitBytes();
         // On a full disk, copies would use up the reserve before they free anything.
-        if (hasMoved || underlying.spareBytes() != Journal.UNLIMITED || size.bytesFrom(purgedBefore) <= limitBytes()) {
+        if (hasMoved || underlying.spareBytes() != Journal.UNLIMITED || !isTooLong && !isEvacuating()) {
             phase = Phase.IDLE;
             return;
         }
         phase = Phase.MOVE;
         cursor = 0;
-        oldBefore = size.blockAtDistance(limitBytes() / 2);
+        oldBefore = Math.max(damagedBefore, isTooLong ? size.blockAtDistance(limitBytes() / 2) : 0);
         if (tombstones.oldestBlock() < oldBefore) {
             tombstones.copyForward(writer);
         }
@@ -191,9 +213,11 @@ final class Compactor {
                 group.writeCheckpoint();
             }
             Extents extents = group.state().extents();
-            if (extents.oldestBlock() < oldBefore) {
+            long from = extents.firstIndexBefore(oldBefore);
+            // A hole keeps the old blocks anyway, and the end of its repair causes another survey.
+            if (from <= extents.lastIndex() && group.repair().skipHole(from) == from) {
                 copies++;
-                group.copyForward(extents.firstIndexBefore(oldBefore), extents.lastIndex());
+                group.copyForward(from, extents.lastIndex());
             }
         }
         if (cursor == groups.size()) {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,10 @@ final class GroupJournal implements Journal {
     private final int id;
     private final GroupState state;
     private final WriteQuota.Account account = new WriteQuota.Account(this);
+    private final GroupRepair repair;
+    /** Which {@link GroupSet}s contain this group. */
+    int sets;
+
     private @Nullable Recovered recovered;
     private @Nullable SnapshotStore snapshots;
     /** Reads that wait, or have ended and are not delivered yet; null for none. */
@@ -33,7 +38,14 @@ final class GroupJournal implements Journal {
     /** Pairs of an index and a location before which it does not lie, newest first. They let a read continue where the last one ended. */
     private long @Nullable [] hints;
 
+    /** Writes up to here are durable in the log. */
+    private long syncedPosition;
+    /** The position as of the second copy that is being written. */
+    private long capturedPosition;
+    /** Writes up to here are durable in the log, and their votes in the second copy too. */
     private long durablePosition;
+
+    private long voteBlock;
     private long reportedPosition;
     private long notesBlock;
     private long countedLiveBytes;
@@ -46,6 +58,8 @@ final class GroupJournal implements Journal {
         this.shared = shared;
         this.id = id;
         this.state = state;
+        this.repair = new GroupRepair(shared, this, state.floor());
+        this.syncedPosition = state.position();
         this.durablePosition = state.position();
         this.reportedPosition = state.position();
     }
@@ -75,13 +89,14 @@ final class GroupJournal implements Journal {
         for (int from = offset; from < end; ) {
             boolean isRest = end - from <= writer.maxBodyLength();
             int count = isRest ? end - from : recordLength(frames, from, end);
-            long location = writer.add(Records.ENTRIES, id, isRest ? lastIndex : frame.lastIndex(), 0, count);
+            long location =
+                    writer.add(Records.ENTRIES, id, isRest ? lastIndex : frame.lastIndex(), state.lastTerm(), count);
             writer.putBody(0, frames, from, count);
             state.append(frame, frames, from, count, location);
             from += count;
         }
         shared.quota().charge(account, length);
-        return written();
+        return logChanged();
     }
 
     /** Checks everything before anything changes, because a checkpoint would store a half-applied append. */
@@ -147,10 +162,11 @@ final class GroupJournal implements Journal {
         if (fromIndex > state.extents().lastIndex()) {
             return state.position();
         }
-        shared.writer().add(Records.TRUNCATE, id, fromIndex, 0, 0);
+        shared.writer().add(Records.TRUNCATE, id, fromIndex, state.termAt(fromIndex - 1), 0);
         state.truncateFrom(fromIndex);
+        repair.onTruncated(fromIndex);
         replanReads();
-        return written();
+        return logChanged();
     }
 
     @Override
@@ -161,6 +177,8 @@ final class GroupJournal implements Journal {
         }
         shared.writer().add(Records.VOTE, id, term, votedFor, 0);
         state.vote(term, votedFor);
+        voteBlock = shared.writer().lastBlock();
+        shared.copy().onVote(this);
         return written();
     }
 
@@ -176,8 +194,9 @@ final class GroupJournal implements Journal {
         }
         state.beginAfter(head);
         writeCheckpoint();
+        repair.clipHoles();
         replanReads();
-        return written();
+        return logChanged();
     }
 
     @Override
@@ -189,9 +208,11 @@ final class GroupJournal implements Journal {
     public void purgeBefore(long index) {
         requireUsable();
         long boundary = state.extents().boundaryAtOrBefore(Math.max(index, firstIndex()));
+        boundary = Math.max(boundary, repair.holeBoundaryAtOrBefore(index));
         if (boundary > firstIndex()) {
             shared.writer().add(Records.PURGE, id, boundary, 0, 0);
             state.purgeBefore(boundary);
+            repair.clipHoles();
             replanReads();
             countLiveBytes();
         }
@@ -215,12 +236,28 @@ final class GroupJournal implements Journal {
         writer.putBody(nameBytes.length, new UnsafeBuffer(content), 0, content.length);
         state.keepNote(name, content.clone());
         notesBlock = writer.lastBlock();
+        shared.copy().onNote(this);
         written();
     }
 
     @Override
     public boolean hasKeptNotes() {
-        return notesBlock <= shared.writer().durableBlock();
+        return notesBlock <= shared.copy().block();
+    }
+
+    @Override
+    public GroupRepair repair() {
+        return repair;
+    }
+
+    @Override
+    public long scrubbedBytes() {
+        return shared.underlying().scrubbedBytes();
+    }
+
+    @Override
+    public long scrubPasses() {
+        return shared.underlying().scrubPasses();
     }
 
     @Override
@@ -252,6 +289,7 @@ final class GroupJournal implements Journal {
             events.onDurable(reportedPosition);
             count++;
         }
+        repair.poll();
         // The list may change during a callback, so each read is looked up afresh.
         for (int left = reads == null ? 0 : reads.size(); left > 0; left--) {
             GroupRead read = firstEndedRead();
@@ -302,11 +340,12 @@ final class GroupJournal implements Journal {
         return isDeleted;
     }
 
-    /** Writes the first record of a new group. */
+    /** Writes the first record of a new group, or replaces all records of one whose state a repair has decided. */
     void create() {
         writeCheckpoint();
         notesBlock = shared.writer().lastBlock();
-        written();
+        shared.copy().onNote(this);
+        logChanged();
     }
 
     void open(long incarnation, @Nullable SnapshotStore store) {
@@ -321,6 +360,11 @@ final class GroupJournal implements Journal {
         isDeleted = true;
         close();
         countLiveBytes();
+    }
+
+    private long logChanged() {
+        shared.copy().onLogChanged(this);
+        return written();
     }
 
     private long written() {
@@ -339,7 +383,21 @@ final class GroupJournal implements Journal {
     }
 
     void onDurable(long position) {
-        durablePosition = position;
+        syncedPosition = position;
+        if (voteBlock <= shared.copy().block()) {
+            durablePosition = position;
+            signal();
+        }
+    }
+
+    void onCaptured() {
+        capturedPosition = state.position();
+    }
+
+    /** The second copy that was last captured is durable. */
+    void onCopied() {
+        durablePosition = Math.max(durablePosition, capturedPosition);
+        onDurable(syncedPosition);
         signal();
     }
 
@@ -358,6 +416,11 @@ final class GroupJournal implements Journal {
     }
 
     // Compaction.
+
+    /** The oldest block that a replay or a repair of this group needs. */
+    long oldestBlock() {
+        return Math.min(state.oldestBlock(), repair.oldestBlock());
+    }
 
     void countLiveBytes() {
         long liveBytes = isDeleted ? 0 : state.liveBytes();
@@ -389,16 +452,22 @@ final class GroupJournal implements Journal {
         }
     }
 
-    /** Runs within the scan that found the entries, so they are still those of the log. */
-    private void writeCopy(GroupRead read) {
+    /**
+     * Moves entries of the present log to the end of the underlying one.
+     *
+     * @param restStart a location before which the entry after them does not lie
+     */
+    void writeCopy(DirectBuffer frames, int offset, int length, long restStart) {
         EntryFrame frame = shared.frame();
-        for (int from = 0; from < read.length(); ) {
-            long firstIndex = frame.wrap(read.frames(), from).index();
-            int count = recordLength(read.frames(), from, read.length());
+        int end = offset + length;
+        for (int from = offset; from < end; ) {
+            long firstIndex = frame.wrap(frames, from).index();
+            int count = recordLength(frames, from, end);
             long lastIndex = frame.lastIndex();
-            long nextStart = from + count == read.length() ? read.start() : 0;
+            long nextStart = from + count == end ? restStart : 0;
             long location = shared.writer().add(Records.COPY, id, lastIndex, nextStart, count);
-            shared.writer().putBody(0, read.frames(), from, count);
+            shared.writer().putBody(0, frames, from, count);
+            repair.onRewritten(firstIndex, lastIndex);
             state.extents().relocate(firstIndex, lastIndex, location, Records.length(count));
             state.extents().raiseStart(lastIndex + 1, nextStart);
             from += count;
@@ -413,12 +482,29 @@ final class GroupJournal implements Journal {
         if (!read.plan()) {
             return false;
         }
+        keep(read);
+        shared.scanner().add(read);
+        return true;
+    }
+
+    /** Starts a read for a repair. {@link #poll} delivers it, also if there is nothing to read. */
+    void startOrEnd(GroupRead read) {
+        if (!start(read)) {
+            read.end();
+            keep(read);
+            signal();
+        }
+    }
+
+    private void keep(GroupRead read) {
         if (reads == null) {
             reads = new ArrayList<>(2);
         }
         reads.add(read);
-        shared.scanner().add(read);
-        return true;
+    }
+
+    Stream<GroupRead> parkedReads() {
+        return reads == null ? Stream.empty() : reads.stream().filter(GroupRead::isParked);
     }
 
     void offer(Records record, EntryFrame frame) {
@@ -430,14 +516,14 @@ final class GroupJournal implements Journal {
     void onReadEnded(GroupRead read) {
         if (read.isCopy()) {
             remove(read);
-            writeCopy(read);
+            writeCopy(read.frames(), 0, read.length(), read.start());
             copyForward(read.nextIndex(), read.toIndex());
         } else {
             signal();
         }
     }
 
-    private void replanReads() {
+    void replanReads() {
         for (GroupRead read : reads == null ? List.<GroupRead>of() : List.copyOf(reads)) {
             if (!read.isEnded() && !read.plan()) {
                 read.end();

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.codec.EntryType;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.JournalRepair.TermStart;
+import io.balsa.spi.LogEnd;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.Recovered.ConfigurationEntry;
 import io.balsa.spi.SnapshotHead;
@@ -13,7 +15,10 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything about a group's log except the bytes of its entries. Writing a record and replaying it call the same method here. A
@@ -21,6 +26,9 @@ import org.agrona.DirectBuffer;
  */
 final class GroupState {
     private static final long[] NO_RUNS = {};
+
+    /** The note that holds the floor while the log is rebuilt. */
+    static final String FLOOR = "floor";
 
     private record Note(String name, byte[] content) {}
 
@@ -32,6 +40,7 @@ final class GroupState {
 
     private long term;
     private int votedFor;
+    private @Nullable LogEnd floor;
     private long clusterTimeMs;
     private long position;
     private long checkpointBlock;
@@ -43,6 +52,65 @@ final class GroupState {
 
     long term() {
         return term;
+    }
+
+    int votedFor() {
+        return votedFor;
+    }
+
+    /** Where the log ended before it was damaged; null once it has reached that again. */
+    @Nullable
+    LogEnd floor() {
+        return floor;
+    }
+
+    void setFloor(LogEnd end) {
+        ByteBuffer note = ByteBuffer.allocate(2 * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        keepNote(FLOOR, note.putLong(end.term()).putLong(end.index()).array());
+    }
+
+    LogEnd end() {
+        return new LogEnd(lastTerm(), extents.lastIndex());
+    }
+
+    /** The end that the group's votes must respect. */
+    LogEnd promisedEnd() {
+        return floor == null ? end() : floor.max(end());
+    }
+
+    /** Takes the term, vote and notes of another state. */
+    void adoptPromises(GroupState other) {
+        term = other.term;
+        votedFor = other.votedFor;
+        floor = other.floor;
+        notes.clear();
+        notes.addAll(other.notes);
+    }
+
+    /** The last index of the log with that term or an earlier one; 0 if it is unknown. */
+    long lastIndexOf(long ofTerm) {
+        long last = extents.lastIndex();
+        for (int at = runs.length - 2; at >= 0; at -= 2) {
+            if (runs[at + 1] <= ofTerm) {
+                return last;
+            }
+            last = runs[at] - 1;
+        }
+        return 0;
+    }
+
+    /** Where each term of the log starts. */
+    Map<Long, TermStart> termStarts() {
+        Map<Long, TermStart> starts = new TreeMap<>();
+        for (int at = 0; at < runs.length; at += 2) {
+            long before = at > 0 ? runs[at - 1] : runs[at] == 1 ? 0 : TermStart.UNKNOWN;
+            starts.put(runs[at + 1], new TermStart(runs[at], before));
+        }
+        return starts;
+    }
+
+    boolean holds(long index, long ofTerm) {
+        return index >= extents.firstIndex() && index <= extents.lastIndex() && termAt(index) == ofTerm;
     }
 
     /** The bytes of this group's own writes. Notes, purges and compaction do not count, because the group expects no report of them. */
@@ -165,6 +233,19 @@ final class GroupState {
         notes.removeIf(note -> note.name().equals(name));
         // All groups use the same few names.
         notes.add(new Note(name.intern(), content));
+        if (name.equals(FLOOR)) {
+            ByteBuffer note = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
+            floor = content.length == 0 ? null : new LogEnd(note.getLong(), note.getLong());
+        }
+    }
+
+    /** Replays a {@link Records#NOTE}. */
+    void keepNote(Records record) {
+        byte[] name = new byte[(int) record.value()];
+        byte[] content = new byte[record.bodyLength() - name.length];
+        record.buffer().getBytes(record.bodyOffset(), name);
+        record.buffer().getBytes(record.bodyOffset() + name.length, content);
+        keepNote(new String(name, UTF_8), content);
     }
 
     Recovered recovered(long incarnation) {
@@ -182,16 +263,15 @@ final class GroupState {
                 position,
                 clusterTimeMs,
                 termRuns,
-                configurations);
+                configurations,
+                floor);
     }
 
     byte[] encode() {
-        int length = 3 * Long.BYTES + 4 * Integer.BYTES + extents.encodedLength() + runs.length * Long.BYTES;
+        int length =
+                3 * Long.BYTES + 3 * Integer.BYTES + notesLength() + extents.encodedLength() + runs.length * Long.BYTES;
         for (ConfigurationEntry entry : configurations) {
             length += Long.BYTES + Integer.BYTES + entry.payload().length;
-        }
-        for (Note note : notes) {
-            length += 2 * Integer.BYTES + note.name().getBytes(UTF_8).length + note.content().length;
         }
         ByteBuffer target = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
         target.putLong(term).putInt(votedFor).putLong(clusterTimeMs).putLong(position);
@@ -204,12 +284,30 @@ final class GroupState {
         for (ConfigurationEntry entry : configurations) {
             putBytes(target.putLong(entry.index()), entry.payload());
         }
+        encodeNotes(target);
+        return target.array();
+    }
+
+    int notesLength() {
+        int length = Integer.BYTES;
+        for (Note note : notes) {
+            length += 2 * Integer.BYTES + note.name().getBytes(UTF_8).length + note.content().length;
+        }
+        return length;
+    }
+
+    void encodeNotes(ByteBuffer target) {
         target.putInt(notes.size());
         for (Note note : notes) {
             putBytes(target, note.name().getBytes(UTF_8));
             putBytes(target, note.content());
         }
-        return target.array();
+    }
+
+    void decodeNotes(ByteBuffer source) {
+        for (int left = source.getInt(); left > 0; left--) {
+            keepNote(new String(getBytes(source), UTF_8), getBytes(source));
+        }
     }
 
     static GroupState decode(byte[] bytes, int length) {
@@ -225,17 +323,15 @@ final class GroupState {
         for (int left = source.getInt(); left > 0; left--) {
             state.configurations.add(new ConfigurationEntry(source.getLong(), getBytes(source)));
         }
-        for (int left = source.getInt(); left > 0; left--) {
-            state.keepNote(new String(getBytes(source), UTF_8), getBytes(source));
-        }
+        state.decodeNotes(source);
         return state;
     }
 
-    private static void putBytes(ByteBuffer target, byte[] bytes) {
+    static void putBytes(ByteBuffer target, byte[] bytes) {
         target.putInt(bytes.length).put(bytes);
     }
 
-    private static byte[] getBytes(ByteBuffer source) {
+    static byte[] getBytes(ByteBuffer source) {
         byte[] bytes = new byte[source.getInt()];
         source.get(bytes);
         return bytes;

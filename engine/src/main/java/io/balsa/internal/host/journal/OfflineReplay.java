@@ -14,7 +14,7 @@ public final class OfflineReplay {
     public void add(EntryFrame block) {
         firstBlock = firstBlock == 0 ? block.index() : firstBlock;
         int offset = block.offset() - EntryFrame.HEADER_LENGTH;
-        replay.onRead(0, block.index(), block.index(), block.buffer(), offset, block.frameLength());
+        replay.onBlocks(block.buffer(), offset, block.frameLength());
     }
 
     /** The index at which the log of each group begins, by group id. After the last entry. */

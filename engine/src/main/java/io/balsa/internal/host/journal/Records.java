@@ -4,6 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.JournalException;
+import io.balsa.spi.JournalRepair.TermStart;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -15,17 +16,19 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class Records {
     /** The data format, stored in the session field of every block. */
-    static final long FORMAT = 10;
+    static final long FORMAT = 19;
+    /** The format that has no {@link #ENDS} and no terms in record headers. */
+    private static final long FIRST_FORMAT = 10;
 
     static final int HEADER_LENGTH = 24;
     /** A longer block has only one record, so that every offset fits into a location. */
     static final int MAX_BLOCK_LENGTH = 256 * 1024;
 
-    /** Entry frames. Value: their last index. */
+    /** Entry frames. Value: their last index. Extra: the term before the first. */
     static final int ENTRIES = 1;
     /** Entry frames that were copied forward. Value: their last index. Extra: a lower bound for the location of the next entry. */
     static final int COPY = 2;
-    /** Value: the first index removed. */
+    /** Value: the first index removed. Extra: the term before it. */
     static final int TRUNCATE = 3;
     /** Value: the term. Extra: the vote. */
     static final int VOTE = 4;
@@ -37,6 +40,8 @@ final class Records {
     static final int CHECKPOINT = 7;
     /** Inclusive ranges of deleted group ids, as pairs of int32. */
     static final int TOMBSTONES = 8;
+    /** Where logs end; see {@link LogEnds}. Value: the first block that it explains, or 0. Extra: the first block that must be intact for that. */
+    static final int ENDS = 9;
 
     private static final int TYPE_SHIFT = 28;
     private static final int GROUP_OFFSET = 4;
@@ -91,9 +96,10 @@ final class Records {
                 return false;
             }
             block.wrap(buffer, blockEnd);
-            if (block.session() != FORMAT) {
-                throw new JournalException("entry " + block.index() + " of the journal is not in data format " + FORMAT
-                        + "; the directory is not a host's, or a later release wrote it");
+            if (block.session() != FORMAT && block.session() != FIRST_FORMAT) {
+                throw new JournalException(
+                        "entry " + block.index() + " of the journal is not in data format " + FIRST_FORMAT + " or "
+                                + FORMAT + "; the directory is not a host's, or a later release wrote it");
             }
             nextOffset = block.offset();
             blockEnd += block.frameLength();
@@ -129,6 +135,15 @@ final class Records {
 
     long extra() {
         return buffer.getLong(offset + EXTRA_OFFSET, LITTLE_ENDIAN);
+    }
+
+    /** Of an {@link #ENTRIES} or {@link #TRUNCATE} record; {@link TermStart#UNKNOWN} in the first format. */
+    long termBefore() {
+        return block.session() == FIRST_FORMAT ? TermStart.UNKNOWN : extra();
+    }
+
+    long block() {
+        return block.index();
     }
 
     DirectBuffer buffer() {

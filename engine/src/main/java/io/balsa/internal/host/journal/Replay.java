@@ -1,24 +1,22 @@
 package io.balsa.internal.host.journal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.balsa.spi.EntryFrame;
-import io.balsa.spi.Journal;
-import io.balsa.spi.JournalEvents;
 import io.balsa.spi.JournalException;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Rebuilds all groups from the underlying log, which may start at any block up to the last purge. A group's records count from its first
- * complete checkpoint on, and every later checkpoint replaces its state.
+ * complete checkpoint on, and every later checkpoint replaces its state. After lost blocks, a group whose records do not fit has no state
+ * until its next checkpoint.
  */
-final class Replay implements JournalEvents {
+final class Replay implements LogPass.Visitor {
     private final Tombstones tombstones;
     private final LogSize size;
     private final Int2ObjectHashMap<GroupState> groups = new Int2ObjectHashMap<>();
@@ -27,46 +25,44 @@ final class Replay implements JournalEvents {
 
     private final Records record = new Records();
     private final EntryFrame frame = new EntryFrame();
-    private final ExpandableArrayBuffer checkpoint = new ExpandableArrayBuffer();
-    private int checkpointLength;
-    private long checkpointBlock;
-    private long nextBlock;
-    private boolean isReading;
+    private final CheckpointParts checkpoint = new CheckpointParts();
+    /** Groups whose state is known to be that of the writer again, after the last lost block. */
+    private final IntHashSet continued = new IntHashSet();
+
+    private boolean hasLostBlocks;
 
     Replay(Tombstones tombstones, LogSize size) {
         this.tombstones = tombstones;
         this.size = size;
     }
 
-    /** Reads the whole log, and returns the groups that have no tombstone. */
-    SortedMap<Integer, GroupState> run(Journal underlying, int readBytes, Runnable idle) {
-        long firstBlock = underlying.recovered().firstIndex();
-        long lastBlock = underlying.recovered().lastIndex();
-        nextBlock = firstBlock;
-        while (nextBlock <= lastBlock) {
-            isReading = true;
-            underlying.read(0, nextBlock, lastBlock, readBytes);
-            while (isReading) {
-                if (underlying.poll(this) == 0) {
-                    idle.run();
-                }
-            }
+    /** The groups that have no tombstone, once the log from that block on was read. Throws unless all are complete. */
+    SortedMap<Integer, GroupState> liveGroups(long firstBlock) {
+        SortedSet<Integer> incomplete = incompleteGroups(firstBlock);
+        if (!incomplete.isEmpty()) {
+            throw new JournalException("the host's journal has lost old records of group " + incomplete.first()
+                    + "; put its missing files back, or replace this host");
         }
-        return liveGroups(firstBlock);
+        return states();
     }
 
-    /** The groups that have no tombstone, once the log from that block on was read. */
-    SortedMap<Integer, GroupState> liveGroups(long firstBlock) {
+    /** The groups that have a state and no tombstone. */
+    SortedMap<Integer, GroupState> states() {
         SortedMap<Integer, GroupState> live = new TreeMap<>();
-        groups.forEach((groupId, state) -> {
-            if (!tombstones.contains(groupId)) {
-                requireComplete(groupId, state.oldestBlock() >= firstBlock);
-                live.put(groupId, state);
-            }
-        });
-        skipped.forEachInt(
-                groupId -> requireComplete(groupId, live.containsKey(groupId) || tombstones.contains(groupId)));
+        groups.forEach(live::put);
+        live.keySet().removeIf(tombstones::contains);
         return live;
+    }
+
+    /** The groups that need records from before that block. */
+    SortedSet<Integer> incompleteGroups(long firstBlock) {
+        SortedSet<Integer> incomplete = new TreeSet<>(skipped);
+        incomplete.addAll(groups.keySet());
+        incomplete.removeIf(groupId -> {
+            GroupState state = groups.get(groupId);
+            return tombstones.contains(groupId) || state != null && state.oldestBlock() >= firstBlock;
+        });
+        return incomplete;
     }
 
     @Nullable
@@ -74,21 +70,15 @@ final class Replay implements JournalEvents {
         return groups.get(groupId);
     }
 
-    private static void requireComplete(int groupId, boolean isComplete) {
-        if (!isComplete) {
-            throw new JournalException("the host's journal has lost old records of group " + groupId
-                    + "; put its missing files back, or replace this host");
-        }
+    @Override
+    public void onLost(long firstBlock, long lastBlock) {
+        hasLostBlocks = true;
+        continued.clear();
+        checkpoint.discard();
     }
 
     @Override
-    public void onDurable(long position) {}
-
-    @Override
-    public void onRead(long token, long firstIndex, long lastIndex, DirectBuffer frames, int offset, int length) {
-        if (length == 0) {
-            throw new JournalException("entry " + nextBlock + " of the host's journal could not be read");
-        }
+    public void onBlocks(DirectBuffer frames, int offset, int length) {
         for (int at = offset; at < offset + length; at += frame.frameLength()) {
             size.add(frame.wrap(frames, at).index(), frame.frameLength());
         }
@@ -97,33 +87,24 @@ final class Replay implements JournalEvents {
             switch (record.type()) {
                 case Records.TOMBSTONES -> tombstones.replay(record);
                 case Records.CHECKPOINT -> addCheckpointPart();
+                case Records.ENDS -> {}
                 default -> applyToGroup();
             }
         }
-        nextBlock = lastIndex + 1;
-        isReading = false;
     }
 
-    /** The parts of a checkpoint are adjacent. A purge may have removed the first ones, and a crash the last ones. */
     private void addCheckpointPart() {
-        if (record.value() == 0) {
-            checkpointLength = 0;
-            checkpointBlock = Records.blockOf(record.location());
-        } else if (record.value() != checkpointLength) {
-            return;
-        }
-        checkpoint.putBytes(checkpointLength, record.buffer(), record.bodyOffset(), record.bodyLength());
-        checkpointLength += record.bodyLength();
-        if (checkpointLength == record.extra()) {
-            GroupState state = GroupState.decode(checkpoint.byteArray(), checkpointLength);
-            state.onCheckpoint(checkpointBlock, checkpointLength);
+        GroupState state = checkpoint.add(record);
+        if (state != null) {
             groups.put(record.groupId(), state);
+            continued.add(record.groupId());
         }
     }
 
     private void applyToGroup() {
         GroupState state = groups.get(record.groupId());
-        if (state == null) {
+        if (state == null || hasLostBlocks && !fits(state)) {
+            groups.remove(record.groupId());
             skipped.add(record.groupId());
             return;
         }
@@ -132,7 +113,7 @@ final class Replay implements JournalEvents {
             case Records.COPY -> relocate(state.extents());
             case Records.TRUNCATE -> state.truncateFrom(record.value());
             case Records.VOTE -> state.vote(record.value(), (int) record.extra());
-            case Records.NOTE -> keepNote(state);
+            case Records.NOTE -> state.keepNote(record);
             case Records.PURGE -> state.purgeBefore(record.value());
             default -> throw record.damaged("unknown record type " + record.type());
         }
@@ -152,11 +133,26 @@ final class Replay implements JournalEvents {
         extents.raiseStart(record.value() + 1, record.extra());
     }
 
-    private void keepNote(GroupState state) {
-        byte[] name = new byte[(int) record.value()];
-        byte[] content = new byte[record.bodyLength() - name.length];
-        record.buffer().getBytes(record.bodyOffset(), name);
-        record.buffer().getBytes(record.bodyOffset() + name.length, content);
-        state.keepNote(new String(name, UTF_8), content);
+    /** Whether the record can follow this state, which may have missed records. {@link Survey} checks the result. */
+    private boolean fits(GroupState state) {
+        Extents extents = state.extents();
+        return switch (record.type()) {
+            case Records.ENTRIES -> continuesLog(state);
+            case Records.COPY -> {
+                frame.wrap(record.buffer(), record.bodyOffset());
+                yield state.holds(frame.index(), frame.term()) && record.value() <= extents.lastIndex();
+            }
+            case Records.TRUNCATE, Records.PURGE ->
+                record.value() >= extents.firstIndex() && record.value() <= extents.lastIndex() + 1;
+            default -> true;
+        };
+    }
+
+    /** Logs that agree in the index and term of one entry agree in all before it. */
+    private boolean continuesLog(GroupState state) {
+        frame.wrap(record.buffer(), record.bodyOffset());
+        boolean isFirstAfterLoss = continued.add(record.groupId());
+        return frame.index() == state.extents().lastIndex() + 1
+                && (!isFirstAfterLoss || record.termBefore() == state.lastTerm() || frame.term() == state.lastTerm());
     }
 }

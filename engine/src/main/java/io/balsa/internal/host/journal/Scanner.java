@@ -44,7 +44,7 @@ final class Scanner {
         long toBlock = 0;
         for (int i = 0; i < waiting.size(); i++) {
             GroupRead read = waiting.get(i);
-            if (read.startBlock() <= appendedBlock) {
+            if (!read.isParked() && read.startBlock() <= appendedBlock) {
                 if (fromBlock == Long.MAX_VALUE || !isOldestNext) {
                     fromBlock = Math.min(fromBlock, read.startBlock());
                 }
@@ -62,7 +62,8 @@ final class Scanner {
 
     void onRead(long firstBlock, long lastBlock, DirectBuffer blocks, int offset, int length) {
         isReading = false;
-        if (length == 0) {
+        // An empty read that names blocks has met a hole, and counts as a scan that finds nothing.
+        if (length == 0 && lastBlock < firstBlock) {
             if (firstBlock >= underlying.firstIndex()) {
                 throw new JournalException("entry " + firstBlock + " of the host's journal could not be read");
             }
@@ -91,6 +92,9 @@ final class Scanner {
                 read.end();
                 finished.add(read);
             }
+        }
+        for (int i = 0; i < waiting.size(); i++) {
+            waiting.get(i).replanIfMissing();
         }
         for (int i = 0; i < finished.size(); i++) {
             finished.get(i).group().onReadEnded(finished.get(i));

@@ -4,6 +4,7 @@ import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
 import io.balsa.spi.JournalException;
+import io.balsa.spi.JournalRepair;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -80,6 +81,8 @@ public final class SharedJournal implements AutoCloseable {
     private final WriteQuota quota;
     private final Scanner scanner;
     private final Compactor compactor;
+    private final SecondCopy copy;
+    private final @Nullable JournalRepair damage;
     private final EntryFrame frame = new EntryFrame();
     private final JournalEvents underlyingEvents = new UnderlyingEvents();
     /** Groups that wrote in this round. */
@@ -99,6 +102,7 @@ public final class SharedJournal implements AutoCloseable {
     /** Whether the last flush left a whole round in the buffer. Compaction and scans pause, because they would add to it. */
     private boolean isBacklogged;
 
+    private long handledDamage;
     private boolean isClosed;
 
     private SharedJournal(Journal underlying, Settings settings, Tombstones tombstones, LogSize size) {
@@ -109,13 +113,15 @@ public final class SharedJournal implements AutoCloseable {
         this.quota = new WriteQuota(writer, settings.groupRoundBytes(), settings.roundBytes());
         this.scanner = new Scanner(underlying, groups);
         this.compactor = new Compactor(underlying, writer, size, tombstones, settings);
+        this.copy = new SecondCopy(underlying, writer, size, tombstones, groups.values());
+        this.damage = underlying.repair();
     }
 
     /**
-     * Replays the underlying journal, opens the snapshots of its groups, and deletes those of deleted groups. Blocks, and writes no
-     * record. Once this returns, {@link #close} closes the underlying journal.
+     * Replays the underlying journal, opens the snapshots of its groups, and deletes those of deleted groups. Blocks. A group that has lost
+     * entries starts with an empty log and a {@linkplain io.balsa.spi.Recovered#floor floor}. Once this returns, {@link #close} closes the underlying journal.
      *
-     * @throws JournalException if the journal is damaged or not a host's
+     * @throws JournalException if the journal cannot be repaired or is not a host's
      */
     public static SharedJournal open(Journal underlying, Settings settings) {
         return open(underlying, settings, () -> LockSupport.parkNanos(REPLAY_PAUSE_NS));
@@ -129,11 +135,23 @@ public final class SharedJournal implements AutoCloseable {
     public static SharedJournal open(Journal underlying, Settings settings, Runnable idle) {
         Tombstones tombstones = new Tombstones();
         LogSize size = new LogSize(settings.retainedBytes() / SIZE_STEPS);
-        Map<Integer, GroupState> states = new Replay(tombstones, size).run(underlying, settings.readBytes(), idle);
+        GroupRecovery recovery =
+                new GroupRecovery(underlying, new LogPass(underlying, settings.readBytes(), idle), tombstones, size);
         SharedJournal journal = new SharedJournal(underlying, settings, tombstones, size);
-        states.forEach(journal::addGroup);
+        journal.addGroups(recovery);
         journal.openSnapshots();
         return journal;
+    }
+
+    private void addGroups(GroupRecovery recovery) {
+        recovery.states()
+                .forEach(
+                        (groupId, state) -> addGroup(groupId, state).repair().rebuildFrom(recovery.salvageOf(groupId)));
+        copy.start(recovery.isCopyAhead());
+        if (recovery.differsFromLog()) {
+            tombstones.copyForward(writer);
+            groups.values().forEach(GroupJournal::create);
+        }
     }
 
     private void openSnapshots() {
@@ -197,6 +215,8 @@ public final class SharedJournal implements AutoCloseable {
             return;
         }
         tombstones.delete(groupId, writer);
+        copy.request();
+        compactor.onReleased();
         Deletion deletion = new Deletion(groupId, writer.lastBlock(), new CompletableFuture<>());
         deletions.add(deletion);
         deletionsByGroup.put(groupId, deletion);
@@ -248,9 +268,20 @@ public final class SharedJournal implements AutoCloseable {
         }
         int work;
         try {
-            work = underlying.poll(underlyingEvents);
+            work = underlying.poll(underlyingEvents) + copy.poll();
         } catch (RuntimeException cause) {
             throw fail(cause);
+        }
+        while (!deletions.isEmpty() && deletions.element().block() <= copy.block()) {
+            Deletion deletion = deletions.remove();
+            deletionsByGroup.remove(deletion.groupId());
+            deletion.isDurable().complete(true);
+        }
+        if (damage != null && damage.found() > handledDamage) {
+            handledDamage = damage.found();
+            // From now on the second copy may be the only one of a vote.
+            copy.requestWhole();
+            compactor.evacuate(damage.damagedUpTo());
         }
         quota.admitRefused();
         while (!signalled.isEmpty()) {
@@ -279,6 +310,7 @@ public final class SharedJournal implements AutoCloseable {
                 syncingBlocks.offerLong(writer.lastBlock());
                 syncingPositions.offerLong(group.onFlushed());
             }
+            copy.endRound();
             work += writer.flush(false);
             quota.endRound();
             isBacklogged = writer.bufferedBytes() >= settings.roundBytes();
@@ -294,6 +326,7 @@ public final class SharedJournal implements AutoCloseable {
     /** Makes the next flush write something, so that a hung disk shows while all groups sleep. */
     public void probe() {
         requireUsable();
+        copy.onProbe();
         if (writer.bufferedBytes() == 0) {
             writer.openBlock();
         }
@@ -301,7 +334,17 @@ public final class SharedJournal implements AutoCloseable {
 
     /** Whether anything written or buffered is not durable yet. */
     public boolean isSyncing() {
-        return writer.durableBlock() < writer.lastBlock();
+        return writer.durableBlock() < writer.lastBlock() || copy.isPending();
+    }
+
+    /** Damaged places found in the underlying journal since it was opened. */
+    public long damageFound() {
+        return damage == null ? 0 : damage.found();
+    }
+
+    /** How many of them are purged, which no group with an unfinished repair allows. */
+    public long damageRepaired() {
+        return damage == null ? 0 : damage.repaired();
     }
 
     /** The durable position of the underlying journal. Positions of views are unrelated to it. */
@@ -320,6 +363,7 @@ public final class SharedJournal implements AutoCloseable {
         try (underlying) {
             if (failure == null) {
                 writer.flush(true);
+                copy.close();
             }
         }
     }
@@ -367,6 +411,10 @@ public final class SharedJournal implements AutoCloseable {
         return writer;
     }
 
+    SecondCopy copy() {
+        return copy;
+    }
+
     WriteQuota quota() {
         return quota;
     }
@@ -391,11 +439,6 @@ public final class SharedJournal implements AutoCloseable {
             while (!syncing.isEmpty() && syncingBlocks.peekLong() <= writer.durableBlock()) {
                 syncingBlocks.pollLong();
                 syncing.remove().onDurable(syncingPositions.pollLong());
-            }
-            while (!deletions.isEmpty() && deletions.element().block() <= writer.durableBlock()) {
-                Deletion deletion = deletions.remove();
-                deletionsByGroup.remove(deletion.groupId());
-                deletion.isDurable().complete(true);
             }
         }
 

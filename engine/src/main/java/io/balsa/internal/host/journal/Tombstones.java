@@ -3,6 +3,7 @@ package io.balsa.internal.host.journal;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import java.util.Arrays;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** The ids of deleted groups, as sorted inclusive ranges. Ids are consecutive, so there is about one range per surviving group at most. */
@@ -46,18 +47,35 @@ final class Tombstones {
 
     void replay(Records record) {
         oldestBlock = Math.min(oldestBlock, Records.blockOf(record.location()));
-        int end = record.bodyOffset() + record.bodyLength();
-        for (int at = record.bodyOffset(); at < end; at += RANGE_LENGTH) {
-            add(record.buffer().getInt(at, LITTLE_ENDIAN), record.buffer().getInt(at + Integer.BYTES, LITTLE_ENDIAN));
+        addAll(record.buffer(), record.bodyOffset(), record.bodyLength());
+    }
+
+    private void addAll(DirectBuffer ranges, int offset, int length) {
+        for (int at = offset; at < offset + length; at += RANGE_LENGTH) {
+            add(ranges.getInt(at, LITTLE_ENDIAN), ranges.getInt(at + Integer.BYTES, LITTLE_ENDIAN));
         }
     }
 
-    private void write(int from, int to, BlockWriter writer) {
+    byte[] encode() {
+        return encode(0, count).byteArray();
+    }
+
+    /** Adds encoded ranges, which the log may lack. */
+    void addAll(byte[] encoded) {
+        addAll(new UnsafeBuffer(encoded), 0, encoded.length);
+    }
+
+    private UnsafeBuffer encode(int from, int to) {
         UnsafeBuffer body = new UnsafeBuffer(new byte[(to - from) * RANGE_LENGTH]);
         for (int range = from, at = 0; range < to; range++, at += RANGE_LENGTH) {
             body.putInt(at, firsts[range], LITTLE_ENDIAN);
             body.putInt(at + Integer.BYTES, lasts[range], LITTLE_ENDIAN);
         }
+        return body;
+    }
+
+    private void write(int from, int to, BlockWriter writer) {
+        UnsafeBuffer body = encode(from, to);
         long location = writer.add(Records.TOMBSTONES, 0, 0, 0, body.capacity());
         writer.putBody(0, body, 0, body.capacity());
         oldestBlock = Math.min(oldestBlock, Records.blockOf(location));

@@ -8,7 +8,6 @@ import io.balsa.internal.host.journal.SharedJournal;
 import io.balsa.internal.platform.FailureLog;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.Journal;
-import io.balsa.spi.JournalException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -93,7 +92,8 @@ final class Replicas implements Catalogue.Listener {
         int groupId = replica.spec.id();
         Throwable failure = replica.failure();
         queue.cancelTimer(replica);
-        if (replica.isCatalogue() || failure instanceof JournalException || failure instanceof OutOfMemoryError) {
+        // A repair that gives up stops only its group. If the shared journal has failed, its next flush stops the host.
+        if (replica.isCatalogue() || failure instanceof OutOfMemoryError) {
             if (failure != null) {
                 LangUtil.rethrowUnchecked(failure);
             }
