@@ -457,6 +457,8 @@
         <field name="givenUp" id="1" type="int32" description="A group whose replica has ended on the sender; 0 for none. Successive heartbeats name all in turn"/>
         <field name="fit" id="2" type="uint8" description="0 while the sender closes or its journal is stalled: it should not lead"/>
         <field name="hearsReceiver" id="3" type="uint8" description="0 when the sender has had no heartbeat from the receiver for an election timeout"/>
+        <field name="busy" id="4" type="uint8" sinceVersion="11" description="1 while load on the sender or on this link delays the frames of groups: the heartbeat then stands in for awake groups too"/>
+        <field name="zone" id="5" type="int64" sinceVersion="11" description="A hash of balsa.host.zone; 0 for none"/>
     </sbe:message>
 
     <sbe:message name="GroupSleep" id="29" sinceVersion="6" description="The leader of a group sends no heartbeats until its next append">

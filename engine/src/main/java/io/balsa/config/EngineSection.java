@@ -213,6 +213,12 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                 (int) in.bytes("max-inbox-bytes", 64 * KIB, 512 * MIB),
                 in.bytes("max-idle-buffer-bytes", 0, 64L * GIB),
                 in.integer("background-threads", 1, 1024),
+                in.durationNs("max-turn-delay", MS, DAY),
+                new HostConfig.Placement(
+                        in.text("zone"),
+                        in.integer("move-rate", 0, 1000),
+                        in.integer("max-moves", 1, 10_000),
+                        in.durationNs("move-delay", 0, DAY)),
                 new HostConfig.Journal(
                         (int) in.bytes("group-round-bytes", KIB, 256 * MIB),
                         (int) in.bytes("round-bytes", KIB, 256 * MIB),

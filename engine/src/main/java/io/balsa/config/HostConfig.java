@@ -13,7 +13,16 @@ public record HostConfig(
         int maxInboxBytes,
         long maxIdleBufferBytes,
         int backgroundThreads,
+        long maxTurnDelayNs,
+        Placement placement,
         Journal journal) {
+    /**
+     * Where replicas go, and how fast.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public record Placement(String zone, int moveRate, int maxMoves, long moveDelayNs) {}
+
     /**
      * The limits of the journal that all groups share.
      *

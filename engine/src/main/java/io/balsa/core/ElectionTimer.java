@@ -26,6 +26,7 @@ final class ElectionTimer {
     private long deadlineNs;
     private long campaignNs;
     private long contactNs = Long.MIN_VALUE;
+    private long leaderSpokeNs;
     private boolean isHeld;
 
     ElectionTimer(long timeoutNs, LongSupplier random) {
@@ -73,6 +74,21 @@ final class ElectionTimer {
     /** Notes word from the current leader. */
     void onContact(long nowNs) {
         contactNs = nowNs;
+        leaderSpokeNs = nowNs;
+    }
+
+    /** The leader's host stands in for a heartbeat that load delays (Rule 64). @return whether that extends the contact */
+    boolean onHostContact(long atNs) {
+        boolean isLater = contactNs != Long.MIN_VALUE && atNs - contactNs > 0;
+        if (isLater) {
+            contactNs = atNs;
+        }
+        return isLater;
+    }
+
+    /** The time of the last {@link #onContact}. */
+    long leaderSpokeNs() {
+        return leaderSpokeNs;
     }
 
     /** Forgets the leader, so that the next vote is free. */

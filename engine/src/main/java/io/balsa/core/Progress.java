@@ -1,6 +1,7 @@
 package io.balsa.core;
 
 import io.balsa.api.PeerState;
+import io.balsa.config.RaftConfig;
 import io.balsa.spi.Journal;
 
 /**
@@ -32,6 +33,9 @@ final class Progress {
     /** Whether it gets no entries, because its disk is full and a majority has room (Rule 46), or its reserve cannot hold them. */
     boolean isPaused;
 
+    /** Whether the heartbeats of this busy host stand in for most of those to the member (Rule 64). */
+    boolean isCoveredByHost;
+
     /** In this leadership. */
     boolean hasReplied;
 
@@ -59,6 +63,7 @@ final class Progress {
     private long ackedRound;
     private long sentAtNs;
     private long heardAtNs;
+    private long answeredAtNs;
     private long pledgedUntilNs;
 
     Progress(int id, int windowMessages, int windowBytes) {
@@ -84,6 +89,8 @@ final class Progress {
         sentAtNs = nowNs;
         heardAtNs = nowNs;
         pledgedUntilNs = nowNs;
+        answeredAtNs = nowNs;
+        isCoveredByHost = false;
         roundTrip.reset();
         becomeProbe(lastIndex + 1);
     }
@@ -214,8 +221,25 @@ final class Progress {
 
     /** Any plausible reply: the member is alive, follows this leader, and has seen this round of reads. */
     void onHeard(long nowNs, long round) {
+        answeredAtNs = nowNs;
         heardAtNs = nowNs;
         ackedRound = Math.max(ackedRound, Math.min(round, sentRound));
+    }
+
+    /** Its host stands in for a reply that load delays (Rule 64). */
+    void onHostHeard(long atNs) {
+        if (atNs - heardAtNs > 0) {
+            heardAtNs = atNs;
+        }
+    }
+
+    /** As {@link #heardAtNs}, without {@link #onHostHeard}. */
+    long answeredAtNs() {
+        return answeredAtNs;
+    }
+
+    long heartbeatDueNs(RaftConfig config) {
+        return sentAtNs + (isCoveredByHost ? config.electionTimeoutNs() : config.heartbeatIntervalNs());
     }
 
     /** Whether a reply is to an append before the latest rewind: such a reply moves nothing. */

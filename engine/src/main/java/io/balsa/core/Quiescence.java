@@ -5,7 +5,7 @@ import io.balsa.api.RoleName;
 import io.balsa.internal.membership.Quorum;
 
 /**
- * What the core knows about whether its group may stop heartbeats, and how heartbeats between hosts stand in for them (Rule 39). These move
+ * What the core knows about whether its group may stop heartbeats, and how heartbeats between hosts stand in for them (Rules 39 and 64). These move
  * only timers: they commit nothing, confirm no read and renew no lease. Called between turns of {@link Raft}.
  *
  * @hidden Internal, not part of the API.
@@ -26,6 +26,12 @@ public final class Quiescence {
 
         /** When it was heard last. */
         long heardAtNs(int id);
+
+        /** Until when load on the two hosts or their link explains the silence of a member that spoke at {@code sinceNs}; at least that. */
+        long excusedUntilNs(int id, long sinceNs);
+
+        /** Whether this host is so busy that its leaders save heartbeats, and that host knows it. */
+        boolean coversHeartbeatsTo(int id);
     }
 
     Quiescence(RaftState state, Roles roles, Hosts hosts) {
@@ -60,6 +66,28 @@ public final class Quiescence {
         return isQuorumUp();
     }
 
+    /** Whether this node leads, has written and sent all that it may, and waits for the acknowledgements. */
+    public boolean isLeaderAwaitingCommit() {
+        long last = state.log.lastIndex();
+        if (roles.present() != RoleName.LEADER
+                || state.commitIndex() == last
+                || roles.leader.transfer().isUnderWay()
+                || roles.leader.reconfiguration().isUnderWay()) {
+            return false;
+        }
+        for (Progress peer : roles.leader.progress().all()) {
+            if (peer.nextIndex() <= last && peer.mayAppend() && hosts.isUp(peer.id)) {
+                return false;
+            }
+        }
+        return state.log.writtenIndex() == last;
+    }
+
+    /** Whether this node leads, and enough members have acknowledged an entry that is not committed yet. */
+    public boolean isCommitDue() {
+        return roles.present() == RoleName.LEADER && roles.leader.acknowledgedIndex() > state.commitIndex();
+    }
+
     /** Leader: whether a member has everything, or there is no such member. */
     public boolean isLeaderSettledFor(int member) {
         Progress peer = roles.leader.progress().find(member);
@@ -76,7 +104,7 @@ public final class Quiescence {
     public long nextHeartbeatNs(long latestNs) {
         long nextNs = latestNs;
         for (Progress peer : roles.leader.progress().all()) {
-            long dueNs = peer.sentAtNs() + state.config.heartbeatIntervalNs();
+            long dueNs = peer.heartbeatDueNs(state.config);
             if (hosts.isUp(peer.id) && dueNs - nextNs < 0) {
                 nextNs = dueNs;
             }
@@ -137,6 +165,27 @@ public final class Quiescence {
         if (!state.timer.hasContactWithin(heardAtNs, 1)) {
             state.timer.onContact(heardAtNs);
             state.resetElectionTimerFrom(heardAtNs);
+        }
+    }
+
+    /**
+     * Leader: a member counts as heard for as long as load explains its silence (Rule 64).
+     *
+     * @param savesHeartbeats whether a busy host may leave most of them out
+     */
+    public void excuseMembers(boolean savesHeartbeats) {
+        for (Progress peer : roles.leader.progress().all()) {
+            peer.onHostHeard(hosts.excusedUntilNs(peer.id, peer.answeredAtNs()));
+            peer.isCoveredByHost =
+                    savesHeartbeats && peer.state() == PeerState.REPLICATE && hosts.coversHeartbeatsTo(peer.id);
+        }
+    }
+
+    /** Follower: the leader counts as heard for as long as load explains its silence (Rule 64). */
+    public void excuseLeader() {
+        long untilNs = hosts.excusedUntilNs(state.leaderId(), state.timer.leaderSpokeNs());
+        if (state.timer.onHostContact(untilNs)) {
+            state.resetElectionTimerFrom(untilNs);
         }
     }
 }

@@ -68,7 +68,7 @@ final class Replicator {
                 // The log was purged meanwhile.
                 goBack(peer, peer.nextIndex());
             }
-            boolean due = state.nowNs() - peer.sentAtNs() >= state.config.heartbeatIntervalNs();
+            boolean due = state.nowNs() - peer.heartbeatDueNs(state.config) >= 0;
             if (due) {
                 peer.onProbeLost();
             }

@@ -9,6 +9,7 @@ import io.balsa.internal.wire.Envelope;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.StampedLock;
+import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,7 @@ final class CallQueue {
     private Wakeup wakeup = () -> {};
     private volatile int maxBatchLength;
     private volatile int congested;
+    private BooleanSupplier isOverloaded = () -> false;
     private volatile boolean isClosed;
 
     CallQueue(LimitsConfig limits, NanoClock clock) {
@@ -120,6 +122,7 @@ final class CallQueue {
         }
         long placed = placedBytes.getPlain() + bytes;
         boolean isFull = (congested & kind) != 0
+                || ((kind == CallForms.SUBMIT || kind == CallForms.PLAIN) && isOverloaded.getAsBoolean())
                 || placedCalls + calls - endedCalls.get() > maxPendingCalls
                 || placed - takenBytes > maxQueuedBytes
                 || placed - endedBytes.get() > maxBytes;
@@ -317,6 +320,10 @@ final class CallQueue {
     /** Batches grow to this length at most from now on. Loop thread. */
     void limitBatches(int length) {
         maxBatchLength = length;
+    }
+
+    void refuseCommandsWhile(BooleanSupplier condition) {
+        isOverloaded = condition;
     }
 
     /** Refuses calls of that kind until told otherwise. Loop thread. */

@@ -11,6 +11,7 @@ import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.wire.ResultBlock;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayList;
@@ -547,6 +548,11 @@ public final class PendingCalls {
     /** Refuses calls of that kind until told otherwise, because too much waits behind the queue. */
     public void congested(int kind, boolean isCongested) {
         queue.congested(kind, isCongested);
+    }
+
+    /** Refuses new commands while the condition holds, which callers evaluate. Before the first call. */
+    public void refuseCommandsWhile(BooleanSupplier isOverloaded) {
+        queue.refuseCommandsWhile(isOverloaded);
     }
 
     /** Refuses every later call. Any thread. */

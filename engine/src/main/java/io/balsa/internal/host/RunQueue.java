@@ -35,6 +35,7 @@ public final class RunQueue<T extends RunQueue.Item> {
     private int timers;
     private long pacedUntilNs;
     private long roundNs;
+    private long waitNs;
     /** A long wait counts for as long again, because the answers to that work are still to come. */
     private long overloadedUntilNs;
 
@@ -184,7 +185,7 @@ public final class RunQueue<T extends RunQueue.Item> {
         if (nowNs - pacedUntilNs > BURST_NS) {
             pacedUntilNs = nowNs - BURST_NS;
         }
-        long waitNs = ready.isEmpty() ? 0 : nowNs - ((Item) ready.getFirst()).readyAtNs;
+        waitNs = ready.isEmpty() ? 0 : nowNs - ((Item) ready.getFirst()).readyAtNs;
         if (waitNs >= overloadNs && nowNs + waitNs - overloadedUntilNs > 0) {
             overloadedUntilNs = nowNs + waitNs;
         }
@@ -214,6 +215,11 @@ public final class RunQueue<T extends RunQueue.Item> {
     private boolean admitPaced() {
         isTimedNext = !isTimedNext;
         return isTimedNext ? timed.admit() || woken.admit() : woken.admit() || timed.admit();
+    }
+
+    /** How long the first group had been ready when this round began. */
+    public long waitNs() {
+        return waitNs;
     }
 
     /** How many groups are ready. */

@@ -23,6 +23,7 @@ import io.balsa.spi.Checksum;
 import io.balsa.spi.CommandBatch;
 import io.balsa.spi.CommandNumber;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
     private CommandOrder order = CommandOrder.NONE;
 
     private int commandsInTurn;
+    private BooleanSupplier isOverloaded = () -> false;
 
     public Proposals(
             LoopContext context,
@@ -93,6 +95,11 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         this.schemas = new SchemaEntries(context, service, versions);
         this.cursors = new CursorRequests(context, service, versions, answers);
         this.space = new SpaceGate(context, service);
+    }
+
+    /** Refuses the commands of clients and other members while the condition holds. */
+    public void refuseCommandsWhile(BooleanSupplier condition) {
+        isOverloaded = condition;
     }
 
     /** Requests that a member forwards. */
@@ -201,7 +208,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         } else if (order == CommandOrder.NEXT && CommandNumber.number(sequence) > seen.expectedNumber(raft.term())) {
             // This only saves space in the log: every replica checks the order when it applies.
             answers.outOfOrder(from, seen.expectedNumber(raft.term()));
-        } else if (isOnce(kind) && !service.takes(session, sequence, count)) {
+        } else if (isOverloaded.getAsBoolean() || (isOnce(kind) && !service.takes(session, sequence, count))) {
             answers.notAppended(from, Reason.BUSY);
         } else if (isBatch(kind) && length > raft.maxBatchLength()) {
             // The sender splits it.

@@ -129,6 +129,15 @@ final class LoopParts {
         return true;
     }
 
+    boolean areIdleButForCommands() {
+        for (LoopPart part : all) {
+            if (part != intake && part != proposals && !part.isIdle()) {
+                return false;
+            }
+        }
+        return !pendingCalls.hasWaiting();
+    }
+
     void releaseBuffers() {
         for (LoopPart part : all) {
             part.releaseBuffers();

@@ -27,6 +27,7 @@ import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
 import io.balsa.spi.Transport;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -307,6 +308,32 @@ public final class NodeLoop implements Loop, JournalEvents {
     /** Whether only a frame, a call, the journal, a background task or a timer of the state machine can give this loop work. */
     public boolean isIdle() {
         return parts.areIdle();
+    }
+
+    /** Refuses new commands as {@code BUSY} while the condition holds, which any thread may evaluate. Before the first turn. */
+    public void refuseCommandsWhile(BooleanSupplier isOverloaded) {
+        pendingCalls().refuseCommandsWhile(isOverloaded);
+        parts.proposals.refuseCommandsWhile(isOverloaded);
+    }
+
+    /** As {@link #isIdle}, but commands may wait for their commit. */
+    public boolean isIdleButForCommands() {
+        return parts.areIdleButForCommands();
+    }
+
+    /**
+     * Between turns: acknowledges entries that have become durable, which costs far less than a turn. Runs none of the embedder's code.
+     *
+     * @return false if the journal had something else to report, so that a turn has to follow
+     */
+    public boolean acknowledge() {
+        long durableIndex = raft.durableIndex();
+        if (durableIndex >= raft.lastIndex() || raft.writtenIndex() < raft.lastIndex()) {
+            return false;
+        }
+        int events = journal.poll(this);
+        raft.acknowledge();
+        return events == 1 && raft.durableIndex() > durableIndex;
     }
 
     /** On a leader, milliseconds until the state machine's next timer is due; else, and without one, {@link Long#MAX_VALUE}. */

@@ -58,6 +58,8 @@ public final class Features {
 
     /** A session's commands are applied in the order of their numbers. */
     public static final int ORDER = 11;
+    /** A host's heartbeat stands in for awake groups under load, and names its zone. The catalogue moves replicas. */
+    public static final int HOST_BALANCE = 11;
 
     private Features() {}
 }

@@ -14,7 +14,7 @@ import io.balsa.internal.runtime.NodeLoop;
 import java.util.function.IntPredicate;
 
 /**
- * Decides when a replica needs no turns (Rule 39).
+ * Decides when a replica needs no turns (Rule 39), and when load excuses the silence of the others (Rule 64).
  *
  * <p>A leader with nothing to replicate tells its followers, and the group is <em>quiescent</em>: it has no heartbeats, and those between the
  * hosts move its timers instead. A quiescent replica may still be turned, say for a stale read, without waking the others. The leader's next
@@ -31,6 +31,10 @@ final class GroupSleep {
     private boolean isQuiescent;
     /** Leader: a member or a host needs to hear from it. */
     private boolean isCalled;
+
+    private boolean wasLeading;
+    /** Follower: its leader, if that has stopped or stepped down since its last append; else 0. */
+    private int formerLeader;
 
     private long busyAtNs;
     // Follower: what the leader said when it went to sleep. 0 for no leader.
@@ -49,7 +53,12 @@ final class GroupSleep {
     }
 
     /** A frame from a member is put into the inbox. */
-    void onFrame(int template) {
+    void onFrame(int template, int sender) {
+        if (template == VoteRequestDecoder.TEMPLATE_ID && sender == raft.leaderId()) {
+            formerLeader = sender;
+        } else if (template == AppendEntriesDecoder.TEMPLATE_ID && sender == formerLeader) {
+            formerLeader = 0;
+        }
         switch (template) {
             case AppendEntriesDecoder.TEMPLATE_ID, VoteRequestDecoder.TEMPLATE_ID -> {
                 leader = 0;
@@ -76,6 +85,9 @@ final class GroupSleep {
 
     /** A host has no running replica of this group any more. @return whether that was the sleeping leader */
     boolean onGivenUp(int host) {
+        if (host == raft.leaderId()) {
+            formerLeader = host;
+        }
         boolean wasLeader = leader == host;
         if (wasLeader) {
             leader = 0;
@@ -98,14 +110,19 @@ final class GroupSleep {
     }
 
     /** @param isHeld whether it only answers in this turn: it neither campaigns nor asks silent members whether they are there */
-    void beforeTurn(long nowNs, boolean isHeld) {
+    void beforeTurn(long nowNs, boolean isHeld, boolean isBusy) {
         loop.onResumed(nowNs);
         core.holdCampaigns(isHeld);
         if (isQuiescent && raft.role() == RoleName.LEADER) {
             core.resumeLeader(nowNs, !isCalled);
         }
         resumeFollower();
-        if (isQuiescent || isHeld) {
+        if (raft.role() == RoleName.LEADER) {
+            core.excuseMembers(!isCalled);
+        } else if (raft.leaderId() != formerLeader) {
+            core.excuseLeader();
+        }
+        if (isQuiescent || isHeld || isBusy) {
             loop.onHostsHeard(hosts);
         }
         isCalled = false;
@@ -126,9 +143,8 @@ final class GroupSleep {
      */
     boolean afterTurn(long nowNs, boolean hasSentAppend, boolean isWanted) {
         loop.endSnapshotTransfers(hasCaughtUp);
-        boolean isIdle = loop.isIdle();
         if (raft.role() == RoleName.LEADER) {
-            return afterLeaderTurn(nowNs, isIdle && !isWanted, hasSentAppend);
+            return afterLeaderTurn(nowNs, loop.isIdle() && !isWanted, hasSentAppend);
         }
         busyAtNs = nowNs;
         // A follower with a call in flight needs its own timer: it is the one that notices a leader that does not
@@ -138,7 +154,29 @@ final class GroupSleep {
                 && hosts.incarnationOf(leader) == leaderIncarnation
                 && core.isFollowerSettled(leader, term, index)
                 && loop.pendingCalls().isQuiet();
-        return isIdle && (isQuiescent || (raft.leaderId() == 0 && (!core.isQuorumUp() || core.isPassive())));
+        return (isQuiescent || (raft.leaderId() == 0 && (!core.isQuorumUp() || core.isPassive()))) && loop.isIdle();
+    }
+
+    /** After every turn: notifies the followers of a leader that has stepped down without a successor. */
+    void watchLeadership() {
+        if (wasLeading && raft.leaderId() == 0) {
+            for (Member member : raft.membership().all()) {
+                hosts.sendSteppedDown(member.id(), raft.envelope().groupId());
+            }
+        }
+        wasLeading = raft.role() == RoleName.LEADER;
+    }
+
+    /** How long a leader needs no turn, because it only waits for acknowledgements; else 0 or less. */
+    long commitWaitNs(long nowNs, long longestNs) {
+        return core.isLeaderAwaitingCommit() && loop.isIdleButForCommands()
+                ? core.nextHeartbeatNs(nowNs + longestNs) - nowNs
+                : 0;
+    }
+
+    /** In place of a turn of a replica that only waits: handles a sync. @return false if it needs a turn all the same */
+    boolean acknowledge() {
+        return !core.isCommitDue() && loop.acknowledge();
     }
 
     /** How long a leader that is awake needs no turn, because it only waits for a heartbeat or for its sleep; else 0 or less. */

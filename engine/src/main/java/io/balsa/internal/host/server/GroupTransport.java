@@ -12,7 +12,6 @@ import io.balsa.spi.Transport;
 import io.balsa.spi.TransportHandler;
 import java.util.ArrayDeque;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +28,7 @@ final class GroupTransport implements Transport {
 
     private final Transport shared;
     private final FrameInbox inbox;
-    private final Consumer<Membership> onConnect;
+    private final HostLinks hosts;
     private final HostSecurity security;
     /** The catalogue still speaks to a removed host, to notify it. */
     private final boolean isCatalogue;
@@ -41,18 +40,19 @@ final class GroupTransport implements Transport {
 
     private final FrameInbox.Delivery<TransportHandler> delivery = this::deliver;
     private boolean hasSentAppend;
+    private boolean wasRefused;
     private boolean isClosed;
 
     GroupTransport(
             Transport shared,
             BufferPool pool,
             int maxInboxBytes,
-            Consumer<Membership> onConnect,
+            HostLinks hosts,
             HostSecurity security,
             boolean isCatalogue) {
         this.shared = shared;
         this.inbox = new FrameInbox(pool, maxInboxBytes);
-        this.onConnect = onConnect;
+        this.hosts = hosts;
         this.security = security;
         this.isCatalogue = isCatalogue;
     }
@@ -95,6 +95,18 @@ final class GroupTransport implements Transport {
         return was;
     }
 
+    /** Whether a full link has refused a frame since this was asked last. */
+    boolean takeRefused() {
+        boolean was = wasRefused;
+        wasRefused = false;
+        return was;
+    }
+
+    private boolean onSent(int host, boolean isAccepted) {
+        wasRefused |= !isAccepted && hosts.onRefused(host);
+        return isAccepted;
+    }
+
     @Override
     public int poll(TransportHandler handler, int limit) {
         return inbox.poll(handler, limit, delivery);
@@ -116,13 +128,15 @@ final class GroupTransport implements Transport {
 
     @Override
     public void connect(Membership membership) {
-        onConnect.accept(membership);
+        if (isCatalogue) {
+            hosts.connect(membership);
+        }
     }
 
     @Override
     public boolean send(int nodeId, DirectBuffer frame, int offset, int length) {
         hasSentAppend |= templateOf(frame, offset) == AppendEntriesDecoder.TEMPLATE_ID;
-        return isOpenTo(nodeId) && shared.send(nodeId, frame, offset, length);
+        return isOpenTo(nodeId) && onSent(nodeId, shared.send(nodeId, frame, offset, length));
     }
 
     @Override
@@ -135,7 +149,8 @@ final class GroupTransport implements Transport {
             int bodyOffset,
             int bodyLength) {
         hasSentAppend |= templateOf(head, headOffset) == AppendEntriesDecoder.TEMPLATE_ID;
-        return isOpenTo(nodeId) && shared.send(nodeId, head, headOffset, headLength, body, bodyOffset, bodyLength);
+        return isOpenTo(nodeId)
+                && onSent(nodeId, shared.send(nodeId, head, headOffset, headLength, body, bodyOffset, bodyLength));
     }
 
     @Override

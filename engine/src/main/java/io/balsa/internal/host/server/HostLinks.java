@@ -1,31 +1,40 @@
 package io.balsa.internal.host.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.codec.GroupSleepEncoder;
 import io.balsa.codec.HostHeartbeatDecoder;
 import io.balsa.codec.HostHeartbeatEncoder;
+import io.balsa.config.HostConfig;
 import io.balsa.config.RaftConfig;
 import io.balsa.core.Quiescence;
 import io.balsa.internal.membership.Generations;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
-import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.IntArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The links to the other hosts, and the one heartbeat on each that stands in for those of all sleeping groups (Rule 39). It serves liveness
- * only. Shard thread.
+ * The links to the other hosts, and the one heartbeat on each that stands in for those of all sleeping groups (Rule 39), and under load
+ * for those of awake groups too (Rule 64). It serves liveness only. Shard thread.
  */
 final class HostLinks implements Quiescence.Hosts {
     private static final int FRAME_LENGTH =
             Envelope.LENGTH + HostHeartbeatEncoder.BLOCK_LENGTH + GroupSleepEncoder.BLOCK_LENGTH;
+
+    /** Of the heartbeat before it had {@code busy} and {@code zone}. */
+    private static final int FIRST_BLOCK_LENGTH = HostHeartbeatDecoder.busyEncodingOffset();
+    /** Election timeouts after which load no longer explains the silence of a replica. Its notice that it stopped leading may be lost. */
+    private static final int EXCUSED_TIMEOUTS = 20;
 
     private final Int2ObjectHashMap<Peer> byId = new Int2ObjectHashMap<>();
     private final List<Peer> peers = new ArrayList<>();
@@ -40,7 +49,10 @@ final class HostLinks implements Quiescence.Hosts {
     private final Transport transport;
     private final RaftConfig config;
     private final Listener listener;
+    private final HostLoad load;
+    private final long zone;
     private long nowNs;
+    private int namedGroup;
     private long sentAtNs;
     private long heartbeats;
     private boolean isFit = true;
@@ -63,6 +75,19 @@ final class HostLinks implements Quiescence.Hosts {
         long heardAtNs;
 
         long progressAtNs;
+        /** When this process of it was first heard. */
+        long startedAtNs;
+        /** When its last heartbeat arrived; other frames do not count. */
+        long heartbeatAtNs;
+        /** When this host last saw load delay the frames to or from it. */
+        long delayedAtNs;
+        /** When it was last heard while either host was busy. */
+        long excusedAtNs;
+
+        long zone;
+        int version;
+        boolean saysBusy;
+        boolean isHeartbeatOwed;
         long fitSinceNs;
         boolean isUp;
         boolean isFit;
@@ -72,20 +97,21 @@ final class HostLinks implements Quiescence.Hosts {
             this.id = id;
             this.receivedAtNs = heardAtNs;
             this.heardAtNs = heardAtNs;
+            this.delayedAtNs = heardAtNs;
+            this.excusedAtNs = heardAtNs;
             this.progressAtNs = heardAtNs;
         }
     }
 
-    HostLinks(
-            NodeIdentity identity,
-            long incarnation,
-            Transport transport,
-            RaftConfig config,
-            long nowNs,
-            Listener listener) {
-        this.envelope = new Envelope(identity, incarnation);
-        this.transport = transport;
-        this.config = config;
+    HostLinks(HostSetup setup, HostLoad load, long nowNs, Listener listener) {
+        this.envelope = new Envelope(Shard.identity(setup.config()), setup.incarnation());
+        this.transport = setup.transport();
+        this.config = setup.config().raft();
+        this.load = load;
+        String zoneName = setup.config().section(HostConfig.class).placement().zone();
+        this.zone = zoneName.isEmpty()
+                ? 0
+                : UUID.nameUUIDFromBytes(zoneName.getBytes(UTF_8)).getMostSignificantBits();
         this.listener = listener;
         this.nowNs = nowNs;
         this.sentAtNs = nowNs - config.heartbeatIntervalNs();
@@ -139,15 +165,14 @@ final class HostLinks implements Quiescence.Hosts {
         for (int i = 0; pauseNs > 0 && i < peers.size(); i++) {
             peers.get(i).receivedAtNs += pauseNs;
             peers.get(i).heardAtNs += pauseNs;
+            peers.get(i).delayedAtNs = nowNs;
         }
     }
 
     /** @return false when the frame is damaged, or not from a host of the catalogue */
     boolean onHeartbeat(ReceivedFrame header, DirectBuffer buffer, int length) {
         Peer peer = byId.get(header.sender());
-        if (peer == null
-                || header.receiver() != self()
-                || !hasBlock(header, HostHeartbeatDecoder.BLOCK_LENGTH, length)) {
+        if (peer == null || header.receiver() != self() || !hasBlock(header, FIRST_BLOCK_LENGTH, length)) {
             return false;
         }
         // One of an earlier incarnation is late, unless the later one is silent: a damaged number must not shut the
@@ -157,11 +182,18 @@ final class HostLinks implements Quiescence.Hosts {
         }
         received.wrap(buffer, header.bodyOffset(), header.blockLength(), header.version());
         peer.receivedAtNs = nowNs;
+        peer.heartbeatAtNs = nowNs;
+        peer.version = header.version();
+        boolean isExtended =
+                peer.version >= Features.HOST_BALANCE && header.blockLength() >= HostHeartbeatDecoder.BLOCK_LENGTH;
+        peer.saysBusy = isExtended && received.busy() != 0;
+        peer.zone = isExtended ? received.zone() : 0;
         if (received.hearsReceiver() == 0) {
             // Its leaders step down without a word, because they hear no majority.
             return true;
         }
         boolean saysFit = received.fit() != 0;
+        peer.startedAtNs = peer.incarnation == header.senderIncarnation() ? peer.startedAtNs : nowNs;
         peer.heardAtNs = nowNs;
         if (!peer.isUp || peer.incarnation != header.senderIncarnation() || peer.isFit != saysFit) {
             peer.incarnation = header.senderIncarnation();
@@ -177,7 +209,7 @@ final class HostLinks implements Quiescence.Hosts {
         return true;
     }
 
-    /** Heartbeats wait behind long frames, so a long frame repeats the last heartbeat of the same process (Rule 31). */
+    /** A link delivers in order, so every frame ahead of a heartbeat repeats the last one of the same process (Rules 31 and 64). */
     void onTraffic(ReceivedFrame header) {
         Peer peer = byId.get(header.sender());
         if (peer == null
@@ -221,10 +253,13 @@ final class HostLinks implements Quiescence.Hosts {
             listener.onHostChanged(self());
         }
         if (hasChanged || nowNs - sentAtNs >= config.heartbeatIntervalNs()) {
-            sendHeartbeats();
+            scheduleHeartbeats();
         }
         for (int i = 0; i < peers.size(); i++) {
             Peer peer = peers.get(i);
+            watchLoad(peer);
+            // Before any group has its turn, so a heartbeat that a full link refused gets the next room.
+            peer.isHeartbeatOwed = peer.isHeartbeatOwed && !sendHeartbeat(peer, namedGroup) && peer.isUp;
             boolean isUp = peer.isUp && nowNs - peer.heardAtNs < config.electionTimeoutNs();
             long delayNs = config.changes().priorityDelayNs();
             boolean isSteady = isUp && peer.isFit && delayNs > 0 && nowNs - peer.fitSinceNs >= delayNs;
@@ -236,14 +271,61 @@ final class HostLinks implements Quiescence.Hosts {
         }
     }
 
-    private void sendHeartbeats() {
+    private void watchLoad(Peer peer) {
+        boolean isHeartbeatQueued = peer.isUp
+                && peer.receivedAtNs == nowNs
+                && nowNs - peer.heartbeatAtNs > 2 * config.heartbeatIntervalNs();
+        if (load.isBusy() || isHeartbeatQueued) {
+            peer.delayedAtNs = nowNs;
+        }
+        if (peer.isUp && peer.isFit && isLoaded(peer)) {
+            peer.excusedAtNs = peer.heardAtNs;
+        }
+    }
+
+    private boolean isLoaded(Peer peer) {
+        return peer.saysBusy || isDelayed(peer);
+    }
+
+    private boolean isDelayed(Peer peer) {
+        return nowNs - peer.delayedAtNs < config.electionTimeoutNs();
+    }
+
+    /** The link to a host had no room for a frame of a group. @return whether that host is up, so that the group should soon try again */
+    boolean onRefused(int host) {
+        Peer peer = byId.get(host);
+        if (peer == null || !peer.isUp) {
+            return false;
+        }
+        peer.delayedAtNs = nowNs;
+        return true;
+    }
+
+    private void scheduleHeartbeats() {
         sentAtNs = nowNs;
-        int groupId = givenUp.isEmpty() ? 0 : givenUp.getInt((int) (heartbeats++ % givenUp.size()));
-        heartbeat.wrap(frame, Envelope.LENGTH).fit((short) (isFit ? 1 : 0)).givenUp(groupId);
+        namedGroup = givenUp.isEmpty() ? 0 : givenUp.getInt((int) (heartbeats++ % givenUp.size()));
         for (int i = 0; i < peers.size(); i++) {
-            boolean isHeard = nowNs - peers.get(i).receivedAtNs < config.electionTimeoutNs();
-            heartbeat.hearsReceiver((short) (isHeard ? 1 : 0));
-            send(peers.get(i).id, HostHeartbeatEncoder.TEMPLATE_ID, HostHeartbeatEncoder.BLOCK_LENGTH);
+            peers.get(i).isHeartbeatOwed = true;
+        }
+    }
+
+    private boolean sendHeartbeat(Peer peer, int groupId) {
+        boolean isHeard = nowNs - peer.receivedAtNs < config.electionTimeoutNs();
+        heartbeat
+                .wrap(frame, Envelope.LENGTH)
+                .fit((short) (isFit ? 1 : 0))
+                .givenUp(groupId)
+                .hearsReceiver((short) (isHeard ? 1 : 0))
+                .busy((short) (isDelayed(peer) ? 1 : 0))
+                .zone(zone);
+        return send(peer.id, HostHeartbeatEncoder.TEMPLATE_ID, HostHeartbeatEncoder.BLOCK_LENGTH);
+    }
+
+    /** A leader here has stepped down. Its follower on that host must not put its silence down to load. */
+    void sendSteppedDown(int host, int groupId) {
+        Peer peer = byId.get(host);
+        if (peer != null && isLoaded(peer)) {
+            sendHeartbeat(peer, groupId);
         }
     }
 
@@ -253,9 +335,9 @@ final class HostLinks implements Quiescence.Hosts {
         send(host, GroupSleepEncoder.TEMPLATE_ID, GroupSleepEncoder.BLOCK_LENGTH);
     }
 
-    private void send(int host, int templateId, int blockLength) {
+    private boolean send(int host, int templateId, int blockLength) {
         envelope.write(frame, host, templateId, blockLength);
-        transport.send(host, frame, 0, Envelope.LENGTH + blockLength);
+        return transport.send(host, frame, 0, Envelope.LENGTH + blockLength);
     }
 
     /** A replica has ended on this host although its group goes on. @return whether that is news */
@@ -278,6 +360,39 @@ final class HostLinks implements Quiescence.Hosts {
     public long heardAtNs(int id) {
         Peer peer = byId.get(id);
         return peer == null ? longAgoNs() : peer.heardAtNs;
+    }
+
+    @Override
+    public long excusedUntilNs(int id, long sinceNs) {
+        Peer peer = byId.get(id);
+        if (peer == null || peer.startedAtNs - sinceNs > 0) {
+            return sinceNs;
+        }
+        return sinceNs + Math.clamp(peer.excusedAtNs - sinceNs, 0, EXCUSED_TIMEOUTS * config.electionTimeoutNs());
+    }
+
+    @Override
+    public boolean coversHeartbeatsTo(int id) {
+        return load.isBusy() && isFit && isUp(id) && isUpgraded(id);
+    }
+
+    /** Whether a host was last heard with a release that has {@link Features#HOST_BALANCE}. */
+    boolean isUpgraded(int id) {
+        Peer peer = byId.get(id);
+        return peer == null ? id == self() : peer.version >= Features.HOST_BALANCE;
+    }
+
+    /** A number for the zone of a host. One without a known zone has a number of its own. */
+    long zoneOf(int id) {
+        Peer peer = byId.get(id);
+        long declared = id == self() ? zone : peer == null ? 0 : peer.zone;
+        return declared == 0 ? id : declared;
+    }
+
+    /** Whether a host is fit, and another one has been for so long. */
+    boolean isFitFor(int id, long ns) {
+        Peer peer = byId.get(id);
+        return isFit(id) && (peer == null || nowNs - peer.fitSinceNs >= ns);
     }
 
     /** Of the process that was heard last; 0 for none. */

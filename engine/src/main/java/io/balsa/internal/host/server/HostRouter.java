@@ -5,7 +5,7 @@ import io.balsa.codec.HostHeartbeatDecoder;
 import io.balsa.codec.HostReportRequestDecoder;
 import io.balsa.codec.ReadmissionRequestDecoder;
 import io.balsa.internal.request.Principal;
-import io.balsa.internal.runtime.LongFrames;
+import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.FrameReceiver;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.StatusFrames;
@@ -65,7 +65,7 @@ final class HostRouter implements FrameReceiver {
                     default -> toGroup(GroupTransport.PEER, frame, offset, length);
                 };
         dropped += isTaken ? 0 : 1;
-        if (length >= LongFrames.MIN_LENGTH && isFromHost()) {
+        if (length >= Envelope.LENGTH && isFromHost()) {
             shard.hosts.onTraffic(header);
         }
     }
@@ -91,7 +91,7 @@ final class HostRouter implements FrameReceiver {
         }
         GroupSleep sleep = replica.sleep();
         if (sleep != null) {
-            sleep.onFrame(header.template());
+            sleep.onFrame(header.template(), header.sender());
         }
         shard.queue.add(replica);
         return true;

@@ -71,6 +71,9 @@ public final class Replica extends RunQueue.Item {
     /** Whether the other hosts are told that this leader is blocked. */
     private boolean isGivenUp;
 
+    /** Between turns: whether a sync gives it nothing to do but to acknowledge entries. */
+    private boolean onlyAcknowledges;
+
     private long tickNs;
     private long placeAtNs;
     private int work;
@@ -98,7 +101,7 @@ public final class Replica extends RunQueue.Item {
                 shard.setup.transport(),
                 shard.pool,
                 shard.hostConfig.maxInboxBytes(),
-                isCatalogue() ? shard.hosts::connect : members -> {},
+                shard.hosts,
                 shard.security,
                 isCatalogue());
     }
@@ -223,6 +226,9 @@ public final class Replica extends RunQueue.Item {
             endUnstarted(e);
             return;
         }
+        if (!isCatalogue()) {
+            loop.refuseCommandsWhile(shard.load::isOverloaded);
+        }
         loop.authorizer().useRules(isCatalogue() ? Role.OPERATE : Role.WRITE, shard.security::isShutOut);
         long nowNs = shard.nowNs();
         sleep = new GroupSleep(loop, shard.hosts, shard.hostConfig.sleepAfterNs(), nowNs);
@@ -252,8 +258,10 @@ public final class Replica extends RunQueue.Item {
         // If each frame could begin a campaign or a probe, whose frames begin others, a busy host would never catch up.
         boolean isHeld = shard.queue.overtakes(this) && !isCatalogue() && !hasClientFrame && running.isIdle();
         hasClientFrame = false;
-        sleeping.beforeTurn(nowNs, isHeld);
+        onlyAcknowledges = false;
+        sleeping.beforeTurn(nowNs, isHeld, shard.load.isBusy() && !isCatalogue());
         work = running.turn();
+        sleeping.watchLeadership();
         Raft raft = running.raft();
         beginReadmission(raft);
         boolean isMisplaced = !isCatalogue() && raft.takesCommands() && shard.placement.isDue(raft);
@@ -286,9 +294,31 @@ public final class Replica extends RunQueue.Item {
             } else {
                 shard.queue.addAt(this, nowNs + Math.clamp(timerMs, 1, LONGEST_TIMER_SLEEP_MS) * NS_PER_MS);
             }
-        } else if (transport.hasFrames() || !rest(running, nowNs, isHeld)) {
+        } else if (transport.takeRefused()
+                || transport.hasFrames()
+                || !(awaitCommit(nowNs) || rest(running, nowNs, isHeld))) {
             tick(running, nowNs);
+        } else {
+            onlyAcknowledges = journal.hasKeptNotes() && running.raft().leaderId() != 0;
         }
+    }
+
+    /** Its journal has something to report. */
+    void onJournalProgress() {
+        GroupSleep waiting = onlyAcknowledges && !isBlocked ? sleep() : null;
+        if (waiting == null || !waiting.acknowledge() || transport.takeRefused()) {
+            shard.queue.add(this);
+        }
+    }
+
+    /** Sets the timer of a leader that the next acknowledgement gives a turn. @return false for any other replica */
+    private boolean awaitCommit(long nowNs) {
+        long waitNs = isStopping ? 0 : Objects.requireNonNull(sleep).commitWaitNs(nowNs, shard.load.longestRestNs());
+        if (waitNs > 0) {
+            tickNs = 0;
+            shard.queue.addAt(this, nowNs + waitNs);
+        }
+        return waitNs > 0;
     }
 
     /** Sets the timer of a replica that only waits for a known time. @return false for any other */
@@ -302,7 +332,7 @@ public final class Replica extends RunQueue.Item {
         long longestNs =
                 running.raft().role() == RoleName.CANDIDATE ? 2 * intervalNs : shard.groupConfig.electionTimeoutNs();
         long restNs = leads
-                ? Math.min(Objects.requireNonNull(sleep).leaderRestNs(nowNs), intervalNs)
+                ? Math.min(Objects.requireNonNull(sleep).leaderRestNs(nowNs), shard.load.longestRestNs())
                 : Math.min(running.raft().candidacy().patienceNs(), longestNs);
         if ((restNs <= 0 && (leads || !isHeld)) || running.msUntilTimer() <= restNs / NS_PER_MS) {
             return false;
@@ -326,7 +356,7 @@ public final class Replica extends RunQueue.Item {
             tickNs = work > 0 && !running.isIdle()
                     ? FIRST_TICK_NS
                     : Math.clamp(4 * tickNs, Math.min(FIRST_TICK_NS, longestNs), longestNs);
-            shard.queue.addAt(this, nowNs + tickNs);
+            shard.queue.addAt(this, nowNs + Math.max(tickNs, isCatalogue() ? 0 : shard.load.shortestTickNs()));
         }
     }
 

@@ -17,7 +17,7 @@ final class ReplicaWakeups implements SharedJournal.Events, HostLinks.Listener {
     public void onProgress(int groupId) {
         Replica replica = shard.find(groupId);
         if (replica != null && replica.loop() != null) {
-            shard.queue.add(replica);
+            replica.onJournalProgress();
         }
     }
 

@@ -56,6 +56,7 @@ public final class Shard implements Loop {
     final HashBudget hashBudget;
     final BackgroundTasks tasks;
     final RunQueue<Replica> queue;
+    final HostLoad load;
     final HostLinks hosts;
     final Placement placement;
     final HostReadmission readmission;
@@ -103,13 +104,8 @@ public final class Shard implements Loop {
         disk = new DiskWatchdog(journal, groupConfig.journalStallNs(), nowNs);
         blocked = new BlockedReplicas(groupConfig.heartbeatIntervalNs());
         queue = new RunQueue<>(hostConfig.wakeRate(), groupConfig.electionTimeoutNs() / 4, nowNs);
-        hosts = new HostLinks(
-                identity(setup.config()),
-                setup.incarnation(),
-                transport,
-                setup.config().raft(),
-                nowNs,
-                wakeups);
+        load = new HostLoad(groupConfig, hostConfig.maxTurnDelayNs(), nowNs);
+        hosts = new HostLinks(setup, load, nowNs, wakeups);
         placement = new Placement(catalogue, hosts);
         catalogue.answerDefaults(
                 () -> new Catalogue.Defaults(hostConfig.maxGroups(), hostConfig.replicas(), memberHosts()));
@@ -163,6 +159,7 @@ public final class Shard implements Loop {
         hosts.poll(disk.poll(nowNs) && !isStopping && readmission.isAdmitted());
         readmission.poll(nowNs);
         queue.collect(nowNs);
+        load.onRound(nowNs, queue.waitNs());
         // Its calls and its heartbeats must not wait for thousands of other groups.
         if (queue.moveToFront(catalogueReplica)) {
             run(queue.next());
@@ -200,7 +197,7 @@ public final class Shard implements Loop {
     private int runGroups(long roundNs) {
         long beganNs = nowNs();
         // The groups get as much time as the round has taken so far, or a busy catalogue would starve them.
-        long limitNs = Math.clamp(beganNs - roundNs, ROUND_NS, LONGEST_ROUND_NS);
+        long limitNs = Math.clamp(Math.max(beganNs - roundNs, load.roundNs()), ROUND_NS, LONGEST_ROUND_NS);
         int count = 0;
         for (int left = queue.size(); left > 0 && (count == 0 || nowNs() - beganNs < limitNs); left--) {
             run(queue.next());

@@ -1,0 +1,63 @@
+package io.balsa.internal.host.server;
+
+import io.balsa.config.RaftConfig;
+
+/**
+ * Judges the load of a host by how long its groups wait for their turns. A <em>busy</em> host saves heartbeats and idle turns, and an
+ * <em>overloaded</em> one also refuses new commands. Shard thread, except {@link #isOverloaded}.
+ */
+final class HostLoad {
+    /** A command takes about so many turns in a row. If they last a heartbeat interval, heartbeats add to the load. */
+    private static final int TURNS_PER_COMMAND = 4;
+
+    private final RaftConfig config;
+    private final long maxDelayNs;
+    private long roundNs;
+    /** The longest recent wait. It falls slowly, because work comes in waves. */
+    private long delayNs;
+
+    private long aboveLimitNs;
+    private volatile boolean isOverloaded;
+
+    HostLoad(RaftConfig config, long maxDelayNs, long nowNs) {
+        this.config = config;
+        this.maxDelayNs = maxDelayNs;
+        this.roundNs = nowNs;
+    }
+
+    /** @param waitNs of the group that is next */
+    void onRound(long nowNs, long waitNs) {
+        long elapsedNs = nowNs - roundNs;
+        roundNs = nowNs;
+        delayNs = Math.min(Math.max(waitNs, delayNs - elapsedNs / TURNS_PER_COMMAND), config.electionTimeoutNs() / 2);
+        // One pause of the process is no overload, however long it is.
+        aboveLimitNs = waitNs > maxDelayNs ? aboveLimitNs + Math.min(elapsedNs, maxDelayNs / TURNS_PER_COMMAND) : 0;
+        if (isOverloaded != (aboveLimitNs > maxDelayNs)) {
+            isOverloaded = aboveLimitNs > maxDelayNs;
+        }
+    }
+
+    boolean isBusy() {
+        return TURNS_PER_COMMAND * delayNs >= config.heartbeatIntervalNs();
+    }
+
+    /** Any thread. */
+    boolean isOverloaded() {
+        return isOverloaded;
+    }
+
+    /** The shortest time after which a replica without work gets another turn. */
+    long shortestTickNs() {
+        return isBusy() ? Math.min(2 * delayNs, config.electionTimeoutNs() / 2) : 0;
+    }
+
+    /** The longest time for which an awake leader gets no turn. Its heartbeats must resume in time when the load ends. */
+    long longestRestNs() {
+        return isBusy() ? config.electionTimeoutNs() / 2 : config.heartbeatIntervalNs();
+    }
+
+    /** How long a round may last without adding much to the wait. Each round costs a journal record, a sync and datagrams. */
+    long roundNs() {
+        return delayNs / TURNS_PER_COMMAND;
+    }
+}

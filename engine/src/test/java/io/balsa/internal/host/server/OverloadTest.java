@@ -1,0 +1,150 @@
+package io.balsa.internal.host.server;
+
+import static io.balsa.internal.host.server.TurnedHosts.ADD;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.api.Outcome;
+import io.balsa.api.Reason;
+import io.balsa.codec.HostHeartbeatDecoder;
+import io.balsa.codec.MessageHeaderDecoder;
+import io.balsa.internal.client.CallForms;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+/** Rule 64. Every group has a caller on its first leader, with one command in flight. Group 1 is led by host 1. */
+class OverloadTest {
+    private static final int GROUPS = 60;
+
+    private final List<CallForms> callers = new ArrayList<>();
+    private final Map<CallForms, CompletableFuture<Outcome>> inFlight = new HashMap<>();
+    private final List<Outcome> outcomes = new ArrayList<>();
+    private TurnedHosts hosts = new TurnedHosts(0, "");
+
+    @Test
+    void turnsThatComeLaterThanTheElectionTimeoutCauseNoElectionAndFailNoCommand() {
+        start("balsa.host.max-turn-delay = 1h", 2_000_000);
+
+        load(20_000);
+
+        assertThat(terms()).containsOnly(1L);
+        assertThat(outcomes).hasSizeGreaterThan(GROUPS).allMatch(Outcome.Applied.class::isInstance);
+    }
+
+    @Test
+    void aCommandCostsFewTurnsOnBusyHosts() {
+        start("", 100_000);
+        long before = turns();
+
+        load(4_000);
+
+        System.out.println("TURNS " + (turns() - before) + " " + outcomes.size());
+        assertThat(turns() - before).isLessThan(8L * outcomes.size());
+    }
+
+    @Test
+    void anOverloadedHostRefusesNewCommandsAndFinishesThoseThatItTook() {
+        start("balsa.host.max-turn-delay = 100ms", 1_000_000);
+
+        load(10_000);
+
+        assertThat(outcomes)
+                .filteredOn(outcome -> !(outcome instanceof Outcome.Applied))
+                .containsOnly(new Outcome.NotAppended(Reason.BUSY));
+        assertThat(terms()).containsOnly(1L);
+        hosts.clockCostNs = 0;
+        hosts.untilAsleep();
+        assertThat(hosts.await(hosts.host(1).submit(1, ADD))).isInstanceOf(Outcome.Applied.class);
+    }
+
+    @Test
+    void theFramesAheadOfAHeartbeatCountInItsPlace() {
+        start("", 100_000);
+        hosts.network
+                .link(1, 2)
+                .dropWhere(frame -> GroupTransport.templateOf(frame, 0) == HostHeartbeatDecoder.TEMPLATE_ID);
+
+        load(2_000);
+
+        assertThat(hosts.host(2).summary().hostsDown()).isEmpty();
+    }
+
+    @Test
+    void aLeaderThatStopsAloneOnABusyHostIsReplaced() {
+        start("", 100_000);
+        load(500);
+
+        requireNonNull(hosts.host(1).shard.find(1)).abort();
+        load(3_000);
+
+        assertThat(terms().getFirst()).isGreaterThan(1);
+        assertThat(terms().subList(1, GROUPS)).containsOnly(1L);
+    }
+
+    @Test
+    void busyHostsConfirmNoReadAndExcuseASilentLeaderOnlyForAWhile() {
+        start("balsa.raft.lease-clock-drift = 10ms", 300_000);
+        load(1_000);
+        for (int follower : List.of(2, 3)) {
+            hosts.network
+                    .link(1, follower)
+                    .dropWhere(
+                            frame -> new MessageHeaderDecoder().wrap(frame, 0).groupId() == 1);
+        }
+        load(1_500);
+
+        var read = callers.getFirst().call(CallForms.QUERY, new UnsafeBuffer(new byte[0]), 0, 0);
+        load(2_000);
+        assertThat(read).isNotDone();
+        assertThat(terms()).containsOnly(1L);
+
+        load(12_000);
+        assertThat(terms().getFirst()).isGreaterThan(1);
+    }
+
+    private void start(String settings, long clockCostNs) {
+        hosts = new TurnedHosts(3, "balsa.limits.submit-timeout = 1m\n" + settings);
+        hosts.create(GROUPS);
+        for (int group = 1; group <= GROUPS; group++) {
+            callers.add(hosts.await(hosts.host((group - 1) % 3 + 1).shard.handle(group))
+                    .calls());
+        }
+        hosts.clockCostNs = clockCostNs;
+    }
+
+    private void load(int ms) {
+        for (long endMs = hosts.nowMs() + ms; hosts.nowMs() < endMs; hosts.pass(1)) {
+            // Callers have processors of their own.
+            long costNs = hosts.clockCostNs;
+            hosts.clockCostNs = 0;
+            callers.forEach(this::submitNext);
+            hosts.clockCostNs = costNs;
+        }
+    }
+
+    private void submitNext(CallForms caller) {
+        CompletableFuture<Outcome> last = inFlight.get(caller);
+        if (last != null && last.isDone()) {
+            outcomes.add(last.join());
+        }
+        if (last == null || last.isDone()) {
+            inFlight.put(caller, caller.call(CallForms.SUBMIT, new UnsafeBuffer(new byte[] {ADD}), 0, 1));
+        }
+    }
+
+    private List<Long> terms() {
+        return IntStream.rangeClosed(1, GROUPS).mapToObj(hosts.host(2)::termOf).toList();
+    }
+
+    private long turns() {
+        return hosts.up.values().stream()
+                .mapToLong(host -> host.summary().turns())
+                .sum();
+    }
+}
