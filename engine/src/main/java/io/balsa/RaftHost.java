@@ -67,7 +67,7 @@ public final class RaftHost implements AutoCloseable {
      * @param replicas how many groups have a replica here
      * @param leaders how many of them lead
      * @param asleep how many are idle, and use no processor time
-     * @param moving how many still have a member on a {@linkplain #replaceHost replaced} host
+     * @param moving how many still have a member on a host that they are leaving
      * @param leaderless names of the groups whose leader is unknown here, or on a host that is down
      * @param blocked names of the groups whose state machine or handler has been blocked for longer than a heartbeat interval
      * @param stopped names of the groups whose replica failed or was closed; it starts again with the host
@@ -110,8 +110,8 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * Creates a group on the {@code balsa.host.replicas} hosts that have the fewest replicas, or on all if there are fewer. If a group of that
-     * name and type exists, that is the result.
+     * Creates a group on the {@code balsa.host.replicas} hosts that suit it best, or on all if there are fewer: running hosts, in different zones,
+     * with few replicas. Its replicas may move later. If a group of that name and type exists, that is the result.
      *
      * @param name 1 to 255 letters, digits and any of {@code . _ : / -}; so is the type
      */
@@ -119,7 +119,7 @@ public final class RaftHost implements AutoCloseable {
         return catalogue.createWithDefaults(name, type, null).thenApply(RaftHost::groupOf);
     }
 
-    /** As {@link #createGroup(String, String)}, on these hosts. The first is the preferred leader. */
+    /** As {@link #createGroup(String, String)}, on these hosts, which it does not leave for balance. The first is the preferred leader. */
     public CompletableFuture<Group> createGroup(String name, String type, List<Integer> hosts) {
         hosts.forEach(this::requireHost);
         return catalogue.create(name, type, config.maxGroups(), 0, hosts).thenApply(RaftHost::groupOf);
@@ -141,7 +141,7 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * This host's replica of a group, which takes commands and queries whether it leads or not. Keep it for as long as the group exists. This
+     * This host's replica of a group, which takes commands and queries whether it leads or not. It stops if it is moved or deleted. This
      * asks the catalogue only if no such replica is here yet, so it works while the catalogue has no majority. Closing the node stops this
      * one replica until the host restarts. Move replicas with {@link #replaceHost}, not with the node's {@code changeMembers}.
      */
@@ -179,6 +179,16 @@ public final class RaftHost implements AutoCloseable {
         return catalogue.replace(host, successor);
     }
 
+    /**
+     * Drains a host, dead or alive, and has its replicas moved to the others, at {@code balsa.host.move-rate}. Returning it to service with
+     * {@link #drain} stops that. Refused if a group has no other host to go to: a replica never returns to a host that it has left.
+     *
+     * @return how many groups may still have a member there; call again until that is 0, and then {@linkplain #changeHosts remove} the host
+     */
+    public CompletableFuture<Integer> evacuate(int host) {
+        return catalogue.evacuate(host);
+    }
+
     private void requireHost(int host) {
         CatalogueCalls.requireHost(host, threads.hostIds());
     }
@@ -190,7 +200,8 @@ public final class RaftHost implements AutoCloseable {
 
     /**
      * Adds, moves or removes hosts, as {@link RaftNode#changeMembers} does with members. Learners hold replicas too, so five voters are enough
-     * in a large cluster. No replica moves by this: {@linkplain #replaceHost replace} a host before it is removed.
+     * in a large cluster. Replicas move to an added host by themselves. {@linkplain #evacuate Evacuate} or {@linkplain #replaceHost replace} a
+     * host before it is removed.
      */
     public CompletableFuture<ClusterOutcome> changeHosts(MembershipChange change, Duration timeout) {
         return catalogueNode.changeMembers(change, timeout);

@@ -90,6 +90,11 @@ public final class RaftHostClient implements AutoCloseable {
         return catalogue.requireHost(host).thenCompose(known -> catalogue.drain(host, isDrained));
     }
 
+    /** As {@link RaftHost#evacuate}. */
+    public CompletableFuture<Integer> evacuate(int host) {
+        return catalogue.evacuate(host);
+    }
+
     /** As {@link RaftHost#replaceHost}. */
     public CompletableFuture<Void> replaceHost(int host, int successor) {
         return catalogue.requireHost(successor).thenCompose(known -> catalogue.replace(host, successor));

@@ -43,7 +43,9 @@ public final class GroupsRun {
         KILL,
         THROUGHPUT,
         /** Throughput again, on a second cluster of only the active groups, which does not wait for syncs. */
-        PAGE_CACHE;
+        PAGE_CACHE,
+        /** A fourth host joins another cluster of only the active groups, under load. */
+        SCALE_OUT;
 
         public String word() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -73,8 +75,11 @@ public final class GroupsRun {
     public static void run(Spec spec, Plan plan, Findings findings) throws IOException, InterruptedException {
         findings.remark("%d groups on 3 hosts of %d MiB heap; default timeouts, and callers inside the hosts"
                 .formatted(plan.groups(), HostCluster.heapMib(plan.groups())));
-        if (!plan.parts().equals(Set.of(Part.PAGE_CACHE))) {
+        if (!Set.of(Part.PAGE_CACHE, Part.SCALE_OUT).containsAll(plan.parts())) {
             runCluster(spec, spec.fsync(), plan, findings);
+        }
+        if (plan.parts().contains(Part.SCALE_OUT)) {
+            runCluster(spec, spec.fsync(), plan.with(Set.of(Part.SCALE_OUT), plan.active()), findings);
         }
         boolean isMeasured = !spec.fsync() && plan.parts().contains(Part.THROUGHPUT);
         if (plan.parts().contains(Part.PAGE_CACHE) && !isMeasured) {
@@ -88,7 +93,12 @@ public final class GroupsRun {
         Spec spec = new Spec(given.mode(), fsync, given.payload(), directory, given.settings());
         try (HostCluster cluster = new HostCluster(directory)) {
             cluster.start(spec, plan.groups());
-            new GroupsRun(plan, findings, cluster, spec.durability()).run();
+            GroupsRun run = new GroupsRun(plan, findings, cluster, spec.durability());
+            if (plan.parts().equals(Set.of(Part.SCALE_OUT))) {
+                run.scaleOut(spec);
+            } else {
+                run.run();
+            }
         } finally {
             Directories.delete(directory);
         }
@@ -296,6 +306,36 @@ public final class GroupsRun {
                         .mapToDouble(host -> 100 * Math.abs(host.leaders() - even) / even)
                         .max()
                         .orElseThrow());
+    }
+
+    private void scaleOut(Spec spec) throws IOException, InterruptedException {
+        created = cluster.ask(1, Integer.class, Request.CREATE_ANYWHERE, plan.groups());
+        startOpenLoops(created);
+        cluster.add(spec, created);
+        long addedNs = System.nanoTime();
+        double share = (double) created * Spec.NODES / (Spec.NODES + 1);
+        List<HostFacts> end = cluster.await(
+                "the moves have ended, with replicas spread evenly",
+                facts -> sum(facts, HostFacts::replicas) == (long) created * Spec.NODES
+                        && facts.stream()
+                                .allMatch(host -> host.moving() == 0
+                                        && Math.abs(host.replicas() - share) <= Math.max(1, share / 10)));
+        findings.find("scale-out, replicas within 10 % after s", (System.nanoTime() - addedNs) / SECOND_NS);
+        findings.find(
+                "scale-out, new host's % of an even share", 100 * end.getLast().replicas() / share);
+        findings.remark(
+                "leaders by host: " + end.stream().map(HostFacts::leaders).toList());
+        List<Load.Totals> totals = new ArrayList<>();
+        for (int host = 1; host <= Spec.NODES; host++) {
+            Load.Totals all = cluster.ask(host, Load.Totals.class, Request.STOP_LOAD);
+            Map<String, Long> failures = new TreeMap<>(all.failures());
+            failures.remove(Load.MOVED_AWAY);
+            totals.add(new Load.Totals(all.applied(), failures, all.longestNs()));
+        }
+        findFailures("scale-out", totals);
+        cluster.await("all groups sleep", facts -> sum(facts, HostFacts::asleep) == sum(facts, HostFacts::replicas));
+        long checked = sum(cluster.askAll(Long.class, Request.VERIFY_REPLICAS), Long::longValue);
+        findings.find("scale-out, acknowledged and none lost", (double) checked / Spec.NODES);
     }
 
     private void verify() throws IOException, InterruptedException {

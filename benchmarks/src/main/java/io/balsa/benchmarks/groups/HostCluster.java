@@ -18,7 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Three host processes on the loopback interface. Their ids count from 1. One thread. */
+/** Three or four host processes on the loopback interface. Their ids count from 1. One thread. */
 final class HostCluster implements AutoCloseable {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final long TIMEOUT_NS = 300_000_000_000L;
@@ -28,6 +28,7 @@ final class HostCluster implements AutoCloseable {
     private final List<BenchNode> hosts = new CopyOnWriteArrayList<>();
     private final Path drivers;
     private final AtExit atExit;
+    private List<Integer> ports = List.of();
 
     HostCluster(Path directory) throws IOException {
         drivers = Directories.forDrivers(directory);
@@ -41,24 +42,36 @@ final class HostCluster implements AutoCloseable {
 
     /** With the default timeouts, which the other benchmarks raise. */
     void start(Spec spec, int groups) throws IOException, InterruptedException {
-        List<String> addresses = FreePorts.udp(Spec.NODES).stream()
-                .map(port -> "127.0.0.1:" + port)
-                .toList();
-        String overrides = "%s\nbalsa.transport.driver.directory = \"%s\"\n%s"
-                .formatted(ClusterSettings.usualTimes(), drivers, spec.settings());
-        ClusterSettings settings = new ClusterSettings(spec.durability(), spec.mode(), overrides);
+        ports = FreePorts.udp(Spec.NODES);
         for (int id = 1; id <= Spec.NODES; id++) {
-            Path task = spec.directory().resolve("host-" + id + ".json");
-            JSON.writeValue(
-                    Files.newOutputStream(task),
-                    new HostTask(id, addresses, settings, spec.directory().toString(), groups, spec.payload()));
-            List<String> heap =
-                    List.of("-Xms" + heapMib(groups) + "m", "-Xmx" + heapMib(groups) + "m", "-XX:+AlwaysPreTouch");
-            List<String> command = BenchProgram.command(heap, List.of("host", task.toString()));
-            hosts.add(new BenchNode(id, command, spec.directory().resolve("host-" + id + ".log")));
-            host(id).start();
+            start(id, spec, groups, "");
         }
         askAll(Boolean.class, Request.JOIN);
+    }
+
+    /** Starts one more host, and adds it to the catalogue. */
+    void add(Spec spec, int groups) throws IOException, InterruptedException {
+        int id = hosts.size() + 1;
+        int port = FreePorts.udp(1).getFirst();
+        start(id, spec, groups, "\nbalsa.node.address = \"127.0.0.1:" + port + "\"");
+        ask(id, Long.class, Request.CPU);
+        ask(1, Boolean.class, Request.ADD, id, port);
+    }
+
+    private void start(int id, Spec spec, int groups, String ownSettings) throws IOException, InterruptedException {
+        List<String> addresses = ports.stream().map(port -> "127.0.0.1:" + port).toList();
+        String overrides = "%s\nbalsa.transport.driver.directory = \"%s\"\n%s"
+                .formatted(ClusterSettings.usualTimes(), drivers, spec.settings());
+        ClusterSettings settings = new ClusterSettings(spec.durability(), spec.mode(), overrides + ownSettings);
+        Path task = spec.directory().resolve("host-" + id + ".json");
+        JSON.writeValue(
+                Files.newOutputStream(task),
+                new HostTask(id, addresses, settings, spec.directory().toString(), groups, spec.payload()));
+        List<String> heap =
+                List.of("-Xms" + heapMib(groups) + "m", "-Xmx" + heapMib(groups) + "m", "-XX:+AlwaysPreTouch");
+        List<String> command = BenchProgram.command(heap, List.of("host", task.toString()));
+        hosts.add(new BenchNode(id, command, spec.directory().resolve("host-" + id + ".log")));
+        host(id).start();
     }
 
     BenchNode host(int id) {

@@ -9,6 +9,7 @@ record HostFacts(
         int replicas,
         int leaders,
         int asleep,
+        int moving,
         int leaderless,
         int stopped,
         long turns,

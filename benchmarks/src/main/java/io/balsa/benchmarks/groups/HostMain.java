@@ -5,6 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.balsa.RaftHost;
 import io.balsa.RaftNode;
+import io.balsa.api.ClusterOutcome;
+import io.balsa.api.Member;
+import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
 import io.balsa.benchmarks.peer.Spec;
 import io.balsa.benchmarks.process.MemoryFacts;
@@ -55,6 +58,12 @@ public final class HostMain {
         JOIN,
         /** From, to: creates those groups. */
         CREATE,
+        /** Count: creates so many groups on hosts of the catalogue's choice. */
+        CREATE_ANYWHERE,
+        /** Host, port: adds that host. */
+        ADD,
+        /** Compares every replica of this host with the ledgers of all callers. */
+        VERIFY_REPLICAS,
         /** Groups, window: a closed loop on those of the first groups that this host should lead. */
         CLOSED_LOOP,
         /** Groups, rate: an open loop on the first groups. */
@@ -116,6 +125,11 @@ public final class HostMain {
                 forEach(IntStream.range(numbers[0], numbers[1]), this::create).size();
             case CLOSED_LOOP -> start(ledBy(task.id(), numbers[0]), numbers[1], 0);
             case OPEN_LOOP -> start(IntStream.range(0, numbers[0]), 0, numbers[1]);
+            case CREATE_ANYWHERE ->
+                forEach(IntStream.range(0, numbers[0]), group -> host.createGroup("g" + group, "tally"))
+                        .size();
+            case ADD -> add(new Member(numbers[0], "127.0.0.1:" + numbers[1], Member.DEFAULT_PRIORITY));
+            case VERIFY_REPLICAS -> verifyReplicas();
             case TOTALS -> Objects.requireNonNull(load).totals();
             case STOP_LOAD -> Objects.requireNonNull(load).stop();
             case TERMS -> terms(numbers[0]);
@@ -132,6 +146,7 @@ public final class HostMain {
                 status.replicas(),
                 status.leaders(),
                 status.asleep(),
+                status.moving(),
                 status.leaderless().size(),
                 status.stopped().size(),
                 status.turns(),
@@ -145,6 +160,18 @@ public final class HostMain {
                 .mapToObj(i -> (group + i) % Spec.NODES + 1)
                 .toList();
         return host.createGroup("g" + group, "tally", hosts);
+    }
+
+    private boolean add(Member member) {
+        ClusterOutcome outcome = host.hosts(TIMEOUT).join();
+        if (outcome instanceof ClusterOutcome.Done present) {
+            outcome = host.changeHosts(MembershipChange.from(present.index()).put(member), TIMEOUT)
+                    .join();
+        }
+        if (!outcome.isDone()) {
+            throw new IllegalStateException("host " + member.id() + " was not added: " + outcome);
+        }
+        return true;
     }
 
     private static IntStream ledBy(int hostId, int groups) {
@@ -191,13 +218,34 @@ public final class HostMain {
         return forEach(IntStream.range(0, probes), i -> untracked(led[(int) ((long) i * led.length / probes)], 0));
     }
 
-    private Verified verify() {
+    private List<byte[]> states(IntStream groups) {
         UnsafeBuffer query = new UnsafeBuffer(new byte[1]);
-        List<byte[]> states = forEach(
-                IntStream.range(0, task.groups()),
+        return forEach(
+                groups,
                 group -> node(group)
                         .thenCompose(node -> node.query(query, 0, 1, TIMEOUT))
                         .thenApply(Outcome::asBytes));
+    }
+
+    /** @return the acknowledged commands of these groups */
+    private long verifyReplicas() throws IOException {
+        int[] groups = host.groups().join().stream()
+                .filter(group -> group.hosts().contains(task.id()))
+                .mapToInt(group -> Integer.parseInt(group.name().substring(1)))
+                .toArray();
+        List<byte[]> states = states(Arrays.stream(groups));
+        long acknowledged = 0;
+        for (int caller = 1; caller <= Spec.NODES; caller++) {
+            Ledger ofCaller = new Ledger(Path.of(task.directory(), "ledger-" + caller), task.groups());
+            for (int i = 0; i < groups.length; i++) {
+                acknowledged += ofCaller.check(groups[i], new UnsafeBuffer(states.get(i)).getLong(caller * Long.BYTES));
+            }
+        }
+        return acknowledged;
+    }
+
+    private Verified verify() {
+        List<byte[]> states = states(IntStream.range(0, task.groups()));
         long acknowledged = 0;
         long hash = 0;
         for (int group = 0; group < states.size(); group++) {

@@ -14,6 +14,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** The callers in a host's process: a closed loop on each of some groups, or an open loop over all of them in turn. */
 final class Load {
+    /** The reason for commands that were due at a replica that has left this host. */
+    static final String MOVED_AWAY = "replica has stopped";
+
     private static final long SECOND_NS = 1_000_000_000;
     private static final long OPEN_TICK_NS = 1_000_000;
     /** A closed loop submits from its outcome handler. The thread only replaces commands that failed or were refused. */
@@ -69,8 +72,11 @@ final class Load {
             long dueNs = beganNs + sent * SECOND_NS / ratePerSec;
             if (System.nanoTime() - dueNs < 0) {
                 LockSupport.parkNanos(OPEN_TICK_NS);
-            } else if (!callers.get((int) (sent++ % callers.size())).submit(dueNs)) {
-                failures.merge("refused", 1L, Long::sum);
+                continue;
+            }
+            Caller caller = callers.get((int) (sent++ % callers.size()));
+            if (!caller.submit(dueNs)) {
+                failures.merge(caller.node.isStopped() ? MOVED_AWAY : "refused", 1L, Long::sum);
             }
         }
     }

@@ -47,9 +47,10 @@ final class RowsOptions extends ProcessOptions {
             split = ",",
             defaultValue = "idle,block,kill,throughput,page-cache",
             paramLabel = "PART",
-            description = "Of the row groups: idle, block, kill, throughput, or page-cache, which is throughput"
-                + " without syncs (default: all). That row alone defaults to fsync, a rate of 1000, 2 s of warm-up and"
-                + " 5 s for each measurement.")
+            description =
+                    "Of the row groups: idle, block, kill, throughput, scale-out, or page-cache, which is throughput"
+                            + " without syncs (default: all but scale-out). That row alone defaults to fsync, a rate of"
+                            + " 1000, 2 s of warm-up and 5 s for each measurement.")
     private List<String> parts = List.of();
 
     @Override

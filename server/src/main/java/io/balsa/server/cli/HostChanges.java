@@ -163,22 +163,42 @@ final class HostChanges {
     /** The host is drained first, which keeps new groups off it. */
     void remove(int id) throws Failure {
         require(hosts.hosts().membership(), id);
-        requireEmpty(id);
-        hosts.await(hosts.client().drain(id, true));
-        requireEmpty(id);
-        change((now, change) -> now.find(id) == null ? null : change.remove(id));
-        hosts.print("host " + id + " is removed");
-    }
-
-    private void requireEmpty(int id) throws Failure {
         Integer successor = leaderReport().catalogue().successors().get(id);
         if (successor != null) {
             throw new UserError("host " + id + " is being replaced by host " + successor
                     + "; run balsa host replace again to finish that");
         }
-        if (holdsReplicas(id)) {
-            throw new UserError(
-                    "host " + id + " has replicas; move them with balsa host replace, which also removes it");
+        if (!holdsReplicas(id)) {
+            hosts.await(hosts.client().drain(id, true));
+        }
+        // An empty host is removed without an evacuation, which hosts of an older release lack.
+        if (holdsReplicas(id) || isAnyReplicaMoving()) {
+            evacuate(id);
+        }
+        change((now, change) -> now.find(id) == null ? null : change.remove(id));
+        hosts.print("host " + id + " is removed");
+    }
+
+    private boolean isAnyReplicaMoving() throws Failure {
+        for (Member host : hosts.hosts().membership().all()) {
+            HostReport report = hosts.reportOf(host);
+            if (report != null && report.moving().count() > 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void evacuate(int id) throws Failure {
+        Progress progress = new Progress(hosts);
+        for (int left = hosts.await(hosts.client().evacuate(id));
+                left > 0;
+                left = hosts.await(hosts.client().evacuate(id))) {
+            String state = count(left, "replica") + " still to move off host " + id;
+            progress.pause(
+                    left,
+                    state,
+                    state + "\nEach needs a leader, a healthy host to go to, and a balsa.host.move-rate above 0.");
         }
     }
 

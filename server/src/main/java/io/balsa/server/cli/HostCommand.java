@@ -87,7 +87,9 @@ final class HostCommand implements Callable<Integer> {
         }
     }
 
-    @Command(description = "Removes a host that has no replicas.", mixinStandardHelpOptions = true)
+    @Command(
+            description = "Moves the replicas of a host to the others, and removes it.",
+            mixinStandardHelpOptions = true)
     void remove(@Mixin ConnectionOptions call, @Parameters(paramLabel = "ID", description = "The host.") int id)
             throws Failure {
         try (ClusterConnection hosts = call.connect()) {

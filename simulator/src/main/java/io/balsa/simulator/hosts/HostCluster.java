@@ -70,6 +70,7 @@ final class HostCluster {
                 "balsa.host { group-round-bytes = 2KiB, round-bytes = 8KiB, read-bytes = 8KiB, snapshot-bytes = 1KiB }",
                 "balsa.host.retained-bytes = " + pick(List.of("8KiB", "32KiB")),
                 "balsa.host.sleep-after = " + pick(List.of("10ms", "100ms", "300ms")),
+                "balsa.host.move-rate = 0",
                 "balsa.host.wake-rate = " + pick(List.of(50, 500, 4000)));
     }
 

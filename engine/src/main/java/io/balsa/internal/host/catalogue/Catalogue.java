@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2IntCounterMap;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of the catalogue group, which every host is a member of: which groups exist, where their replicas belong, and which hosts
- * are drained or replaced. Only it creates groups, and it never uses an id twice. {@link CatalogueCalls} has its commands. Shard thread.
+ * are drained, evacuated or replaced. Only it creates groups, and it never uses an id twice. {@link CatalogueCalls} has its commands. Shard thread.
  */
 public final class Catalogue implements StateMachine {
     /** The group id of the catalogue, and of frames between hosts. */
@@ -45,45 +46,63 @@ public final class Catalogue implements StateMachine {
     static final byte DEFAULTS = 7;
     /** Only a command. It changes nothing, but each host that applies it takes snapshots. */
     static final byte SNAPSHOT = 8;
+    // Only commands, and only once all hosts know them: an older release would refuse them, and its state would differ.
+    static final byte MOVE = 9;
+    static final byte MOVED = 10;
+    static final byte EVACUATE = 11;
     /** First byte of a result. What follows is that of the command. */
     static final byte DONE = 0;
     /** First byte of a result. The reason follows. */
     public static final byte REFUSED = 1;
 
     private static final int SNAPSHOT_VERSION = 1;
+    /** The same layout. Older releases skip the part about placement, so they must refuse a snapshot that has moves. */
+    private static final int SNAPSHOT_VERSION_WITH_MOVES = 2;
     /** Groups in one answer to {@link #LIST}. */
     private static final int PAGE = 256;
     /** Group ids that a restore skips, unless few are left. */
     private static final int IDS_AFTER_BACKUP = 10_000_000;
 
     private State state = new State();
-    private Listener listener = new Listener() {};
+    private @Nullable Listener listener;
     /** Of the last command. */
     private long index;
 
     private @Nullable Supplier<Defaults> defaults;
 
-    /** @param hosts where the replicas belong by now: the founders, or the hosts that replaced them */
+    /** @param hosts where the replicas belong by now: the founders, or the hosts that they were moved to */
     public record Entry(GroupSpec spec, List<Integer> hosts) {}
 
-    /** What the answering host would create a group with. A client puts it into its command, so that all replicas decide alike. */
-    public record Defaults(int maxGroups, int replicas, List<Integer> hosts) {}
+    /**
+     * What the answering host would create a group with. A client puts it into its command, so that all replicas decide alike.
+     *
+     * @param candidates of the hosts, those that the catalogue should choose from
+     * @param outdated of the hosts, those that are not known to support moves
+     * @param down of the hosts, those that are not heard
+     */
+    public record Defaults(
+            int maxGroups,
+            int replicas,
+            List<Integer> hosts,
+            List<Integer> candidates,
+            List<Integer> outdated,
+            List<Integer> down) {}
 
     /** Hears of changes, while a command is applied. */
     public interface Listener {
-        /** A group was created, or its replicas belong elsewhere. */
-        default void onPlaced(Entry group) {}
+        /** A group was created, its replicas belong elsewhere, or they have arrived there. */
+        void onPlaced(Entry group);
 
-        default void onDeleted(int groupId) {}
+        void onDeleted(int groupId);
 
         /** A host was drained, returned to service or replaced. */
-        default void onHostChanged(int host) {}
+        void onHostChanged(int host);
 
         /** @param index of the command */
-        default void onSnapshotsRequested(long index, long timeoutNs) {}
+        void onSnapshotsRequested(long index, long timeoutNs);
 
         /** The whole state was replaced by a snapshot. */
-        default void onRestored() {}
+        void onRestored();
     }
 
     private static final class State {
@@ -91,6 +110,7 @@ public final class Catalogue implements StateMachine {
         final Map<String, Entry> byName = new HashMap<>();
         final TreeSet<Integer> drained = new TreeSet<>();
         final TreeMap<Integer, Integer> successors = new TreeMap<>();
+        final Moves moves = new Moves();
         // By host; they follow from the entries.
         final Int2IntCounterMap replicas = new Int2IntCounterMap(0);
         final Int2IntCounterMap preferred = new Int2IntCounterMap(0);
@@ -103,9 +123,11 @@ public final class Catalogue implements StateMachine {
         Entry add(GroupSpec spec) {
             Entry entry = new Entry(
                     spec,
-                    successors.isEmpty()
+                    successors.isEmpty() && !moves.hasMoved(spec.id())
                             ? spec.founders()
-                            : spec.founders().stream().map(this::successorOf).toList());
+                            : spec.founders().stream()
+                                    .map(host -> successorIn(spec.id(), host))
+                                    .toList());
             byId.put(spec.id(), entry);
             byName.put(spec.name(), entry);
             count(entry, 1);
@@ -121,6 +143,12 @@ public final class Catalogue implements StateMachine {
         private void count(Entry entry, int change) {
             entry.hosts().forEach(host -> replicas.addAndGet(host, change));
             preferred.addAndGet(entry.hosts().getFirst(), change);
+        }
+
+        int successorIn(int groupId, int host) {
+            int next = moves.targetOf(groupId, host);
+            next = next != 0 || successors.isEmpty() ? next : successors.getOrDefault(host, 0);
+            return next == 0 ? host : successorIn(groupId, next);
         }
 
         int successorOf(int host) {
@@ -183,6 +211,48 @@ public final class Catalogue implements StateMachine {
         return state.successorOf(host);
     }
 
+    /** As {@link #successorOf}, in one group, whose replicas may also have been moved. */
+    public int successorIn(int groupId, int host) {
+        return state.successorIn(groupId, host);
+    }
+
+    public Moves moves() {
+        return state.moves;
+    }
+
+    /** The group with the next higher id; null for none. */
+    public @Nullable Entry after(int groupId) {
+        Map.Entry<Integer, Entry> next = state.byId.higherEntry(groupId);
+        return next == null ? null : next.getValue();
+    }
+
+    /** The index of the last command. */
+    public long index() {
+        return index;
+    }
+
+    /** How many replicas belong on a host. */
+    public int replicasOn(int host) {
+        return state.replicas.get(host);
+    }
+
+    /** How many groups prefer a host as their leader. */
+    public int leadersOn(int host) {
+        return state.preferred.get(host);
+    }
+
+    /** Whether a host is neither replaced nor evacuated. */
+    public boolean takesReplicas(int host) {
+        return successorOf(host) == host && !state.moves.isEvacuated(host);
+    }
+
+    /** Whether a replica of a group may move to a host. It never returns to one, because a group uses no member id twice. */
+    public boolean mayMove(Entry group, int target) {
+        return takesReplicas(target)
+                && !group.hosts().contains(target)
+                && state.moves.targetOf(group.spec().id(), target) == 0;
+    }
+
     /**
      * What a host that has no replica of a group starts one with; null if it starts none. A restored group is never founded again: a host
      * that was not restored waits for the state from the others.
@@ -228,6 +298,9 @@ public final class Catalogue implements StateMachine {
             boolean stays = areSame && hosts.containsAll(group.hosts());
             next.state.add(new GroupSpec(
                     spec.id(), spec.name(), spec.type(), stays ? group.hosts() : next.choose(replicas, hosts)));
+            if (stays && state.moves.pinned.contains(spec.id())) {
+                next.state.moves.pinned.add(spec.id());
+            }
         }
         return next;
     }
@@ -273,13 +346,16 @@ public final class Catalogue implements StateMachine {
 
     private void run(DataInput in, DataOutput out, boolean mayChange) throws IOException, Refused {
         byte code = in.readByte();
-        require(mayChange || code >= FIND, "a query cannot change the catalogue");
+        require(mayChange || (code >= FIND && code < MOVE), "a query cannot change the catalogue");
         switch (code) {
             case CREATE ->
                 write(create(in.readUTF(), in.readUTF(), in.readInt(), in.readInt(), GroupSpec.readIds(in)), out);
             case DELETE -> out.writeBoolean(delete(in.readUTF()));
             case DRAIN -> drain(in.readInt(), in.readBoolean());
             case REPLACE -> replace(in.readInt(), in.readInt());
+            case MOVE -> move(in.readInt(), in.readInt(), in.readInt());
+            case MOVED -> endMove(in.readInt(), GroupSpec.readIds(in));
+            case EVACUATE -> out.writeInt(evacuate(in.readInt(), GroupSpec.readIds(in)));
             case FIND -> write(existing(in.readUTF()), out);
             case LIST -> list(in.readInt(), out);
             case DEFAULTS -> writeDefaults(out, mayChange);
@@ -311,16 +387,20 @@ public final class Catalogue implements StateMachine {
             require(
                     successorOf(host) == host,
                     "host " + host + " was replaced by host " + successorOf(host) + "; name that one");
+            requireNotEvacuated(host);
         }
         Entry entry = state.add(new GroupSpec(state.nextId++, name, type, hosts));
-        listener.onPlaced(entry);
+        if (replicas == 0) {
+            state.moves.pinned.add(entry.spec().id());
+        }
+        report(to -> to.onPlaced(entry));
         return entry;
     }
 
     /** The hosts with the fewest replicas, led by the one that is preferred least often. A drained host is the last choice. */
     private List<Integer> choose(int replicas, List<Integer> candidates) {
         List<Integer> hosts = new ArrayList<>(candidates.stream()
-                .filter(host -> successorOf(host) == host)
+                .filter(this::takesReplicas)
                 .sorted(Comparator.comparing(this::isDrained)
                         .thenComparingInt(state.replicas::get)
                         .thenComparingInt(state.preferred::get))
@@ -334,14 +414,67 @@ public final class Catalogue implements StateMachine {
         Entry entry = state.byName.get(name);
         if (entry != null) {
             state.remove(entry);
-            listener.onDeleted(entry.spec().id());
+            state.moves.forget(entry.spec().id());
+            report(to -> to.onDeleted(entry.spec().id()));
         }
         return entry != null;
     }
 
+    private void move(int groupId, int source, int target) throws Refused {
+        Entry entry = find(groupId);
+        if (entry == null || target <= 0 || !entry.hosts().contains(source) || !mayMove(entry, target)) {
+            throw new Refused("group " + groupId + " cannot move from host " + source + " to host " + target);
+        }
+        state.remove(entry);
+        state.moves.begin(groupId, source, target);
+        Entry moved = state.add(entry.spec());
+        report(to -> to.onPlaced(moved));
+    }
+
+    /** @param hosts where the group has arrived; it may have been moved on since */
+    private void endMove(int groupId, List<Integer> hosts) {
+        Entry entry = find(groupId);
+        if (entry != null && entry.hosts().equals(hosts) && state.moves.inProgress.remove(groupId)) {
+            report(to -> to.onPlaced(entry));
+        }
+    }
+
+    /** @return how many groups may still have a member on the host */
+    private int evacuate(int host, List<Integer> hosts) throws Refused {
+        require(
+                successorOf(host) == host,
+                "host " + host + " is being replaced by host " + successorOf(host) + "; finish that");
+        for (Entry entry : groups()) {
+            if (entry.hosts().contains(host) && hosts.stream().noneMatch(target -> mayMove(entry, target))) {
+                throw new Refused(
+                        "host " + host + " has replicas that no other host can take: each has or once had one of group "
+                                + entry.spec().name() + ". Add a host first, or use balsa host replace");
+            }
+        }
+        state.moves.evacuated.add(host);
+        drain(host, true);
+        return replicasOn(host)
+                + (int) state.moves.inProgress.stream()
+                        .filter(id -> state.moves.targetOf(id, host) != 0)
+                        .count();
+    }
+
+    private void requireNotEvacuated(int host) throws Refused {
+        require(!state.moves.isEvacuated(host), "host " + host + " is being removed; name another, or undrain it");
+    }
+
+    private void report(Consumer<Listener> event) {
+        if (listener != null) {
+            event.accept(listener);
+        }
+    }
+
     private void drain(int host, boolean isDrained) {
+        if (!isDrained) {
+            state.moves.evacuated.remove(host);
+        }
         if (isDrained ? state.drained.add(host) : state.drained.remove(host)) {
-            listener.onHostChanged(host);
+            report(to -> to.onHostChanged(host));
         }
     }
 
@@ -355,6 +488,7 @@ public final class Catalogue implements StateMachine {
                     successorOf(named) == named,
                     "host " + named + " was replaced already, by host " + successorOf(named));
         }
+        requireNotEvacuated(successor);
         List<Entry> moving = state.byId.values().stream()
                 .filter(entry -> entry.hosts().contains(host))
                 .toList();
@@ -363,18 +497,23 @@ public final class Catalogue implements StateMachine {
                     !entry.hosts().contains(successor),
                     "host " + successor + " has a replica of group "
                             + entry.spec().name() + " already; add a new host, and name that one");
+            require(
+                    mayMove(entry, successor),
+                    "host " + successor + " once had a replica of group "
+                            + entry.spec().name() + "; add a new host, and name that one");
         }
         state.successors.put(host, successor);
         for (Entry entry : moving) {
             state.remove(entry);
-            listener.onPlaced(state.add(entry.spec()));
+            Entry moved = state.add(entry.spec());
+            report(to -> to.onPlaced(moved));
         }
-        listener.onHostChanged(host);
+        report(to -> to.onHostChanged(host));
     }
 
     private void requestSnapshots(long timeoutNs, DataOutput out, boolean isCommand) throws IOException, Refused {
         require(isCommand, "a query cannot request snapshots");
-        listener.onSnapshotsRequested(index, timeoutNs);
+        report(to -> to.onSnapshotsRequested(index, timeoutNs));
         out.writeLong(index);
     }
 
@@ -403,6 +542,9 @@ public final class Catalogue implements StateMachine {
         out.writeInt(now.maxGroups());
         out.writeInt(now.replicas());
         GroupSpec.writeIds(now.hosts(), out);
+        GroupSpec.writeIds(now.candidates(), out);
+        GroupSpec.writeIds(now.outdated(), out);
+        GroupSpec.writeIds(now.down(), out);
     }
 
     private static void write(Entry entry, DataOutput out) throws IOException {
@@ -425,9 +567,11 @@ public final class Catalogue implements StateMachine {
         List<Integer> replaced = List.copyOf(state.successors.keySet());
         List<Integer> successors = List.copyOf(state.successors.values());
         List<Entry> groups = List.copyOf(state.byId.values());
+        int version = state.moves.isUsed() ? SNAPSHOT_VERSION_WITH_MOVES : SNAPSHOT_VERSION;
+        byte[] moves = state.moves.encode();
         return stream -> {
             DataOutputStream out = new DataOutputStream(stream);
-            out.writeInt(SNAPSHOT_VERSION);
+            out.writeInt(version);
             out.writeInt(nextId);
             out.writeInt(firstFoundedId);
             out.writeLong(origin);
@@ -438,6 +582,7 @@ public final class Catalogue implements StateMachine {
             for (Entry group : groups) {
                 group.spec().writeTo(out);
             }
+            out.write(moves);
             out.flush();
         };
     }
@@ -445,7 +590,8 @@ public final class Catalogue implements StateMachine {
     @Override
     public Runnable restore(InputStream stream) throws IOException {
         DataInputStream in = new DataInputStream(stream);
-        if (in.readInt() != SNAPSHOT_VERSION) {
+        int version = in.readInt();
+        if (version != SNAPSHOT_VERSION && version != SNAPSHOT_VERSION_WITH_MOVES) {
             throw new IOException("a newer release wrote the catalogue's snapshot; upgrade this host");
         }
         State read = new State();
@@ -458,12 +604,21 @@ public final class Catalogue implements StateMachine {
         for (int i = 0; i < replaced.size(); i++) {
             read.successors.put(replaced.get(i), successors.get(i));
         }
+        List<GroupSpec> groups = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
-            read.add(GroupSpec.readFrom(in));
+            groups.add(GroupSpec.readFrom(in));
+        }
+        boolean hasMoves = in.read() == Moves.MARK;
+        if (hasMoves) {
+            read.moves.readFrom(in);
+        }
+        groups.forEach(read::add);
+        if (!hasMoves) {
+            read.byId.values().forEach(read.moves::addUnrecorded);
         }
         return () -> {
             state = read;
-            listener.onRestored();
+            report(to -> to.onRestored());
         };
     }
 }

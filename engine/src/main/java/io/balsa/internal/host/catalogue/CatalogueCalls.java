@@ -11,6 +11,7 @@ import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -70,7 +71,7 @@ public final class CatalogueCalls {
         check("type", type);
         return defaults().thenCompose(given -> {
             if (hosts == null) {
-                return create(name, type, given.maxGroups(), given.replicas(), given.hosts());
+                return create(name, type, given.maxGroups(), given.replicas(), given.candidates());
             }
             hosts.forEach(host -> requireHost(host, given.hosts()));
             return create(name, type, given.maxGroups(), 0, hosts);
@@ -89,9 +90,19 @@ public final class CatalogueCalls {
     }
 
     private CompletableFuture<Catalogue.Defaults> defaults() {
-        return result(
-                query.apply(new byte[] {Catalogue.DEFAULTS}),
-                in -> new Catalogue.Defaults(in.readInt(), in.readInt(), GroupSpec.readIds(in)));
+        return result(query.apply(new byte[] {Catalogue.DEFAULTS}), CatalogueCalls::readDefaults);
+    }
+
+    private static Catalogue.Defaults readDefaults(DataInput in) throws IOException {
+        int maxGroups = in.readInt();
+        int replicas = in.readInt();
+        List<Integer> hosts = GroupSpec.readIds(in);
+        try {
+            return new Catalogue.Defaults(
+                    maxGroups, replicas, hosts, GroupSpec.readIds(in), GroupSpec.readIds(in), GroupSpec.readIds(in));
+        } catch (EOFException fromOlderRelease) {
+            return new Catalogue.Defaults(maxGroups, replicas, hosts, hosts, hosts, List.of());
+        }
     }
 
     /** The result is whether the group existed. */
@@ -111,6 +122,43 @@ public final class CatalogueCalls {
         return change(encode(Catalogue.REPLACE, out -> {
             out.writeInt(host);
             out.writeInt(successor);
+        }));
+    }
+
+    /** Has all replicas moved off a host. The result is how many groups may still have a member there. */
+    public CompletableFuture<Integer> evacuate(int host) {
+        return defaults().thenCompose(given -> {
+            requireHost(host, given.hosts());
+            List<Integer> outdated = given.outdated().stream()
+                    .filter(id -> id != host || !given.down().contains(id))
+                    .toList();
+            if (!outdated.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "replicas move only once all hosts run release 0.3 or later; start or upgrade the hosts "
+                                + outdated + ", or use balsa host replace");
+            }
+            byte[] command = encode(Catalogue.EVACUATE, out -> {
+                out.writeInt(host);
+                GroupSpec.writeIds(given.hosts(), out);
+            });
+            return result(submit.apply(command), DataInput::readInt);
+        });
+    }
+
+    /** Records that a replica belongs on another host. The group's leader then changes its members. */
+    public CompletableFuture<Void> move(int groupId, int source, int target) {
+        return change(encode(Catalogue.MOVE, out -> {
+            out.writeInt(groupId);
+            out.writeInt(source);
+            out.writeInt(target);
+        }));
+    }
+
+    /** Records that a group has committed a configuration with these hosts. */
+    public CompletableFuture<Void> endMove(Entry group) {
+        return change(encode(Catalogue.MOVED, out -> {
+            out.writeInt(group.spec().id());
+            GroupSpec.writeIds(group.hosts(), out);
         }));
     }
 

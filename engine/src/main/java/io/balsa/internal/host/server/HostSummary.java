@@ -100,7 +100,8 @@ public record HostSummary(
 
         Tally(Shard shard, Totals erased) {
             this.shard = shard;
-            this.isAnyReplaced = !shard.catalogue.successors().isEmpty();
+            this.isAnyReplaced = !shard.catalogue.successors().isEmpty()
+                    || shard.catalogue.moves().isUsed();
             this.totals = erased;
         }
 
@@ -148,7 +149,7 @@ public record HostSummary(
             List<Integer> members = loop == null
                     ? replica.spec.founders()
                     : loop.raft().membership().all().stream().map(Member::id).toList();
-            return members.stream().anyMatch(host -> shard.catalogue.successorOf(host) != host);
+            return members.stream().anyMatch(host -> shard.catalogue.successorIn(replica.spec.id(), host) != host);
         }
     }
 }

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the leader of a group does for its hosts: it moves replicas off a replaced host, and leadership off a host that should not lead or
- * back to the preferred one. Each leader acts on its own host's view of the catalogue. Replacements are never taken back, so a stale view
+ * What the leader of a group does for its hosts: it moves replicas to the hosts that the catalogue names, and leadership off a host that should not lead or
+ * back to the preferred one. Each leader acts on its own host's view of the catalogue. Moves are never taken back, so a stale view
  * only delays them.
  */
 final class Placement {
@@ -23,12 +23,13 @@ final class Placement {
     }
 
     /** Whether the leader of this group has a step to take. */
-    boolean isDue(Raft raft) {
-        return replaced(raft) != null || nextLeader(raft) != 0;
+    boolean isDue(Raft raft, GroupSpec spec) {
+        return replaced(raft) != null || missing(raft, spec) != null || nextLeader(raft) != 0;
     }
 
     /** Begins that step. The core refuses while the group is not ready for it, so the caller tries again. */
-    void step(Raft raft) {
+    void step(Raft raft, GroupSpec spec) {
+        Member missing = missing(raft, spec);
         Member old = replaced(raft);
         int next = nextLeader(raft);
         if (next != 0) {
@@ -36,16 +37,39 @@ final class Placement {
         } else if (old != null) {
             raft.members()
                     .change(MembershipChange.from(raft.members().configurationIndex())
-                            .put(GroupSpec.member(catalogue.successorOf(old.id()), old.priority()))
+                            .put(GroupSpec.member(successorOf(raft, old.id()), old.priority()))
                             .remove(old.id()));
+        } else if (missing != null) {
+            raft.members()
+                    .change(MembershipChange.from(raft.members().configurationIndex())
+                            .put(missing));
         }
     }
 
-    /** A voter on a replaced host whose successor is up. */
+    /** A voter that a group lacks since its recovery, on a host that is up. */
+    private @Nullable Member missing(Raft raft, GroupSpec spec) {
+        List<Integer> founders = spec.founders();
+        for (int i = 0; i < founders.size() && raft.membership().voters().size() < founders.size(); i++) {
+            int host = successorOf(raft, founders.get(i));
+            if (hosts.isFit(host)
+                    && raft.membership().voters().stream().noneMatch(voter -> voter.id() == host)
+                    && !raft.members().wasRemoved(host)) {
+                return GroupSpec.member(
+                        host, spec.initialMembers(host).voters().get(i).priority());
+            }
+        }
+        return null;
+    }
+
+    private int successorOf(Raft raft, int host) {
+        return catalogue.successorIn(raft.envelope().groupId(), host);
+    }
+
+    /** A voter that belongs on another host, which is up. */
     private @Nullable Member replaced(Raft raft) {
         List<Member> voters = raft.membership().voters();
         for (int i = 0; i < voters.size(); i++) {
-            int successor = catalogue.successorOf(voters.get(i).id());
+            int successor = successorOf(raft, voters.get(i).id());
             if (successor != voters.get(i).id() && hosts.isFit(successor)) {
                 return voters.get(i);
             }
@@ -64,7 +88,7 @@ final class Placement {
 
     private int bestVoter(Raft raft, boolean takesAnyFitHost) {
         List<Member> voters = raft.membership().voters();
-        boolean mayStay = mayLead(hosts.self());
+        boolean mayStay = mayLead(raft, hosts.self());
         int best = 0;
         int bestPriority = mayStay ? priorityOfSelf(voters) : -1;
         // Each group begins elsewhere, so that the leaderships of one host go to all others evenly.
@@ -73,10 +97,11 @@ final class Placement {
         int self = indexOfSelf(voters);
         for (int i = 0; i < voters.size() - 1; i++) {
             Member voter = voters.get((self + 1 + (start + i) % (voters.size() - 1)) % voters.size());
-            boolean isReady = (takesAnyFitHost ? hosts.isFit(voter.id()) : mayLead(voter.id()))
+            boolean isBetter = voter.priority() > bestPriority
+                    && (takesAnyFitHost ? hosts.isFit(voter.id()) : mayLead(raft, voter.id()))
                     && (!mayStay || hosts.isSteady(voter.id()))
                     && raft.members().mayFollow(voter.id());
-            if (isReady && voter.priority() > bestPriority) {
+            if (isBetter) {
                 best = voter.id();
                 bestPriority = voter.priority();
             }
@@ -84,8 +109,8 @@ final class Placement {
         return best;
     }
 
-    private boolean mayLead(int host) {
-        return hosts.isFit(host) && !catalogue.isDrained(host) && catalogue.successorOf(host) == host;
+    private boolean mayLead(Raft raft, int host) {
+        return hosts.isFit(host) && !catalogue.isDrained(host) && successorOf(raft, host) == host;
     }
 
     private int priorityOfSelf(List<Member> voters) {

@@ -264,9 +264,9 @@ public final class Replica extends RunQueue.Item {
         sleeping.watchLeadership();
         Raft raft = running.raft();
         beginReadmission(raft);
-        boolean isMisplaced = !isCatalogue() && raft.takesCommands() && shard.placement.isDue(raft);
+        boolean isMisplaced = !isCatalogue() && raft.takesCommands() && shard.placement.isDue(raft, spec);
         if (isMisplaced && nowNs - placeAtNs >= 0) {
-            shard.placement.step(raft);
+            shard.placement.step(raft, spec);
             // Commands wait during a transfer, so one that fails is not repeated at once.
             boolean hasBegun = !raft.takesCommands();
             placeAtNs = nowNs

@@ -1,6 +1,7 @@
 package io.balsa.internal.host.server;
 
 import io.balsa.api.Member;
+import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.journal.SharedJournal;
 import io.balsa.internal.runtime.NodeLoop;
 import java.util.List;
@@ -38,21 +39,21 @@ final class ReplicaWakeups implements SharedJournal.Events, HostLinks.Listener {
             NodeLoop loop = replica.loop();
             if (sleep != null
                     && loop != null
-                    && concerns(loop.raft().membership().all(), host)
+                    && concerns(replica.spec.id(), loop.raft().membership().all(), host)
                     && sleep.onHostChanged(host)) {
                 shard.queue.addPaced(replica);
             }
         }
     }
 
-    private boolean concerns(List<Member> members, int host) {
+    private boolean concerns(int groupId, List<Member> members, int host) {
         for (int i = 0; i < members.size(); i++) {
-            if (members.get(i).id() == host
-                    || shard.catalogue.successorOf(members.get(i).id()) == host) {
+            if (members.get(i).id() == host) {
                 return true;
             }
         }
-        return false;
+        Catalogue.Entry group = shard.catalogue.find(groupId);
+        return group != null && group.hosts().contains(host);
     }
 
     @Override

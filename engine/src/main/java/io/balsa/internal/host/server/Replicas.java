@@ -97,7 +97,9 @@ final class Replicas implements Catalogue.Listener {
             if (failure != null) {
                 LangUtil.rethrowUnchecked(failure);
             }
-        } else if (failure instanceof RemovedException || catalogue.isDeleted(groupId)) {
+        } else if (failure instanceof RemovedException
+                || catalogue.isDeleted(groupId)
+                || catalogue.moves().hasLeft(groupId, hosts.self())) {
             if (replicas.remove(groupId) != null) {
                 erase(replica);
             }
@@ -130,6 +132,14 @@ final class Replicas implements Catalogue.Listener {
 
     @Override
     public void onPlaced(Catalogue.Entry group) {
+        Replica replica = find(group.spec().id());
+        if (replica != null && catalogue.moves().hasLeft(group.spec().id(), hosts.self())) {
+            // It may have missed its removal, or have stopped before.
+            replica.stop();
+            queue.add(replica);
+        } else if (replica != null && replica.leads()) {
+            queue.addPaced(replica);
+        }
         GroupSpec spec = shard.readmission.specOfEmptyReplica(group);
         if (spec != null && find(spec.id()) == null && !journal.isDeleted(spec.id())) {
             Journal view = journal.open(spec.id());
@@ -157,8 +167,6 @@ final class Replicas implements Catalogue.Listener {
         for (Replica replica : new ArrayList<>(replicas.values())) {
             if (catalogue.isDeleted(replica.spec.id())) {
                 onDeleted(replica.spec.id());
-            } else if (replica.leads()) {
-                queue.addPaced(replica);
             }
         }
         catalogue.groups().forEach(this::onPlaced);

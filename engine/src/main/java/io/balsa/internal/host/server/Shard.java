@@ -77,6 +77,7 @@ public final class Shard implements Loop {
     private final ConcurrentLinkedQueue<Runnable> posted = new ConcurrentLinkedQueue<>();
 
     private final Replicas replicas;
+    private final Balancer balancer;
     private final BlockedReplicas blocked;
     private final DiskWatchdog disk;
     private final HostRouter router = new HostRouter(this);
@@ -107,8 +108,8 @@ public final class Shard implements Loop {
         load = new HostLoad(groupConfig, hostConfig.maxTurnDelayNs(), nowNs);
         hosts = new HostLinks(setup, load, nowNs, wakeups);
         placement = new Placement(catalogue, hosts);
-        catalogue.answerDefaults(
-                () -> new Catalogue.Defaults(hostConfig.maxGroups(), hostConfig.replicas(), memberHosts()));
+        balancer = new Balancer(this);
+        catalogue.answerDefaults(balancer::defaults);
         replicas = new Replicas(this);
         catalogueReplica = replicas.catalogueReplica;
         readmission = new HostReadmission(this, replicas);
@@ -171,6 +172,7 @@ public final class Shard implements Loop {
         work += journal.flush();
         work += transport.flush();
         blocked.report();
+        balancer.poll(nowNs);
         return work + queue.size();
     }
 
@@ -351,7 +353,8 @@ public final class Shard implements Loop {
                     && !replica.hasEnded()
                     && !replica.isAsleep()
                     && (!loop.pendingCalls().isQuiet()
-                            || (replica.leads() && (!loop.raft().takesCommands() || placement.isDue(loop.raft()))));
+                            || (replica.leads()
+                                    && (!loop.raft().takesCommands() || placement.isDue(loop.raft(), replica.spec))));
             if (isBusy) {
                 return false;
             }

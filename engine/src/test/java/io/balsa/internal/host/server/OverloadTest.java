@@ -44,13 +44,12 @@ class OverloadTest {
 
         load(4_000);
 
-        System.out.println("TURNS " + (turns() - before) + " " + outcomes.size());
-        assertThat(turns() - before).isLessThan(8L * outcomes.size());
+        assertThat(turns() - before).isLessThan(6L * outcomes.size());
     }
 
     @Test
     void anOverloadedHostRefusesNewCommandsAndFinishesThoseThatItTook() {
-        start("balsa.host.max-turn-delay = 100ms", 1_000_000);
+        start("balsa.host.max-turn-delay = 50ms", 2_000_000);
 
         load(10_000);
 

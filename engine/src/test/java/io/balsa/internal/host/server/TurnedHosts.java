@@ -78,12 +78,12 @@ final class TurnedHosts {
         final Transport transport;
         private final ArrayDeque<Runnable> later = new ArrayDeque<>();
 
-        private Host(int id) {
+        private Host(int id, String ownSettings) {
             this.id = id;
             journal = openJournal(id);
             transport = aroundTransports.apply(network.transport(id));
             shard = new Shard(new HostSetup(
-                    config(id),
+                    ownSettings.isEmpty() ? config(id) : config(id).with(ownSettings),
                     SharedJournal.open(journal, SharedJournal.Settings.DEFAULT),
                     journal.recovered().incarnation(),
                     transport,
@@ -234,7 +234,11 @@ final class TurnedHosts {
     }
 
     Host start(int id) {
-        Host host = new Host(id);
+        return start(id, "");
+    }
+
+    Host start(int id, String ownSettings) {
+        Host host = new Host(id, ownSettings);
         up.put(id, host);
         return host;
     }
