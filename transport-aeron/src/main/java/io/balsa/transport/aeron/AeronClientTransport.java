@@ -79,7 +79,16 @@ public final class AeronClientTransport implements ClientTransport {
                 () -> Credentials.open(config.security()),
                 config,
                 log,
-                gate -> new DriverStarter("client", config, buffers, space, MAX_SESSIONS, gate, new Rejections(), log));
+                gate -> new DriverStarter(
+                        "client",
+                        config,
+                        buffers,
+                        space,
+                        MAX_SESSIONS,
+                        gate,
+                        new Rejections(),
+                        SharedSockets.ofClient(),
+                        log));
         log.opened();
         return new AeronClientTransport(security);
     }

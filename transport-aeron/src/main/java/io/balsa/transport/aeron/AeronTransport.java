@@ -139,12 +139,13 @@ public final class AeronTransport implements Transport {
         SocketBuffers buffers = SocketBuffers.probe(config.udp(), log);
         String name = identity.clusterName() + "." + identity.groupId() + "." + identity.nodeId();
         DriverSpace space = DriverSpace.ofNode(initial.all().size(), maxClients, config.links());
+        int sessions = maxClients + SPARE_SESSIONS;
+        SharedSockets shared = SharedSockets.ofNode(sessions);
         LinkSecurity security = LinkSecurity.open(
                 credentials,
                 config,
                 log,
-                gate -> new DriverStarter(
-                        name, config, buffers, space, maxClients + SPARE_SESSIONS, gate, new Rejections(), log));
+                gate -> new DriverStarter(name, config, buffers, space, sessions, gate, new Rejections(), shared, log));
         try {
             AeronTransport transport = new AeronTransport(identity, self.address(), maxClients, addresses, security);
             transport.awaitListening(self.address());
@@ -561,8 +562,9 @@ public final class AeronTransport implements Transport {
         unreachedHost = host;
         if (unreachedLinks >= UNREACHED_BEFORE_WARNING) {
             log.warn("a client at " + host.getHostAddress()
-                    + " reaches this node, but is not reached in return: let nodes send"
-                    + " UDP to any port of a client, without a firewall or address translation in between");
+                    + " reaches this node, but is not reached in return: let nodes send UDP to any port of a"
+                    + " client, without a firewall or address translation in between. A client of 0.3.0 or"
+                    + " later does not need that, unless either end has an external media driver");
         }
     }
 }

@@ -69,6 +69,10 @@ final class Channels {
         return replyPort << PORT_SHIFT | nonce & 0xffff;
     }
 
+    static int replyPort(int sessionId) {
+        return sessionId >>> PORT_SHIFT;
+    }
+
     /** To a member's port, from a client. */
     String toNode(InetSocketAddress to, int sessionId) {
         return sending(to, config.links().clientTermLength()) + "|session-id=" + sessionId;
@@ -116,7 +120,7 @@ final class Channels {
     static InetSocketAddress replyAddress(Image client) {
         String source = client.sourceIdentity();
         String host = source.substring(0, source.lastIndexOf(':'));
-        int port = client.sessionId() >>> PORT_SHIFT;
+        int port = replyPort(client.sessionId());
         return new InetSocketAddress(InetAddress.ofLiteral(unbracketed(host)), port);
     }
 

@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A client listens at a free port, whose number is the upper half of the session id that it publishes with. The host is the source of
  * its datagrams. So a node knows where to reply as soon as the client's stream is set up, also after a restart, and no greeting can be
- * lost. Aeron's response channels would need a second port on every node. The price is that nodes must reach the client by UDP, without
- * address translation.
+ * lost. A client that also sends from that port is answered at the source of its datagrams instead; see {@link SharedSockets}.
  */
 final class ClientLink extends FrameAssembler {
     final long id;
@@ -39,7 +38,7 @@ final class ClientLink extends FrameAssembler {
         this.handler = handler;
         unreachedAtNs = security.media.nowNs() + security.config.links().livenessNs();
         outbound = new Outbound(security.media, Channels.REPLY_STREAM, security.config.links(), security.log);
-        outbound.target(security.channels.toClient(Channels.replyAddress(image)));
+        outbound.target(security.channels.toClient(security.media.shared.replyAddress(image)));
     }
 
     boolean isGone(long nowNs) {

@@ -30,6 +30,7 @@ record DriverStarter(
         int maxSessions,
         StreamGate gate,
         Rejections rejections,
+        SharedSockets shared,
         ErrorLog log)
         implements Supplier<Driver> {
     /** Longer than any pause. */
@@ -46,10 +47,10 @@ record DriverStarter(
 
         return switch (config.driver().mode()) {
             case EMBEDDED ->
-                own((context, directory) -> new TurnedDriver(context, config, directory, endpoints(), log));
+                own((context, directory) -> new TurnedDriver(context, config, directory, endpoints(context), log));
             case DEDICATED ->
                 own((context, directory) -> {
-                    endpoints().install(context, config.udp().congestionControl(), null);
+                    endpoints(context).install(context, config.udp().congestionControl(), null);
                     return ThreadedDriver.inThisProcess(context, timeoutMs, directory);
                 });
             case EXTERNAL -> {
@@ -60,8 +61,9 @@ record DriverStarter(
         };
     }
 
-    private EndpointFactory endpoints() {
-        return new EndpointFactory(gate, rejections);
+    private EndpointFactory endpoints(MediaDriver.Context context) {
+        boolean hasThreads = config.driver().mode() == AeronConfig.DriverMode.DEDICATED;
+        return new EndpointFactory(gate, rejections, shared, new FeedbackRouter(context, hasThreads));
     }
 
     private Driver own(BiFunction<MediaDriver.Context, DriverDirectory, Driver> starter) {

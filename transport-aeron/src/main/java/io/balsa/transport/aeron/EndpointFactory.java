@@ -12,11 +12,16 @@ import org.jspecify.annotations.Nullable;
 /** Creates the sockets of a driver in this process, and holds what they share: the {@link CongestionWindow} of every stream. Any thread. */
 final class EndpointFactory {
     final StreamGate gate;
+    final Rejections rejections;
+    final SharedSockets shared;
+    final FeedbackRouter feedback;
+    final SendEndpoint.Linger linger = new SendEndpoint.Linger();
 
-    private final Rejections rejections;
     private final Map<UdpChannel, Long2ObjectHashMap<CongestionWindow>> bySocket = new IdentityHashMap<>();
 
-    EndpointFactory(StreamGate gate, Rejections rejections) {
+    EndpointFactory(StreamGate gate, Rejections rejections, SharedSockets shared, FeedbackRouter feedback) {
+        this.shared = shared;
+        this.feedback = feedback;
         this.gate = gate;
         this.rejections = rejections;
     }
@@ -26,13 +31,14 @@ final class EndpointFactory {
      * @param sockets            of the embedded driver; null for a dedicated driver
      */
     void install(MediaDriver.Context context, boolean controlsCongestion, @Nullable Sockets sockets) {
-
-        SendEndpoint.Linger linger = new SendEndpoint.Linger();
         context.retransmitUnicastLingerGenerator(linger)
                 .sendChannelEndpointSupplier(
-                        (channel, status, of) -> new SendEndpoint(channel, status, of, linger, rejections, sockets))
+                        (channel, status, of) -> new SendEndpoint(channel, status, of, this, sockets))
                 .receiveChannelEndpointSupplier((channel, dispatcher, status, of) ->
                         new ReceiveEndpoint(channel, dispatcher, status, of, this, sockets));
+        if (sockets == null) {
+            context.senderDutyCycleTracker(feedback);
+        }
         if (controlsCongestion) {
             installWindows(context);
         }

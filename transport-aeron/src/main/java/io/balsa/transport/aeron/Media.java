@@ -24,6 +24,7 @@ final class Media implements AutoCloseable {
     private static final int CATCH_UP_ROUNDS = 128;
 
     final Rejections rejections;
+    final SharedSockets shared;
 
     private final DriverStarter starter;
     private final ErrorLog log;
@@ -41,6 +42,7 @@ final class Media implements AutoCloseable {
 
     private Media(DriverStarter starter, AeronConfig config, ErrorLog log) {
         this.rejections = starter.rejections();
+        this.shared = starter.shared();
         this.starter = starter;
         this.log = log;
         this.backoff = new Backoff(config.links());

@@ -6,6 +6,9 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.media.ImageConnection;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
+import io.aeron.logbuffer.FrameDescriptor;
+import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -17,12 +20,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A listening socket whose NAKs are timed and sized by each stream's {@link CongestionWindow}. Aeron's own delays are the same for all streams of
  * a driver, and its NAKs ask for a whole gap at once. With the embedded driver it also receives without allocating, see {@link DirectReceive}.
- * A new stream must pass the {@link StreamGate}.
+ * A new stream must pass a node's {@link AddressValidation}, and the {@link StreamGate}.
  */
 final class ReceiveEndpoint extends ReceiveChannelEndpoint {
     private final EndpointFactory factory;
     private final @Nullable Sockets sockets;
     private final NanoClock clock;
+    private final @Nullable AddressValidation validation;
+    private int port;
     private final LateBinding direct = new LateBinding(
             work -> Thread.ofPlatform().daemon().name("balsa-receive").start(work));
 
@@ -38,17 +43,56 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
         this.factory = factory;
         this.sockets = sockets;
         this.clock = context.receiverCachedNanoClock();
+        this.validation = factory.shared.isNode ? new AddressValidation(factory.shared.maxSetups) : null;
     }
 
     @Override
     public void onSetupMessage(
             SetupFlyweight setup, UnsafeBuffer buffer, int length, InetSocketAddress source, int transportIndex) {
+        if (validation == null) {
+            admit(setup, source, transportIndex);
+        } else if (length >= SetupFlyweight.HEADER_LENGTH) {
+            long nonce = validation.challenge(setup, source);
+            sendRttMeasurement(transportIndex, source, setup.sessionId(), setup.streamId(), nonce, 0, true);
+        }
+    }
+
+    @Override
+    public void onRttMeasurement(
+            RttMeasurementFlyweight probe,
+            UnsafeBuffer buffer,
+            int length,
+            InetSocketAddress source,
+            int transportIndex) {
+        AddressValidation.Pending answered = validation == null ? null : validation.onEcho(probe.echoTimestampNs());
+        if (answered != null) {
+            admit(answered.setup(), answered.source(), transportIndex);
+        } else if (factory.shared.sends(probe.streamId())) {
+            factory.feedback.onFeedback(buffer, length, source);
+        } else {
+            super.onRttMeasurement(probe, buffer, length, source, transportIndex);
+        }
+    }
+
+    /** Aeron's receiver ignores these kinds of frames. */
+    @Override
+    public void receiveHook(UnsafeBuffer buffer, int length, InetSocketAddress source) {
+        int type = FrameDescriptor.frameType(buffer, 0);
+        if (type == HeaderFlyweight.HDR_TYPE_SM
+                || type == HeaderFlyweight.HDR_TYPE_NAK
+                || type == HeaderFlyweight.HDR_TYPE_ERR) {
+            factory.feedback.onFeedback(buffer, length, source);
+        }
+    }
+
+    private void admit(SetupFlyweight setup, InetSocketAddress source, int transportIndex) {
         StreamGate.Verdict verdict = factory.gate.isOpenTo(setup.streamId())
                 ? StreamGate.Verdict.ADMIT
                 : factory.gate.onSetup(StreamGate.Setup.of(setup, source));
         Rejection rejection = verdict.rejection();
         if (verdict.isAdmitted()) {
-            super.onSetupMessage(setup, buffer, length, source, transportIndex);
+            factory.shared.onSetup(setup, source, this);
+            super.onSetupMessage(setup, setup, SetupFlyweight.HEADER_LENGTH, source, transportIndex);
         } else if (rejection != null) {
             ImageConnection[] sender = {new ImageConnection(clock.nanoTime(), source)};
             sendErrorFrame(
@@ -85,13 +129,20 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
     @Override
     public void openDatagramChannel(AtomicCounter status) {
         super.openDatagramChannel(status);
+        port = receiveDatagramChannel.socket().getLocalPort();
+        factory.shared.onOpened(this);
         if (sockets != null) {
             sockets.add(receiveDatagramChannel);
         }
     }
 
+    int port() {
+        return port;
+    }
+
     @Override
     public void close() {
+        factory.shared.onClosed(this);
         super.close();
         if (sockets != null) {
             sockets.dropClosed();

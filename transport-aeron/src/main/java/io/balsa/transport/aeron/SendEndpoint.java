@@ -3,14 +3,17 @@ package io.balsa.transport.aeron;
 import io.aeron.driver.DriverConductorProxy;
 import io.aeron.driver.FeedbackDelayGenerator;
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
+import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.ErrorFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -25,6 +28,11 @@ final class SendEndpoint extends SendChannelEndpoint {
     /** The shortest round trip is the one without a queue. It is forgotten after so long, because the route may have changed. */
     private static final long SHORTEST_LASTS_NS = 10_000_000_000L;
 
+    /** Offsets in Aeron's frames. Data and setup frames have their session id in the same place. */
+    private static final int PROBE_SESSION_OFFSET = 8;
+
+    private static final int SETUP_TTL_OFFSET = 36;
+
     private final ByteBuffer probeBytes = ByteBuffer.allocateDirect(RttMeasurementFlyweight.HEADER_LENGTH);
     private final RttMeasurementFlyweight probe = new RttMeasurementFlyweight(probeBytes);
     private final RoundTrips roundTrips = new RoundTrips();
@@ -32,6 +40,12 @@ final class SendEndpoint extends SendChannelEndpoint {
     private final Rejections rejections;
     private final @Nullable Sockets sockets;
     private final NanoClock clock;
+    private final SharedSockets shared;
+    private final FeedbackRouter feedback;
+    private final InetSocketAddress destination;
+    /** A node's listening socket, if it replies from there. */
+    private @Nullable ReceiveEndpoint replySocket;
+
     private long shortestNs = RoundTrips.INITIAL_NS;
     private long shortestAtNs;
     private long probedAtNs;
@@ -51,12 +65,14 @@ final class SendEndpoint extends SendChannelEndpoint {
             UdpChannel udpChannel,
             AtomicCounter statusIndicator,
             MediaDriver.Context context,
-            Linger linger,
-            Rejections rejections,
+            EndpointFactory factory,
             @Nullable Sockets sockets) {
         super(udpChannel, statusIndicator, context);
-        this.linger = linger;
-        this.rejections = rejections;
+        this.linger = factory.linger;
+        this.rejections = factory.rejections;
+        this.shared = factory.shared;
+        this.feedback = factory.feedback;
+        this.destination = udpChannel.remoteData();
         this.sockets = sockets;
         clock = context.senderCachedNanoClock();
         probedAtNs = clock.nanoTime() - PROBE_INTERVAL_NS;
@@ -65,6 +81,37 @@ final class SendEndpoint extends SendChannelEndpoint {
                 .flags(RttMeasurementFlyweight.REPLY_FLAG)
                 .headerType(HeaderFlyweight.HDR_TYPE_RTTM)
                 .frameLength(RttMeasurementFlyweight.HEADER_LENGTH);
+    }
+
+    @Override
+    public void registerForSend(NetworkPublication publication) {
+        super.registerForSend(publication);
+        if (shared.sends(publication.streamId())) {
+            replySocket = shared.socketToward(destination);
+            feedback.add(destination, this);
+        }
+    }
+
+    @Override
+    public int send(ByteBuffer frame) {
+        ReceiveEndpoint socket = shared.isNode ? replySocket : prepareOnClient(frame);
+        return socket == null ? super.send(frame) : socket.sendTo(frame, destination);
+    }
+
+    /** Returns the socket of the frame's link, and marks a setup frame that leaves from it. */
+    private @Nullable ReceiveEndpoint prepareOnClient(ByteBuffer frame) {
+        int at = frame.order(ByteOrder.LITTLE_ENDIAN).position();
+        int type = frame.getShort(at + HeaderFlyweight.TYPE_FIELD_OFFSET);
+        int sessionOffset = type == HeaderFlyweight.HDR_TYPE_RTTM
+                ? PROBE_SESSION_OFFSET
+                : DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET;
+        // Feedback never has the wildcard address as its source, so only a connected socket can match it.
+        ReceiveEndpoint socket =
+                destination.getAddress().isAnyLocalAddress() ? null : shared.socketOf(frame.getInt(at + sessionOffset));
+        if (socket != null && type == HeaderFlyweight.HDR_TYPE_SETUP) {
+            frame.putInt(at + SETUP_TTL_OFFSET, SharedSockets.MARK);
+        }
+        return socket;
     }
 
     @Override
@@ -121,6 +168,7 @@ final class SendEndpoint extends SendChannelEndpoint {
 
     @Override
     public void close() {
+        feedback.remove(destination, this);
         super.close();
         if (sockets != null) {
             sockets.dropClosed();

@@ -152,7 +152,7 @@ final class TlsAcceptor {
                     isFromMember);
             dial = image;
             sessionId = image.sessionId();
-            source = Channels.replyAddress(image);
+            source = security.media.shared.replyAddress(image);
             onImage(image);
             startTimer();
         }

@@ -3,6 +3,7 @@ package io.balsa.transport.aeron;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.balsa.transport.aeron.TlsNetwork.Client;
 import io.balsa.transport.aeron.TlsNetwork.Node;
@@ -18,6 +19,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Links that have not authenticated are few, small and short-lived. */
 class HandshakeLimitsTest {
@@ -111,8 +114,70 @@ class HandshakeLimitsTest {
         }
     }
 
-    /** Announces a stream to node 1, and sends nothing on it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"off", "prefer"})
+    void anAddressThatHasNotAnsweredGetsNoMoreThanItSentAndNoBuffers(String mode) throws IOException {
+        Path drivers = Files.createDirectory(directory.resolve("drivers"));
+        try (TlsNetwork network = new TlsNetwork(
+                        directory, TlsNetwork.PATIENT + "balsa.transport.driver.directory = \"" + drivers + "\"");
+                DatagramChannel silent = DatagramChannel.open();
+                DatagramChannel answering = DatagramChannel.open()) {
+            network.node(1, mode);
+            int session = Channels.sessionId(silent.bind(null).socket().getLocalPort(), 1);
+            for (int stream = Channels.PEER_STREAM; stream <= Channels.ANSWER_STREAM; stream++) {
+                announce(silent, network, stream, session, Channels.HANDSHAKE_TERM_LENGTH);
+                RttMeasurementFlyweight challenge = awaitChallenge(silent, network, stream, session);
+                assertThat(challenge.frameLength()).isLessThanOrEqualTo(SetupFlyweight.HEADER_LENGTH);
+                echo(silent, network, challenge.echoTimestampNs(challenge.echoTimestampNs() + 1));
+            }
+
+            begin(answering, network, Channels.PEER_STREAM, 2, Channels.HANDSHAKE_TERM_LENGTH);
+            network.until(() -> receive(answering).position() > 0);
+
+            assertThat(images(drivers)).isOne();
+            assertThat(receive(silent).position()).isZero();
+        }
+    }
+
+    /** Announces a stream to node 1 and answers its challenge, but sends nothing on it. */
     private static void begin(DatagramChannel from, TlsNetwork network, int stream, int session, int termLength)
+            throws IOException {
+        announce(from, network, stream, session, termLength);
+        echo(from, network, awaitChallenge(from, network, stream, session));
+    }
+
+    private static RttMeasurementFlyweight awaitChallenge(
+            DatagramChannel at, TlsNetwork network, int stream, int session) {
+        RttMeasurementFlyweight frame = new RttMeasurementFlyweight();
+        network.until(() -> {
+            frame.wrap(receive(at));
+            return frame.headerType() == HeaderFlyweight.HDR_TYPE_RTTM
+                    && frame.streamId() == stream
+                    && frame.sessionId() == session;
+        });
+        return frame;
+    }
+
+    private static ByteBuffer receive(DatagramChannel at) {
+        try {
+            ByteBuffer datagram = ByteBuffer.allocate(RttMeasurementFlyweight.HEADER_LENGTH);
+            at.configureBlocking(false);
+            at.receive(datagram);
+            return datagram;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void echo(DatagramChannel from, TlsNetwork network, RttMeasurementFlyweight challenge)
+            throws IOException {
+        challenge.flags((short) 0);
+        from.send(
+                challenge.byteBuffer().clear(),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), network.port(1)));
+    }
+
+    private static void announce(DatagramChannel from, TlsNetwork network, int stream, int session, int termLength)
             throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(SetupFlyweight.HEADER_LENGTH);
         new SetupFlyweight(bytes)

@@ -2,6 +2,7 @@ package io.balsa.transport.aeron;
 
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.SetupFlyweight;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import java.io.IOException;
@@ -45,6 +46,7 @@ final class Wiretap implements AutoCloseable {
     private final ByteBuffer buffer = ByteBuffer.allocate(1 << 16).order(ByteOrder.LITTLE_ENDIAN);
     private Function<byte[], List<byte[]>> filter = List::of;
     private Predicate<byte[]> isDropped = datagram -> false;
+    private boolean removesMarks;
 
     Wiretap(Membership real, String... watched) {
         this.watched = List.of(watched);
@@ -84,6 +86,29 @@ final class Wiretap implements AutoCloseable {
                 .getInt(DataHeaderFlyweight.STREAM_ID_FIELD_OFFSET);
     }
 
+    /** Clients then look like those of a release without {@link SharedSockets}. */
+    void removeMarks() {
+        removesMarks = true;
+    }
+
+    /** How many sockets of nodes have sent to the port that a client named, instead of to the source of the client's datagrams. */
+    int unsolicited() {
+        return ports.stream()
+                .skip(membership.all().size())
+                .mapToInt(port -> port.backs.size())
+                .sum();
+    }
+
+    /** Gives each sender a new source port, as a NAT does that has lost its table. */
+    void changeMappings() throws IOException {
+        for (Port port : ports) {
+            for (DatagramChannel back : port.backs.values()) {
+                back.close();
+            }
+            port.backs.clear();
+        }
+    }
+
     void turn() {
         try {
             for (int i = 0; i < ports.size(); i++) {
@@ -103,6 +128,9 @@ final class Wiretap implements AutoCloseable {
     private void pass(DatagramChannel by, SocketAddress to) throws IOException {
         int type = buffer.getShort(HeaderFlyweight.TYPE_FIELD_OFFSET);
         swapPort(type);
+        if (removesMarks && type == HeaderFlyweight.HDR_TYPE_SETUP) {
+            new SetupFlyweight(buffer).ttl(0);
+        }
         byte[] datagram = new byte[buffer.remaining()];
         buffer.get(datagram);
         String text = new String(datagram, StandardCharsets.ISO_8859_1);

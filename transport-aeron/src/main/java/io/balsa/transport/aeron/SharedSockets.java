@@ -1,0 +1,92 @@
+package io.balsa.transport.aeron;
+
+import io.aeron.Image;
+import io.aeron.protocol.SetupFlyweight;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries both directions between a client and a node over one pair of UDP ports, so that the link passes NAT and stateful firewalls.
+ *
+ * <p>Aeron sends each stream from a socket of its own. Here a client sends from the socket on which it listens, and marks its setup frames. The
+ * node then replies from its own port to the source of those frames. Data still arrives at listening sockets. The receivers' feedback now
+ * arrives there too, and {@link FeedbackRouter} passes it on. Any thread.
+ */
+final class SharedSockets {
+    /** In the TTL field of a setup frame, which only multicast uses. */
+    static final int MARK = 0x4e41_5401;
+
+    /** Links that may be between their setup frame and their reply stream, for each one that is allowed. */
+    private static final int SETUPS_PER_SESSION = 4;
+
+    final boolean isNode;
+    final int maxSetups;
+
+    /** On a node: the sources of the latest marked setup frames, and the socket that each reached. */
+    private final LinkedHashMap<InetSocketAddress, ReceiveEndpoint> clients = new LinkedHashMap<>();
+
+    /** On a client: the socket of the current link. */
+    private volatile @Nullable ReceiveEndpoint listener;
+
+    private SharedSockets(boolean isNode, int maxSetups) {
+        this.isNode = isNode;
+        this.maxSetups = maxSetups;
+    }
+
+    static SharedSockets ofNode(int maxSessions) {
+        return new SharedSockets(true, SETUPS_PER_SESSION * maxSessions);
+    }
+
+    static SharedSockets ofClient() {
+        return new SharedSockets(false, 0);
+    }
+
+    /** Whether this end sends that stream from a listening socket, and does not receive it. */
+    boolean sends(int streamId) {
+        return isNode == (streamId == Channels.REPLY_STREAM);
+    }
+
+    synchronized void onOpened(ReceiveEndpoint socket) {
+        if (!isNode) {
+            listener = socket;
+        }
+    }
+
+    synchronized void onClosed(ReceiveEndpoint socket) {
+        clients.values().removeIf(socket::equals);
+        if (socket.equals(listener)) {
+            listener = null;
+        }
+    }
+
+    /** A node has admitted a stream. */
+    synchronized void onSetup(SetupFlyweight setup, InetSocketAddress source, ReceiveEndpoint socket) {
+        clients.remove(source);
+        if (isNode && setup.ttl() == MARK) {
+            clients.put(source, socket);
+            if (clients.size() > maxSetups) {
+                clients.pollFirstEntry();
+            }
+        }
+    }
+
+    /** Where a node replies to a new stream. Without the mark, that is the port that the sender names. */
+    synchronized InetSocketAddress replyAddress(Image image) {
+        InetSocketAddress named = Channels.replyAddress(image);
+        InetSocketAddress source = new InetSocketAddress(named.getAddress(), Channels.port(image.sourceIdentity()));
+        return clients.containsKey(source) ? source : named;
+    }
+
+    /** The socket from which a node replies to that address; null if it did not send the mark. */
+    synchronized @Nullable ReceiveEndpoint socketToward(InetSocketAddress client) {
+        return clients.get(client);
+    }
+
+    /** The socket from which a client sends that session; null once its link is closed, and on a node. */
+    @Nullable
+    ReceiveEndpoint socketOf(int sessionId) {
+        ReceiveEndpoint socket = listener;
+        return socket != null && socket.port() == Channels.replyPort(sessionId) ? socket : null;
+    }
+}
