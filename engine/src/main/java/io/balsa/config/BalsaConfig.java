@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -32,6 +33,24 @@ public final class BalsaConfig {
         this.skipsForeign = skipped != null;
         this.values = skipped == null ? input.over(schema.unresolved()) : input.withoutForeign(schema, skipped);
         this.sections = new Reading(input, schema, values).sections();
+    }
+
+    private BalsaConfig(BalsaConfig base, Record section) {
+        this.input = base.input;
+        this.schema = base.schema;
+        this.skipsForeign = base.skipsForeign;
+        this.values = base.values;
+        this.sections = new HashMap<>(base.sections);
+        sections.put(section.getClass(), section);
+    }
+
+    /**
+     * A copy with a section that the simulator has built. {@link #with} and {@link #settings} ignore that section.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public BalsaConfig withSection(Record section) {
+        return new BalsaConfig(this, section);
     }
 
     /**

@@ -4,7 +4,7 @@ import io.balsa.api.ClusterOutcome;
 import io.balsa.api.ClusterRefusal;
 import io.balsa.api.Reason;
 import io.balsa.internal.client.ClusterCalls;
-import io.balsa.simulator.machine.Process;
+import io.balsa.simulator.machine.Incarnation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +16,7 @@ final class ClusterDesk {
     private final List<ClusterCall> open = new ArrayList<>();
 
     /** {@code process}: null for a node that does not run. */
-    ClusterCall ask(@Nullable Process process, Function<ClusterCalls, CompletableFuture<ClusterOutcome>> question) {
+    ClusterCall ask(@Nullable Incarnation process, Function<ClusterCalls, CompletableFuture<ClusterOutcome>> question) {
         ClusterCall call = new ClusterCall();
         if (process == null) {
             call.end(new ClusterOutcome.Refused(ClusterRefusal.NOT_ASKED));
@@ -28,7 +28,7 @@ final class ClusterDesk {
     }
 
     /** Tells what the last turn found out. */
-    void tell(Process process) {
+    void tell(Incarnation process) {
         if (!open.isEmpty()) {
             process.loop().pendingCalls().completions().drain();
             open.removeIf(call -> !call.isOpen());

@@ -3,7 +3,7 @@ package io.balsa.simulator;
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.config.DivergenceConfig;
 import io.balsa.internal.runtime.NodeLoop;
-import io.balsa.simulator.machine.Process;
+import io.balsa.simulator.machine.Incarnation;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +37,7 @@ public final class Divergences {
     public void begin(Duration interval) {
         config = interval.isZero() ? null : new DivergenceConfig(interval.toNanos(), true, 2, interval.toNanos());
         for (Node node : simulation.nodes()) {
-            Process process = node.host().process();
+            Incarnation process = node.host().process();
             if (process != null && node.isUp()) {
                 onStart(process.loop());
             }
@@ -83,7 +83,7 @@ public final class Divergences {
 
     /** Whether it claims a vote of its own: its state is no copy, or is confirmed. */
     public static boolean isIndependent(Node node) {
-        Process process = node.host().process();
+        Incarnation process = node.host().process();
         return process != null && process.loop().divergence().isIndependent();
     }
 
@@ -98,13 +98,13 @@ public final class Divergences {
 
     /** Whether its state machine has begun no entry that is still to be finished. */
     public static boolean isBetweenEntries(Node node) {
-        Process process = node.host().process();
+        Incarnation process = node.host().process();
         return process != null && process.loop().divergence().isBetweenEntries();
     }
 
     /** What the node itself has found out, in this run or its last. */
     public static State stateOf(Node node) {
-        Process process = node.host().process();
+        Incarnation process = node.host().process();
         return process == null ? State.NONE : process.loop().divergence().state();
     }
 }

@@ -11,8 +11,8 @@ import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.node.Counter;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.EventQueue;
+import io.balsa.simulator.machine.Incarnation;
 import io.balsa.simulator.machine.PageCache;
-import io.balsa.simulator.machine.Process;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import java.time.Duration;
@@ -36,7 +36,9 @@ public final class Node {
         this.id = id;
         this.initialMembers = initialMembers;
         this.options = simulation.options().node();
-        this.host = new Host(simulation, this, time, chance);
+        this.host = simulation.group == null
+                ? new Standalone(simulation, this, time, chance)
+                : new HostedReplica(simulation, this, simulation.group.cluster.host(id), chance);
         this.storage = new Storage(time, host);
     }
 
@@ -45,11 +47,20 @@ public final class Node {
         return id;
     }
 
+    /**
+     * Whether it is a replica on a host, which shares its process, journal and links with other groups.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public boolean isHosted() {
+        return simulation.isHosted();
+    }
+
     // Its lives.
 
     /** Whether its process runs, even if it is paused. */
     public boolean isUp() {
-        return host.isUp();
+        return host.isUp() || host.isStarting();
     }
 
     /**
@@ -98,10 +109,7 @@ public final class Node {
     /** Kills the process and empties the disk. It forgets its vote: by the rules of Raft such a node must not come back as itself. */
     public void wipe() {
         simulation.note("node %d is wiped", id);
-        host.kill();
-        host.store.wipe();
-        host.snapshots.wipe();
-        simulation.observers().onWipe(this);
+        host.wipe();
     }
 
     /** Takes a snapshot now, however short the log behind the last one. Nothing when it is down or keeps none. */
@@ -112,7 +120,7 @@ public final class Node {
 
     /** Runs one pass of the scrub over its journal and snapshots now. Nothing when it is down. */
     public void scrub() {
-        Process process = host.process();
+        Incarnation process = host.process();
         if (isUp() && process != null) {
             simulation.note("node %d scrubs its disk", id);
             process.scrub();
@@ -307,7 +315,7 @@ public final class Node {
 
     /** Last index that its state machine reflects. */
     public long appliedIndex() {
-        Process process = host.process();
+        Incarnation process = host.process();
         return process == null ? 0 : process.loop().appliedIndex();
     }
 
@@ -341,7 +349,7 @@ public final class Node {
 
     /** The incarnation of its data directory, from 1; 0 before it ever started. */
     public long incarnation() {
-        Process process = host.process();
+        Incarnation process = host.process();
         return process == null ? 0 : process.recovered().incarnation();
     }
 
@@ -385,7 +393,7 @@ public final class Node {
 
     /** Everything at once, as an embedder sees it; null before it ever started. */
     public @Nullable NodeStatus status() {
-        Process process = host.process();
+        Incarnation process = host.process();
         return process == null ? null : process.loop().status();
     }
 
@@ -400,13 +408,17 @@ public final class Node {
     }
 
     private @Nullable NodeLoop loop() {
-        Process process = host.process();
+        Incarnation process = host.process();
         return process == null ? null : process.loop();
     }
 
     /** What its configuration file says: in force while its log names nobody. */
     Membership initialMembers() {
         return initialMembers;
+    }
+
+    void options(NodeOptions inForce) {
+        options = inForce;
     }
 
     void hearMessages() {

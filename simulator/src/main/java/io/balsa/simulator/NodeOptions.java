@@ -139,8 +139,12 @@ public record NodeOptions(
         return namesStateMachine() ? this : stateMachine(earlier.stateMachine);
     }
 
-    /** Sizes of segments belong to the simulated disk, not to this. */
-    JournalConfig journal() {
+    /**
+     * Sizes of segments belong to the simulated disk, not to this.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public JournalConfig journal() {
         return JournalConfig.builder(Path.of("simulated"))
                 .durability(durability)
                 .indexEntries(INDEX_ENTRIES)

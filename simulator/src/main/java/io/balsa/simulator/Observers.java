@@ -11,6 +11,8 @@ import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +24,8 @@ final class Observers {
     private final List<NodeObserver> ofNodes = new ArrayList<>();
     private final EntryFrame entry = new EntryFrame();
     private final SingleEntries singles = new SingleEntries();
-    /** What a node did before anybody was told that it begins; null when none is about to. */
-    private @Nullable List<Runnable> early;
+    /** By the id of each node that is starting: what it has done so far. */
+    private final Map<Integer, List<Runnable>> early = new TreeMap<>();
 
     void add(StepObserver observer) {
         (observer.skipsQuietSteps() ? ofBusySteps : ofSteps).add(observer);
@@ -51,39 +53,39 @@ final class Observers {
     }
 
     /** A node is about to begin: what it does until then is told after its start. */
-    void beforeStart() {
-        early = new ArrayList<>();
+    void beforeStart(Node node) {
+        early.put(node.id(), new ArrayList<>());
     }
 
     void onStart(Node node, Recovered recovered) {
         for (int i = 0; i < ofNodes.size(); i++) {
             ofNodes.get(i).onStart(node, recovered);
         }
-        List<Runnable> done = early;
-        early = null;
+        List<Runnable> done = early.remove(node.id());
         if (done != null) {
             done.forEach(Runnable::run);
         }
     }
 
-    private void tell(Consumer<NodeObserver> event) {
-        if (early != null) {
-            early.add(() -> tell(event));
+    private void tell(Node node, Consumer<NodeObserver> event) {
+        List<Runnable> deferred = early.get(node.id());
+        if (deferred != null) {
+            deferred.add(() -> tell(node, event));
             return;
         }
         ofNodes.forEach(event);
     }
 
     void onRestore(Node node, long index) {
-        tell(observer -> observer.onRestore(node, index));
+        tell(node, observer -> observer.onRestore(node, index));
     }
 
     void onTimer(Node node, long timer, long index) {
-        tell(observer -> observer.onTimer(node, timer, index));
+        tell(node, observer -> observer.onTimer(node, timer, index));
     }
 
     void onSessionEvent(Node node, long session, @Nullable SessionEnd end, long index) {
-        tell(observer -> observer.onSessionEvent(node, session, end, index));
+        tell(node, observer -> observer.onSessionEvent(node, session, end, index));
     }
 
     void onLookup(CommandId id, Outcome outcome) {
@@ -95,7 +97,7 @@ final class Observers {
     }
 
     void onRefused(Node node) {
-        early = null;
+        early.remove(node.id());
         for (int i = 0; i < ofNodes.size(); i++) {
             ofNodes.get(i).onRefused(node);
         }
@@ -160,7 +162,7 @@ final class Observers {
 
         @Override
         public void onBeginAfter(SnapshotHead head, long position) {
-            tell(observer -> observer.onBeginAfter(node, head, position));
+            tell(node, observer -> observer.onBeginAfter(node, head, position));
         }
 
         @Override

@@ -13,12 +13,15 @@ import io.balsa.internal.client.SessionTerms;
 import io.balsa.internal.client.remote.ClientLoop;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.eventloop.PolledLoop;
+import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.Event;
 import io.balsa.simulator.machine.EventQueue;
 import io.balsa.simulator.machine.SimClientTransport;
 import io.balsa.simulator.machine.VirtualClock;
+import java.util.List;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -82,16 +85,26 @@ final class RemoteProcess implements Caller {
     private ClientSettings settings(boolean readsFromFollowers) {
         return new ClientSettings(
                 simulation.options().cluster(),
-                0,
-                simulation.options().members().all().stream()
-                        .map(Member::address)
-                        .toList(),
+                simulation.groupId(),
+                addresses(),
                 simulation.options().node().limits(),
                 UNUSED,
                 ClientSettings.Times.DEFAULT,
                 null,
                 kept,
                 readsFromFollowers);
+    }
+
+    private List<String> addresses() {
+        Stream<Member> members = simulation.isHosted()
+                ? simulation.nodes().stream().map(node -> GroupSpec.member(node.id(), Member.DEFAULT_PRIORITY))
+                : simulation.options().members().all().stream();
+        return members.map(Member::address).toList();
+    }
+
+    /** As in production, the client of a group gets no turns while it is idle, so that the group can sleep. */
+    private boolean mayRest() {
+        return simulation.isHosted() && kept == null && hearer == null && own.isIdle() && !transport.hasWaiting();
     }
 
     /** The session that it keeps alive; null for none. */
@@ -172,7 +185,7 @@ final class RemoteProcess implements Caller {
     private void wake() {
         long soonNs =
                 time.nowNs() + simulation.draw(simulation.options().timing().reaction());
-        if (turn.isQueued() && turn.timeNs() > soonNs) {
+        if (turn.isQueued() ? turn.timeNs() > soonNs : simulation.isHosted()) {
             time.schedule(turn, soonNs);
         }
     }
@@ -187,6 +200,8 @@ final class RemoteProcess implements Caller {
             // A turn takes only so many calls and frames, and a real loop does not rest before the others.
             if (loop.getAsInt() > 0 && (pendingCalls.hasWaiting() || transport.hasWaiting())) {
                 wake();
+            } else if (mayRest()) {
+                time.cancel(this);
             }
             if (simulation.lender.isReleaseDue()) {
                 own.releaseBuffers();

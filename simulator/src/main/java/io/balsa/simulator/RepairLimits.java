@@ -25,7 +25,7 @@ public final class RepairLimits {
         Host host = node.host();
         return node.storage().isDamaged()
                 && (!host.store.hasIntactMetadata()
-                        || host.hasLostPages
+                        || host.hardware.hasLostPages()
                         || node.membership().all().size() == 1);
     }
 

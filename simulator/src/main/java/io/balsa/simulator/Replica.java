@@ -39,6 +39,10 @@ final class Replica implements StateMachine {
     /** Whether the fault came with a snapshot that this run has installed. */
     boolean isFaultInstalled;
 
+    /** Thrown by the next command; null for none. */
+    @Nullable
+    RuntimeException poison;
+
     private final Simulation simulation;
     private final Node node;
     private final StateMachine first;
@@ -158,6 +162,9 @@ final class Replica implements StateMachine {
     @Override
     public void apply(Command command, ResultWriter writer) {
         requireState("a command");
+        if (poison != null) {
+            throw poison;
+        }
         simulation.onApply(node, command);
         first.apply(command, result.over(writer));
         second.apply(command, repeated.over(null));
@@ -281,7 +288,7 @@ final class Replica implements StateMachine {
         if (fault % 2 == 1) {
             return Divergences.Symptom.STATE;
         }
-        return fault / 2 == node.id() && !node.isUp() ? Divergences.Symptom.RESULTS : null;
+        return fault / 2 == node.id() && !node.host().isUp() ? Divergences.Symptom.RESULTS : null;
     }
 
     private static ByteArrayOutputStream written(StateSnapshot state) throws IOException {
@@ -365,7 +372,7 @@ final class Replica implements StateMachine {
             ofFirst.run();
             ofSecond.run();
             symptom = symptomOf(faultAndIndex >>> FAULT_SHIFT);
-            isFaultInstalled = symptom != null && node.isUp();
+            isFaultInstalled = symptom != null && node.host().isUp();
             if (symptom != null) {
                 node.host().wasMadeToDiverge = true;
             }
@@ -380,7 +387,7 @@ final class Replica implements StateMachine {
             boolean isKnown =
                     command == 0 || simulation.stateHashes().of(format).agree(command, hash);
             require(isKnown, "a state unlike another node's in the snapshot of", index);
-            coverage.exercised(node.isUp() ? Coverage.Feature.INSTALL : Coverage.Feature.RESTORE);
+            coverage.exercised(node.host().isUp() ? Coverage.Feature.INSTALL : Coverage.Feature.RESTORE);
             simulation.observers().onRestore(node, index);
         };
     }

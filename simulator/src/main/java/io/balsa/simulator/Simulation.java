@@ -36,7 +36,7 @@ public final class Simulation implements AutoCloseable {
     private final long seed;
     private final Chance chance;
     private final SimulationOptions options;
-    private final EventQueue time = new EventQueue();
+    private final EventQueue time;
     private final Chance pace;
     private final SimNetwork wires;
     private final Network network;
@@ -49,9 +49,12 @@ public final class Simulation implements AutoCloseable {
     private final Coverage coverage = new Coverage();
     private final Step step = new Step();
     private final TraceHash hash = new TraceHash();
-    private final Story story = new Story(time::nowNs);
+    private final Story story = new Story(this::nowNs);
     private final Narrator narrator = new Narrator(story);
     private final long tickNs;
+
+    /** Null unless this is one group of hosts. */
+    final @Nullable HostedGroup group;
     /**
      * Messages of the state machine to sessions.
      *
@@ -78,7 +81,7 @@ public final class Simulation implements AutoCloseable {
      *
      * @hidden Internal, not part of the API.
      */
-    public final ClientRestarts restarts = new ClientRestarts(this, time);
+    public final ClientRestarts restarts;
 
     /**
      * The nodes' checks for divergence, and the fault that they find.
@@ -98,18 +101,33 @@ public final class Simulation implements AutoCloseable {
 
     /** A cluster with the given options; all its nodes start now. */
     public Simulation(long seed, SimulationOptions options) {
+        this(seed, options, null);
+        wires.delay(options.timing().delay().minNs(), options.timing().delay().maxNs());
+        allNodes.forEach(Node::start);
+    }
+
+    Simulation(long seed, SimulationOptions options, @Nullable HostedGroup group) {
         this.seed = seed;
-        this.chance = new Chance(seed);
+        this.group = group;
+        this.chance = group == null ? new Chance(seed) : new Chance(seed).branch(-group.id);
+        time = group == null ? new EventQueue() : group.cluster.time();
+        restarts = new ClientRestarts(this, time);
         this.options = options;
         hasSessions = options.testsStateMachine();
         pace = chance.branch(PACE);
         lender = new Lender(chance.branch(LENDER));
         tickNs = Math.max(1, draw(options.timing().tick()));
-        wires = new SimNetwork(time, chance.branch(WIRES), step);
-        wires.delay(options.timing().delay().minNs(), options.timing().delay().maxNs());
+        wires = group == null ? new SimNetwork(time, chance.branch(WIRES), step) : group.cluster.network();
         options.members().all().forEach(member -> add(member.id(), options.members()));
         network = new Network(wires, nodes.keySet());
-        allNodes.forEach(Node::start);
+    }
+
+    boolean isHosted() {
+        return group != null;
+    }
+
+    int groupId() {
+        return group == null ? 0 : group.id;
     }
 
     Node add(int id, Membership initial) {
@@ -164,6 +182,9 @@ public final class Simulation implements AutoCloseable {
      * @throws BrokenNodeException when a node broke one of its own invariants
      */
     public boolean step() {
+        if (group != null) {
+            return group.cluster.step();
+        }
         Event event = step.takeInterrupted();
         if (event == null) {
             event = time.take();
@@ -173,17 +194,21 @@ public final class Simulation implements AutoCloseable {
             step.run(event);
         }
         hash.add(event, step);
+        endStep();
+        wires.endStep();
+        return true;
+    }
+
+    Step currentStep() {
+        return step;
+    }
+
+    void endStep() {
         if (story.isTold()) {
             narrator.tell(step);
         }
         observers.afterStep(this, step);
-        endStep();
-        return true;
-    }
-
-    private void endStep() {
         step.end();
-        wires.endStep();
     }
 
     /** Advances virtual time by a duration. */
@@ -378,7 +403,8 @@ public final class Simulation implements AutoCloseable {
 
     /** Seed, step and time, for messages. */
     public String where() {
-        return "seed " + seed + ", step " + step.number() + ", " + Seconds.of(time.nowNs());
+        return "seed " + seed + (group == null ? "" : ", " + group) + ", step " + step.number() + ", "
+                + Seconds.of(time.nowNs());
     }
 
     /** Adds a line to the story. */
@@ -416,10 +442,18 @@ public final class Simulation implements AutoCloseable {
 
     void onInvoked(Operation operation) {
         step.invoked().add(operation);
+        onCall();
     }
 
     void onEnded(Operation operation) {
         step.ended().add(operation);
+        onCall();
+    }
+
+    private void onCall() {
+        if (group != null) {
+            group.cluster.onCall(group);
+        }
     }
 
     Observers observers() {

@@ -88,6 +88,11 @@ public final class Step implements Wire {
         return taken;
     }
 
+    /** A step of a group, whose events the hosts run. */
+    void count() {
+        number++;
+    }
+
     void turned(Node node) {
         turned = node;
     }

@@ -6,7 +6,7 @@ import io.balsa.api.Command;
 import io.balsa.api.Outcome;
 import io.balsa.internal.client.CallForms;
 import io.balsa.simulator.check.Checkers;
-import io.balsa.simulator.machine.Process;
+import io.balsa.simulator.machine.Incarnation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -106,7 +106,7 @@ class BatchDoubtsTest {
                 .join();
     }
 
-    private Process process() {
+    private Incarnation process() {
         return Objects.requireNonNull(follower.host().process());
     }
 }

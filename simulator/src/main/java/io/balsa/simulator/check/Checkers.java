@@ -103,7 +103,9 @@ public final class Checkers implements StepObserver, NodeObserver {
     }
 
     private static void watch(Simulation simulation, Predicate<String> wanted) {
-        if (simulation.nowNs() != 0) {
+        // A group of hosts may be created at any time.
+        boolean isNewGroup = simulation.nodes().stream().allMatch(node -> node.isHosted() && node.raft() == null);
+        if (simulation.nowNs() != 0 && !isNewGroup) {
             throw new IllegalStateException("checkers must see a simulation from its first step on");
         }
         Checkers checkers = new Checkers(simulation, wanted);
@@ -145,7 +147,7 @@ public final class Checkers implements StepObserver, NodeObserver {
 
     @Override
     public void onStart(Node node, Recovered recovered) {
-        NodeView view = cluster.has(node.id()) ? cluster.node(node.id()) : cluster.add(node);
+        NodeView view = viewOf(node);
         view.stepped(node.storage().failedWrites());
         view.beforeStart();
         for (int i = 0; i < checkers.size(); i++) {
@@ -157,13 +159,17 @@ public final class Checkers implements StepObserver, NodeObserver {
     @Override
     public void onRefused(Node node) {
         for (int i = 0; i < checkers.size(); i++) {
-            checkers.get(i).onRefused(cluster.node(node.id()));
+            checkers.get(i).onRefused(viewOf(node));
         }
     }
 
     @Override
     public void onWipe(Node node) {
-        cluster.node(node.id()).wiped();
+        viewOf(node).wiped();
+    }
+
+    private NodeView viewOf(Node node) {
+        return cluster.has(node.id()) ? cluster.node(node.id()) : cluster.add(node);
     }
 
     @Override

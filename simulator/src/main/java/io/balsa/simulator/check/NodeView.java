@@ -135,12 +135,13 @@ final class NodeView {
         return whole;
     }
 
-    /** 0 unless the journal has a reason not to take entries: its disk is full, or the first ones wait until their history is stored. */
+    /** 0 unless the journal has a reason not to take entries: other groups share it, its disk is full, or the first ones wait until their history is stored. */
     private long lastInMemory() {
         if (node == null || !node.isUp()) {
             return 0;
         }
-        boolean mayWait = node.storage().reserve().wasEverFull()
+        boolean mayWait = node.isHosted()
+                || node.storage().reserve().wasEverFull()
                 || journal.written().log().last() == 0;
         return mayWait ? node.lastIndex() : 0;
     }

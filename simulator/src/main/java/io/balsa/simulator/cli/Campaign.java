@@ -92,7 +92,7 @@ final class Campaign {
                     runNodes(seed);
                 }
                 if (isHostsOnly || (nodes == 0 && seed % SEEDS_PER_HOST_RUN == 0)) {
-                    hosts.add(HostRun.of(seed, line -> {}));
+                    hosts.add(HostRun.of(seed, null));
                 }
             }
         } catch (RuntimeException | Error e) {

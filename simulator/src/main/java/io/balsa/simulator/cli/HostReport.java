@@ -1,7 +1,7 @@
 package io.balsa.simulator.cli;
 
-import io.balsa.simulator.hosts.HostFailure;
 import io.balsa.simulator.hosts.HostRun;
+import io.balsa.simulator.run.Result;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Locale;
@@ -12,21 +12,19 @@ import java.util.stream.Collectors;
 /** Sums up and prints runs of hosts. Any thread. */
 final class HostReport {
     private final Map<String, Long> counts = new TreeMap<>();
-    private final Map<Long, HostFailure> failures = new TreeMap<>();
+    private final Map<Long, Result.Failure> failures = new TreeMap<>();
     private long runs;
     private long simulatedNs;
 
     /** Prints the events of one seed. @return whether it passed */
     static boolean replay(long seed, PrintStream out) {
         HostRun.Result result = HostRun.of(seed, out::println);
-        HostFailure failure = result.failure();
+        Result.Failure failure = result.failure();
         if (failure == null) {
             out.printf(Locale.ROOT, "all is well; trace hash %016x%n", result.traceHash());
         } else {
-            out.println("FAILED (" + failure.check() + "): " + failure.getMessage());
-            if (failure.getCause() != null) {
-                failure.getCause().printStackTrace(out);
-            }
+            out.println("FAILED (" + failure.kind() + "): " + failure.text());
+            failure.cause().printStackTrace(out);
         }
         return failure == null;
     }
@@ -60,7 +58,7 @@ final class HostReport {
                     .collect(Collectors.joining(", ", progress() + ": ", "")));
         }
         failures.forEach((seed, failure) -> {
-            out.println("seed " + seed + " of the hosts FAILED (" + failure.check() + "): " + failure.getMessage());
+            out.println("seed " + seed + " of the hosts FAILED (" + failure.kind() + "): " + failure.text());
             out.println("to see the whole run: ./balsa simulate --hosts --replay " + seed);
         });
     }

@@ -3,79 +3,116 @@ package io.balsa.simulator.hosts;
 import static io.balsa.simulator.hosts.HostCluster.MS;
 
 import io.balsa.api.Outcome;
-import io.balsa.internal.client.CallForms;
 import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.simulator.Node;
+import io.balsa.simulator.NodeObserver;
+import io.balsa.simulator.Operation;
+import io.balsa.simulator.SimClient;
+import io.balsa.simulator.check.Checkers;
 import io.balsa.simulator.machine.Chance;
+import io.balsa.simulator.nemesis.Parameter;
+import io.balsa.simulator.nemesis.Parameters;
+import io.balsa.simulator.run.JudgedClients;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Commands and reads, on any host that has a replica. Most go to a few groups, so that the others sleep. */
+/** The clients and checkers of each group in a {@link HostRun}. Most calls go to a few groups, so that the others sleep. */
 final class Callers {
     private static final int BUSY_GROUPS = 3;
-    private static final int MAX_PADDING = 600;
-    private static final int MAX_BURST = 12;
 
     private final HostCluster cluster;
     private final Chance chance;
-    private long lastId;
+    private final Map<Integer, JudgedClients> clients = new TreeMap<>();
 
     Callers(HostCluster cluster, Chance chance) {
         this.cluster = cluster;
         this.chance = chance;
+        cluster.onNewGroup = this::watch;
+    }
+
+    private void watch(SimGroup group) {
+        group.simulation.useSessions();
+        Checkers.all(group.simulation);
+        clients.put(group.spec.id(), new JudgedClients(group.simulation));
+        group.simulation.observe(new NodeObserver() {
+            @Override
+            public void onRestore(Node node, long index) {
+                cluster.count("restored snapshot");
+            }
+        });
+    }
+
+    private JudgedClients of(SimGroup group) {
+        return Objects.requireNonNull(clients.get(group.spec.id()));
     }
 
     /** Schedules calls over the given time from now. */
     void callFor(long ns) {
-        int firstBusy = chance.below(Integer.MAX_VALUE - BUSY_GROUPS);
-        long gapNs = chance.between(20 * MS, 300 * MS);
-        for (long atNs = 0; atNs < ns; atNs += chance.between(0, gapNs)) {
-            int group = chance.happens(0.8) ? firstBusy + chance.below(BUSY_GROUPS) : chance.below(Integer.MAX_VALUE);
-            cluster.after(atNs, () -> callOne(group));
+        for (int i = 0; i < BUSY_GROUPS; i++) {
+            Parameters load = Parameters.SIMPLEST
+                    .with(Parameter.SESSIONS, 1)
+                    .with(Parameter.CLIENTS, 1 + chance.below(3))
+                    .with(Parameter.IN_FLIGHT, 1 + chance.below(8))
+                    .with(Parameter.THINK_MS, (int) chance.between(100, 1_000))
+                    .with(Parameter.READ_PERCENT, 30)
+                    .with(Parameter.REMOTE_PERCENT, 30)
+                    .with(Parameter.LENGTHS_PERCENT, 50);
+            of(anyGroup()).load(load, new Chance(chance.nextLong()), Duration.ofNanos(ns));
+        }
+        for (long atNs = 0; atNs < ns; atNs += chance.between(0, 500 * MS)) {
+            cluster.after(atNs, this::callOne);
         }
     }
 
-    private void callOne(int choice) {
-        List<GroupHistory> groups = List.copyOf(cluster.groups.values());
-        if (groups.isEmpty()) {
-            return;
-        }
-        GroupHistory group = groups.get(choice % groups.size());
+    private SimGroup anyGroup() {
+        return List.copyOf(cluster.groups.values()).get(chance.below(cluster.groups.size()));
+    }
+
+    private void callOne() {
+        SimGroup group = anyGroup();
         List<SimHost> hosts = hostsOf(group);
         if (hosts.isEmpty()) {
             return;
         }
         SimHost host = hosts.get(chance.below(hosts.size()));
         if (chance.happens(0.3)) {
-            CompletableFuture<Outcome> unused = read(host, group);
-            return;
-        }
-        for (int left = chance.happens(0.2) ? 1 + chance.below(MAX_BURST) : 1; left > 0; left--) {
-            CompletableFuture<Outcome> unused =
-                    submit(host, group, chance.happens(0.05) ? chance.between(1, 4_000) : 0);
+            read(host, group);
+        } else {
+            submit(host, group);
         }
     }
 
     /** Those on which its replica runs. */
-    List<SimHost> hostsOf(GroupHistory group) {
+    List<SimHost> hostsOf(SimGroup group) {
         return cluster.hosts.stream()
                 .filter(host -> host.loop(group.spec.id()) != null)
                 .toList();
     }
 
-    CompletableFuture<Outcome> submit(SimHost host, GroupHistory group, long timerMs) {
-        long id = ++lastId;
-        group.onSubmitted(id);
-        UnsafeBuffer command = HashChain.command(id, timerMs, chance.below(MAX_PADDING));
-        return call(host, group.spec.id(), CallForms.SUBMIT, command)
-                .whenComplete((outcome, never) -> group.onOutcome(id, outcome));
+    Operation submit(SimHost host, SimGroup group) {
+        return of(group).write(group.simulation.client(host.id));
     }
 
-    CompletableFuture<Outcome> read(SimHost host, GroupHistory group) {
-        int lengthBefore = group.length();
-        return call(host, group.spec.id(), CallForms.QUERY, new UnsafeBuffer(new byte[0]))
-                .whenComplete((outcome, never) -> group.onRead(lengthBefore, outcome));
+    Operation read(SimHost host, SimGroup group) {
+        return of(group).read(group.simulation.client(host.id));
+    }
+
+    /** At the end of a run. */
+    void checkHistories() {
+        for (SimGroup group : cluster.groups.values()) {
+            cluster.count(of(group).checkHistory() ? "linearizable history" : "undecided history");
+            for (SimClient client : group.simulation.clients()) {
+                client.operations().stream()
+                        .filter(Operation::isApplied)
+                        .forEach(call -> cluster.count((client.isRemote() ? "remote " : "")
+                                + (call.kind() == Operation.Kind.COMMAND ? "command" : "read")));
+            }
+        }
     }
 
     /** On a replica that runs. */

@@ -1,8 +1,16 @@
 package io.balsa.simulator.hosts;
 
+import io.balsa.api.Membership;
 import io.balsa.config.BalsaConfig;
+import io.balsa.internal.host.catalogue.Catalogue;
+import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.wire.ReceivedFrame;
-import io.balsa.simulator.hosts.HostFailure.Check;
+import io.balsa.simulator.HostedGroup;
+import io.balsa.simulator.HostedReplica;
+import io.balsa.simulator.Seconds;
+import io.balsa.simulator.SimulationOptions;
+import io.balsa.simulator.check.Checkers;
+import io.balsa.simulator.check.Violation;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.Event;
 import io.balsa.simulator.machine.EventQueue;
@@ -10,11 +18,12 @@ import io.balsa.simulator.machine.Message;
 import io.balsa.simulator.machine.SimNetwork;
 import io.balsa.simulator.machine.Wire;
 import io.balsa.simulator.trace.RollingHash;
+import io.balsa.simulator.trace.Story;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -35,63 +44,108 @@ final class HostCluster {
     /** Those that are in service, by rising id. */
     final List<SimHost> hosts = new ArrayList<>();
     /** Every group that a host has started, by id. */
-    final Map<Integer, GroupHistory> groups = new TreeMap<>();
+    final Map<Integer, SimGroup> groups = new TreeMap<>();
     /** How often each fault and feature occurred. */
     final Map<String, Long> counts = new TreeMap<>();
 
+    final SimulationOptions options;
+    final SimGroup catalogue;
+
+    /** Called before a group's first replica starts. */
+    Consumer<SimGroup> onNewGroup = group -> {};
+
+    /** The replica whose step runs now; null for none. */
+    @Nullable
+    HostedReplica stepping;
+
     private final RollingHash hash = new RollingHash();
-    private final Map<String, Integer> leaders = new TreeMap<>();
+    private final Story story = new Story(time::nowNs);
+    private final List<SimHost> allHosts = new ArrayList<>();
+    /** Groups with calls that their observers have not seen. */
+    private final SequencedSet<HostedGroup> called = new LinkedHashSet<>();
+
+    private final long seed;
     private final Chance chance;
-    private final Consumer<String> log;
+    private final @Nullable Consumer<String> log;
     private final int founders;
     private final String settings;
-    private int lastId;
     private int mutedHost;
     private int mutedGroup;
-    private @Nullable HostFailure failure;
+    private @Nullable Violation failure;
 
-    HostCluster(Chance chance, int founders, Consumer<String> log) {
-        this.chance = chance;
-        this.founders = founders;
+    /**
+     * The founders exist afterwards, but have not started.
+     *
+     * @param options the founders, and the settings that hosts have in common with nodes
+     * @param settings the other ones, as HOCON
+     * @param log takes a line for each event; null for none
+     */
+    HostCluster(long seed, SimulationOptions options, String settings, @Nullable Consumer<String> log) {
+        this.seed = seed;
+        this.options = options;
+        this.settings = settings;
         this.log = log;
+        chance = new Chance(Chance.mix(seed)).branch(1);
+        founders = options.members().all().size();
+        story.tell(log);
+        story.line(settings.replace('\n', ' '));
         network = new SimNetwork(time, chance.branch(NETWORK), new Tap());
-        network.delay(MS / 10, chance.between(MS / 5, 5 * MS));
-        settings = drawSettings();
-    }
-
-    /** The limits are small, so that groups take snapshots and the shared journal is compacted. */
-    private String drawSettings() {
-        return String.join(
-                "\n",
-                "balsa.raft { priority-transfer-delay = 2s, journal-stall-limit = 1s, max-append-bytes = 2KiB }",
-                "balsa.raft.lease-clock-drift = " + pick(List.of("0ms", "0ms", "50ms")),
-                "balsa.limits { max-command-length = 1KiB, submit-timeout = 2s, close-timeout = 2s }",
-                "balsa.snapshots.min-log-bytes = " + pick(List.of("1KiB", "4KiB", "1MiB")),
-                "balsa.host { group-round-bytes = 2KiB, round-bytes = 8KiB, read-bytes = 8KiB, snapshot-bytes = 1KiB }",
-                "balsa.host.retained-bytes = " + pick(List.of("8KiB", "32KiB")),
-                "balsa.host.sleep-after = " + pick(List.of("10ms", "100ms", "300ms")),
-                "balsa.host.move-rate = 0",
-                "balsa.host.wake-rate = " + pick(List.of(50, 500, 4000)));
-    }
-
-    private <T> T pick(List<T> choices) {
-        return choices.get(chance.below(choices.size()));
-    }
-
-    /** Starts a host with the next id. The first ones are the founders. */
-    SimHost addHost() {
-        int id = ++lastId;
-        if (id == 1) {
-            log.accept(settings);
+        network.delay(options.timing().delay().minNs(), options.timing().delay().maxNs());
+        List<Integer> ids = new ArrayList<>();
+        while (ids.size() < founders) {
+            ids.add(newHost().id);
         }
+        catalogue = newGroup(new GroupSpec(Catalogue.GROUP_ID, "catalogue", "catalogue", ids));
+        Checkers.all(catalogue.simulation);
+    }
+
+    /** The group of that definition, which is added if it is new. */
+    SimGroup group(GroupSpec spec) {
+        SimGroup group = spec.id() == Catalogue.GROUP_ID ? catalogue : groups.get(spec.id());
+        if (group == null) {
+            group = newGroup(spec);
+            groups.put(spec.id(), group);
+            onNewGroup.accept(group);
+        } else if (group != catalogue && !group.spec.equals(spec)) {
+            throw violation(Check.CATALOGUE, "one host starts " + spec + ", and another " + group.spec);
+        }
+        return group;
+    }
+
+    private SimGroup newGroup(GroupSpec spec) {
+        Membership members = Membership.of(
+                spec.founders().stream().sorted().map(SimulationOptions::member).toList());
+        SimGroup group = new SimGroup(spec, new HostedGroup(seed, spec.id(), options.members(members), new Shared()));
+        spec.founders().forEach(id -> allHosts.get(id - 1).adopt(group));
+        tell(group, false);
+        return group;
+    }
+
+    /** Adds the events of a group to the log. */
+    void tell(SimGroup group, boolean withMessages) {
+        Consumer<String> lines = log;
+        if (lines != null) {
+            group.simulation.tell(line -> lines.accept(line + " [" + group + "]"), withMessages);
+        }
+    }
+
+    /** Starts a host with the next id. */
+    SimHost addHost() {
+        SimHost host = newHost();
+        host.start();
+        return host;
+    }
+
+    private SimHost newHost() {
+        int id = allHosts.size() + 1;
         String members = IntStream.rangeClosed(1, founders)
                 .mapToObj(founder -> "{ id = " + founder + ", address = \"" + addressOf(founder) + "\" }")
                 .collect(Collectors.joining(", "));
-        String identity = "balsa.cluster { name = hosts, members = [" + members + "] }\nbalsa.node { id = " + id
-                + ", address = \"" + addressOf(id) + "\" }\n";
+        String identity = "balsa.cluster { name = " + options.cluster() + ", members = [" + members
+                + "] }\nbalsa.node { id = " + id + ", address = \"" + addressOf(id) + "\" }\n";
         SimHost host = new SimHost(this, BalsaConfig.parse(identity + settings, "simulation"), chance.branch(id));
         hosts.add(host);
-        host.start();
+        allHosts.add(host);
         return host;
     }
 
@@ -123,18 +177,23 @@ final class HostCluster {
                         || network.link(other, one).isCut());
     }
 
-    /** Runs the simulation for so long. @throws HostFailure if a check fails meanwhile */
+    /** Runs the simulation for so long. */
     void pass(long ns) {
-        long endNs = time.nowNs() + ns;
-        while (failure == null && time.nextTimeNs() <= endNs) {
-            Objects.requireNonNull(time.take()).happen();
-            network.endStep();
-        }
+        catalogue.simulation.advanceTo(time.nowNs() + ns);
         hosts.forEach(SimHost::audit);
+        throwFailure();
+    }
+
+    private void throwFailure() {
         if (failure != null) {
             throw failure;
         }
-        time.passTo(endNs);
+    }
+
+    /** Has the checkers of all groups look at the disks again. */
+    void onWriteFailed() {
+        catalogue.hosted.endStep();
+        groups.values().forEach(group -> group.hosted.endStep());
     }
 
     /** Runs until there is no complaint, which must be within the limit. */
@@ -155,30 +214,22 @@ final class HostCluster {
     /** Ends the run after this event. It does not throw, because a host would take that for a failure of the state machine. */
     void fail(Check check, String message, @Nullable Throwable cause) {
         if (failure == null) {
-            failure = new HostFailure(check, now() + " s: " + message, cause);
-        }
-    }
-
-    /** @param term names a group and one of its terms */
-    void onLeader(int host, String term) {
-        note("host " + host + " leads " + term);
-        Integer earlier = leaders.put(term, host);
-        if (earlier != null) {
-            fail(Check.ONE_LEADER, "hosts " + earlier + " and " + host + " were both elected to lead " + term, null);
+            failure = violation(check, message);
+            failure.initCause(cause);
         }
     }
 
     void note(String event) {
         hash.add(event);
-        log.accept(now() + " " + event);
+        story.line(event);
     }
 
     void count(String what) {
         counts.merge(what, 1L, Long::sum);
     }
 
-    private String now() {
-        return String.format(Locale.ROOT, "%.3f", time.nowNs() / (double) SECOND);
+    private Violation violation(Check check, String message) {
+        return new Violation(check.name(), message, "seed " + seed + ", " + Seconds.of(time.nowNs()));
     }
 
     long traceHash() {
@@ -203,6 +254,42 @@ final class HostCluster {
         }
     }
 
+    private final class Shared implements HostedGroup.Cluster {
+        @Override
+        public EventQueue time() {
+            return time;
+        }
+
+        @Override
+        public SimNetwork network() {
+            return network;
+        }
+
+        @Override
+        public SimHost host(int id) {
+            return allHosts.get(id - 1);
+        }
+
+        @Override
+        public boolean step() {
+            Event event = time.take();
+            if (event != null) {
+                event.happen();
+            }
+            while (!called.isEmpty()) {
+                called.removeFirst().endStep();
+            }
+            network.endStep();
+            throwFailure();
+            return event != null;
+        }
+
+        @Override
+        public void onCall(HostedGroup group) {
+            called.add(group);
+        }
+    }
+
     private final class Tap implements Wire {
         private final ReceivedFrame header = new ReceivedFrame();
 
@@ -210,6 +297,9 @@ final class HostCluster {
         public void onSent(Message message) {
             hash.add(time.nowNs());
             hash.add(message.frame(), 0, message.length());
+            if (stepping != null) {
+                stepping.onSent(message);
+            }
             boolean isMuted = message.from() == mutedHost
                     && header.wrap(message.frame(), 0, message.length())
                     && header.groupId() == mutedGroup;

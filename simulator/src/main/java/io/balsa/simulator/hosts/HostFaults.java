@@ -173,8 +173,7 @@ final class HostFaults {
         cluster.note("  in group " + groupId);
 
         switch (fault) {
-            case POISON ->
-                Objects.requireNonNull(host.stateMachines.get(groupId)).poison();
+            case POISON -> host.poison(groupId);
             case BLOCKED_LEADER, BLOCKED_REPLICA -> host.block(groupId);
             case SLOW_REPLICA -> {
                 host.crash(null);

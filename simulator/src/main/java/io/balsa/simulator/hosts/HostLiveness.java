@@ -6,6 +6,7 @@ import io.balsa.core.Raft;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.server.Replica;
 import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.simulator.SimClient;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntPredicate;
@@ -28,7 +29,7 @@ final class HostLiveness {
     /** Every group in which a majority works and is connected has a leader on a fit host, which a majority follows. */
     @Nullable
     String lackOfLeader() {
-        for (GroupHistory group : cluster.groups.values()) {
+        for (SimGroup group : cluster.groups.values()) {
             if (!operator.mayBeDeleted(group) && hasWorkingMajority(group) && leaderOf(group) == null) {
                 return group + " has no leader: " + describe(group.spec.id());
             }
@@ -37,7 +38,7 @@ final class HostLiveness {
     }
 
     /** A replica that is moving does not count, because it is open on which host it votes. */
-    private boolean hasWorkingMajority(GroupHistory group) {
+    private boolean hasWorkingMajority(SimGroup group) {
         List<Integer> voters = operator.hostsOf(group);
         int moving = group.spec.founders().indexOf(operator.replaced());
         List<Integer> working = voters.stream()
@@ -57,12 +58,12 @@ final class HostLiveness {
         return false;
     }
 
-    private boolean works(int id, GroupHistory group) {
+    private boolean works(int id, SimGroup group) {
         SimHost host = cluster.host(id);
         return host != null && host.runs(group.spec.id()) && !host.isDoomed(group.spec.id());
     }
 
-    private @Nullable SimHost leaderOf(GroupHistory group) {
+    private @Nullable SimHost leaderOf(SimGroup group) {
         int groupId = group.spec.id();
         for (SimHost host : cluster.hosts) {
             NodeLoop loop = host.loop(groupId);
@@ -92,6 +93,13 @@ final class HostLiveness {
     /** Every call has an outcome. */
     @Nullable
     String openCalls() {
+        for (SimGroup group : cluster.groups.values()) {
+            for (SimClient client : group.simulation.clients()) {
+                if (!client.open().isEmpty()) {
+                    return group + " has no outcome for " + client.open().getFirst();
+                }
+            }
+        }
         return cluster.hosts.stream()
                 .filter(host -> host.openCalls > 0)
                 .map(host -> host + " has " + host.openCalls + " calls without an outcome")
@@ -115,7 +123,7 @@ final class HostLiveness {
             }
         }
         for (Catalogue.Entry entry : listed) {
-            GroupHistory group =
+            SimGroup group =
                     Objects.requireNonNull(cluster.groups.get(entry.spec().id()));
             String complaint = hasWorkingMajority(group) ? unrest(group, entry.hosts()) : null;
             if (complaint != null) {
@@ -125,7 +133,7 @@ final class HostLiveness {
         return null;
     }
 
-    private @Nullable String unrest(GroupHistory group, List<Integer> hosts) {
+    private @Nullable String unrest(SimGroup group, List<Integer> hosts) {
         int groupId = group.spec.id();
         SimHost leader = leaderOf(group);
         if (leader == null) {
@@ -143,7 +151,8 @@ final class HostLiveness {
             if (loop == null
                     || loop.appliedIndex() != raft.lastIndex()
                     || !follows(id, groupId, leader.id, raft.term())
-                    || Objects.requireNonNull(host.stateMachines.get(groupId)).length() != group.length()) {
+                    || group.simulation.node(id).stateHash()
+                            != group.simulation.node(leader.id).stateHash()) {
                 return "is behind on " + host;
             }
             if (!Objects.requireNonNull(host.replica(groupId)).isAsleep()) {
@@ -158,7 +167,9 @@ final class HostLiveness {
         if (isMisplaced) {
             return "of hosts " + hosts + " is led by " + leader;
         }
-        return group.hasPendingTimer() ? "has a timer that did not fire" : null;
+        return Objects.requireNonNull(leader.loop(groupId)).msUntilTimer() != Long.MAX_VALUE
+                ? "has a timer that did not fire"
+                : null;
     }
 
     private String describe(int groupId) {

@@ -10,7 +10,6 @@ import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.ClusterCalls;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
-import io.balsa.simulator.hosts.HostFailure.Check;
 import io.balsa.simulator.machine.Chance;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,12 +63,12 @@ final class HostOperator {
         return isMoving ? replaced : 0;
     }
 
-    boolean mayBeDeleted(GroupHistory group) {
+    boolean mayBeDeleted(SimGroup group) {
         return doubtful.contains(group.spec.name()) || deleted.contains(group.spec.id());
     }
 
     /** Where the replicas of a group belong. */
-    List<Integer> hostsOf(GroupHistory group) {
+    List<Integer> hostsOf(SimGroup group) {
         return group.spec.founders().stream()
                 .map(host -> host == replaced ? successor : host)
                 .toList();
@@ -99,7 +98,7 @@ final class HostOperator {
         List<Integer> ids = cluster.hosts.stream().map(each -> each.id).toList();
         Set<Integer> deletedBefore = Set.copyOf(deleted);
         return catalogue(host)
-                .create(name, "chain", MAX_GROUPS, sizes.get(chance.below(sizes.size())), ids)
+                .create(name, "registers", MAX_GROUPS, sizes.get(chance.below(sizes.size())), ids)
                 .thenApply(entry -> {
                     if (deletedBefore.contains(entry.spec().id())) {
                         cluster.fail(Check.CATALOGUE, entry.spec() + " has the id of a deleted group", null);
@@ -241,7 +240,7 @@ final class HostOperator {
                 .toList();
     }
 
-    private static CatalogueCalls catalogue(SimHost host) {
+    static CatalogueCalls catalogue(SimHost host) {
         return new CatalogueCalls(
                 bytes -> Callers.call(host, Catalogue.GROUP_ID, CallForms.SUBMIT, new UnsafeBuffer(bytes)),
                 bytes -> Callers.call(host, Catalogue.GROUP_ID, CallForms.QUERY, new UnsafeBuffer(bytes)));

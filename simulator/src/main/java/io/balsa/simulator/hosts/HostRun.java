@@ -1,16 +1,22 @@
 package io.balsa.simulator.hosts;
 
+import static io.balsa.simulator.hosts.HostCluster.MS;
 import static io.balsa.simulator.hosts.HostCluster.SECOND;
 
-import io.balsa.api.Outcome;
+import io.balsa.config.BalsaConfig;
 import io.balsa.internal.host.catalogue.Catalogue;
-import io.balsa.simulator.hosts.HostFailure.Check;
+import io.balsa.simulator.NodeOptions;
+import io.balsa.simulator.Operation;
+import io.balsa.simulator.SimulationOptions;
 import io.balsa.simulator.machine.Chance;
+import io.balsa.simulator.nemesis.Parameter;
+import io.balsa.simulator.nemesis.Parameters;
+import io.balsa.simulator.run.Result.Failure;
+import io.balsa.simulator.run.Run;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class HostRun {
     private static final int EPISODES = 6;
     private static final int MAX_GROUPS = 36;
+    private static final int RECORD_LENGTH = 8 * 1024;
+    private static final long MAX_DRIFT_PPM = 5_000;
     /** Twenty election timeouts. */
     private static final long LEADER_LIMIT_NS = 10 * SECOND;
 
@@ -42,13 +50,13 @@ public final class HostRun {
      * @param counts how often each fault and feature occurred
      */
     public record Result(
-            long seed, @Nullable HostFailure failure, long traceHash, long simulatedNs, Map<String, Long> counts) {}
+            long seed, @Nullable Failure failure, long traceHash, long simulatedNs, Map<String, Long> counts) {}
 
-    private HostRun(long seed, Consumer<String> log) {
+    private HostRun(long seed, @Nullable Consumer<String> log) {
         chance = new Chance(Chance.mix(seed));
         founders = 3 + chance.below(3);
         replaces = founders < 5 && chance.happens(0.4);
-        cluster = new HostCluster(chance.branch(1), founders, log);
+        cluster = newCluster(seed, log);
         callers = new Callers(cluster, chance.branch(2));
         // A group of one or two would not survive the replacement of a dead host.
         List<Integer> sizes = replaces ? List.of(3, 3, 3, 4) : List.of(1, 2, 3, 3, 3, 3, 3, 5);
@@ -58,22 +66,46 @@ public final class HostRun {
         liveness = new HostLiveness(cluster, operator);
     }
 
-    /** @param log takes a line for each event */
-    public static Result of(long seed, Consumer<String> log) {
+    private HostCluster newCluster(long seed, @Nullable Consumer<String> log) {
+        String settings = HostSettings.ofGroups(chance) + HostSettings.ofHosts(chance);
+        BalsaConfig config = BalsaConfig.parse(
+                settings
+                        + "balsa.node.id = 1\n"
+                        + "balsa.cluster { name = any, members = [{ id = 1, address = \"any:1\" }] }",
+                "simulation");
+        SimulationOptions usual = Parameters.SIMPLEST
+                .with(Parameter.NODES, founders)
+                .with(Parameter.SESSIONS, 1)
+                .options();
+        NodeOptions node = usual.node()
+                .raft(config.raft())
+                .limits(config.limits())
+                .snapshots(config.snapshots())
+                .maxRecordLength(RECORD_LENGTH);
+        HostCluster made = new HostCluster(seed, usual.node(node).segmentBytes(2 * RECORD_LENGTH), settings, log);
+        made.network.delay(MS / 10, chance.between(MS / 5, 5 * MS));
+        for (SimHost host : made.hosts) {
+            host.hardware().pace.sync(MS / 10, chance.between(MS, 20 * MS));
+            host.hardware().pace.snapshot(MS / 10, chance.between(MS, 50 * MS));
+            host.hardware().clock.drift(chance.between(-MAX_DRIFT_PPM, MAX_DRIFT_PPM));
+        }
+        return made;
+    }
+
+    /** @param log takes a line for each event; null for none */
+    public static Result of(long seed, @Nullable Consumer<String> log) {
         HostRun run = new HostRun(seed, log);
-        HostFailure failure = null;
+        Failure failure = null;
         try {
             run.play();
-        } catch (HostFailure e) {
-            failure = e;
+        } catch (RuntimeException | AssertionError e) {
+            failure = Run.failureOf(e);
         }
         return new Result(seed, failure, run.cluster.traceHash(), run.cluster.time.nowNs(), run.cluster.counts);
     }
 
     private void play() {
-        for (int i = 0; i < founders; i++) {
-            cluster.addHost();
-        }
+        cluster.hosts.forEach(SimHost::start);
         operator.createAll();
         settle();
         int replacesIn = replaces ? chance.below(EPISODES) : -1;
@@ -95,6 +127,7 @@ public final class HostRun {
         }
         faults.restartStopped();
         callEveryReplica(settle());
+        callers.checkHistories();
         cluster.hosts.stream().filter(SimHost::hasCompacted).forEach(host -> cluster.count("compacted journal"));
     }
 
@@ -133,17 +166,17 @@ public final class HostRun {
     private void readsOnReplacedLeaders() {
         SimHost frozen = faults.freezeAny();
         cluster.await(Check.LIVE_LEADER, LEADER_LIMIT_NS, liveness::lackOfLeader);
-        for (GroupHistory group : cluster.groups.values()) {
+        for (SimGroup group : cluster.groups.values()) {
             for (SimHost host : callers.hostsOf(group)) {
                 if (host != frozen) {
-                    CompletableFuture<Outcome> unused = callers.submit(host, group, 0);
+                    callers.submit(host, group);
                 }
             }
         }
         cluster.pass(chance.between(SECOND / 10, SECOND));
-        for (GroupHistory group : cluster.groups.values()) {
+        for (SimGroup group : cluster.groups.values()) {
             if (callers.hostsOf(group).contains(frozen)) {
-                CompletableFuture<Outcome> unused = callers.read(frozen, group);
+                callers.read(frozen, group);
             }
         }
         frozen.pauseUntil(0);
@@ -173,19 +206,19 @@ public final class HostRun {
     }
 
     private void callEveryReplica(List<Catalogue.Entry> listed) {
-        List<CompletableFuture<Outcome>> calls = new ArrayList<>();
+        List<Operation> calls = new ArrayList<>();
         for (Catalogue.Entry entry : listed) {
-            GroupHistory group =
+            SimGroup group =
                     Objects.requireNonNull(cluster.groups.get(entry.spec().id()));
             for (SimHost host : callers.hostsOf(group)) {
-                calls.add(callers.submit(host, group, 0));
+                calls.add(callers.submit(host, group));
                 calls.add(callers.read(host, group));
             }
         }
         cluster.await(Check.SETTLES, SETTLE_LIMIT_NS, liveness::openCalls);
-        for (CompletableFuture<Outcome> call : calls) {
-            if (!call.join().isApplied()) {
-                cluster.fail(Check.SETTLES, "a call to a healthy group ended with " + call.join(), null);
+        for (Operation call : calls) {
+            if (!call.isApplied()) {
+                cluster.fail(Check.SETTLES, "a call to a healthy group ended with " + call.outcome(), null);
             }
         }
         cluster.await(Check.SETTLES, SETTLE_LIMIT_NS, () -> liveness.unrest(listed));

@@ -4,7 +4,6 @@ import static io.balsa.simulator.hosts.HostCluster.MS;
 
 import io.balsa.api.RaftListener;
 import io.balsa.api.RemovedException;
-import io.balsa.api.RoleName;
 import io.balsa.api.StateMachine;
 import io.balsa.config.BalsaConfig;
 import io.balsa.internal.host.catalogue.Catalogue;
@@ -12,44 +11,43 @@ import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.server.Replica;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.runtime.NodeLoop;
-import io.balsa.journal.JournalConfig;
-import io.balsa.simulator.hosts.HostFailure.Check;
+import io.balsa.simulator.BrokenNodeException;
+import io.balsa.simulator.HostedReplica;
+import io.balsa.simulator.NodeOptions;
+import io.balsa.simulator.Timing;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.DiskFaults;
-import io.balsa.simulator.machine.DiskPace;
 import io.balsa.simulator.machine.Event;
+import io.balsa.simulator.machine.Hardware;
 import io.balsa.simulator.machine.HostProcess;
 import io.balsa.simulator.machine.PageCache;
 import io.balsa.simulator.machine.Process;
-import io.balsa.simulator.machine.SimSnapshots;
-import io.balsa.simulator.machine.SimStore;
-import io.balsa.simulator.machine.VirtualClock;
+import io.balsa.spi.Journal;
 import io.balsa.spi.JournalException;
-import java.nio.file.Path;
+import io.balsa.spi.Recovered;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The machine of one host. It keeps its disk and clock across processes, and schedules the rounds of the one that runs. */
-final class SimHost implements HostProcess.Embedder {
-    private static final int RECORD_LENGTH = 8 * 1024;
-    private static final JournalConfig RECORDS =
-            JournalConfig.of(Path.of("unused")).withSizes(JournalConfig.MAX_SEGMENT_SIZE, RECORD_LENGTH, RECORD_LENGTH);
-    private static final long MAX_DRIFT_PPM = 5_000;
+final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
     private static final long LIVELY_TICK_NS = 2 * MS;
     private static final long IDLE_TICK_NS = 12 * MS;
 
     final int id;
     final DiskFaults diskFaults;
-    /** Those of the running process, by group. */
-    final Map<Integer, HashChain> stateMachines = new TreeMap<>();
+    /** Groups whose state machine was made to throw in the running process. */
+    private final Set<Integer> poisonedGroups = new TreeSet<>();
     /** Groups whose replica was closed in the running process. */
     final Set<Integer> closedGroups = new TreeSet<>();
     /** Groups whose replica is blocked in the running process. */
     private final Set<Integer> blockedGroups = new TreeSet<>();
-    /** Calls of the running process that have no outcome yet. */
+    /** Calls to the catalogue in the running process that have no outcome yet. */
     int openCalls;
     /** Rounds that leave a write unsynced, after the last of which the power fails; 0 for never. */
     int writesUntilPowerCut;
@@ -57,21 +55,24 @@ final class SimHost implements HostProcess.Embedder {
     private final HostCluster cluster;
     private final BalsaConfig config;
     private final Chance chance;
-    private final Process.Machine machine;
+    private final Hardware hardware;
     private final Round round = new Round();
     /** Groups whose tombstone is durable here. */
     private final Set<Integer> deleted = new TreeSet<>();
 
-    /** The durable index of each replica when its process ended, until it has started again. */
-    private final Map<Integer, Long> durableIndexes = new TreeMap<>();
+    /** By group: the nodes that stand for its replicas, past ones included. */
+    private final Map<Integer, HostedReplica> nodes = new TreeMap<>();
+
+    private NodeOptions options;
+    /** Shared by the replicas that end together; empty at other times. */
+    private List<Map<Integer, Recovered>> rehearsal = List.of();
 
     private @Nullable HostProcess process;
     /** The blocked group whose replica has yet to start; 0 for none. */
     private int startingGroup;
 
     private long pausedUntilNs;
-    /** Disk operations that had failed when the process started. */
-    private long diskFailuresBefore;
+    private long failedWrites;
 
     private long closeByNs = Long.MAX_VALUE;
 
@@ -80,25 +81,30 @@ final class SimHost implements HostProcess.Embedder {
         this.config = config;
         this.chance = chance;
         id = config.cluster().nodeId();
-        diskFaults = new DiskFaults(chance);
-        DiskPace pace = new DiskPace(chance);
-        pace.sync(MS / 10, chance.between(MS, 20 * MS));
-        pace.read(MS / 10, 2 * MS);
-        pace.snapshot(MS / 10, chance.between(MS, 50 * MS));
-        VirtualClock clock = new VirtualClock(cluster.time, chance.nextLong() >>> 14);
-        clock.drift(chance.between(-MAX_DRIFT_PPM, MAX_DRIFT_PPM));
-        machine = new Process.Machine(
-                cluster.time,
-                cluster.network,
-                new SimStore(chance, diskFaults, 2 * RECORD_LENGTH),
-                new SimSnapshots(chance, diskFaults),
-                pace,
-                clock,
-                // The shard has a pool of its own.
-                new BufferPool(0));
+        options = cluster.options.node();
+        hardware = new Hardware(cluster.time, chance, cluster.options.segmentBytes());
+        diskFaults = hardware.faults;
+        Timing timing = cluster.options.timing();
+        hardware.pace.sync(timing.sync().minNs(), timing.sync().maxNs());
+        hardware.pace.read(timing.read().minNs(), timing.read().maxNs());
+        hardware.pace.snapshot(timing.read().minNs(), timing.read().maxNs());
     }
 
-    boolean isUp() {
+    @Override
+    public Hardware hardware() {
+        return hardware;
+    }
+
+    HostedReplica adopt(SimGroup group) {
+        return nodes.computeIfAbsent(group.spec.id(), unused -> group.hosted.replicaOn(id));
+    }
+
+    private HostedReplica node(int groupId) {
+        return Objects.requireNonNull(nodes.get(groupId));
+    }
+
+    @Override
+    public boolean isUp() {
         return process != null;
     }
 
@@ -109,10 +115,7 @@ final class SimHost implements HostProcess.Embedder {
     /** Whether it runs, and so does its disk. */
     boolean isFit() {
         long nowNs = cluster.time.nowNs();
-        return isUp()
-                && !isClosing()
-                && pausedUntilNs <= nowNs
-                && !machine.pace().isStalledAt(nowNs);
+        return isUp() && !isClosing() && pausedUntilNs <= nowNs && !hardware.pace.isStalledAt(nowNs);
     }
 
     /** Null if the host is down or has none. */
@@ -130,8 +133,12 @@ final class SimHost implements HostProcess.Embedder {
 
     /** Whether its replica of a group has stopped by an injected fault, or will. */
     boolean isDoomed(int groupId) {
-        HashChain stateMachine = stateMachines.get(groupId);
-        return closedGroups.contains(groupId) || (stateMachine != null && stateMachine.isPoisoned());
+        return closedGroups.contains(groupId) || poisonedGroups.contains(groupId);
+    }
+
+    void poison(int groupId) {
+        poisonedGroups.add(groupId);
+        node(groupId).poison();
     }
 
     boolean hasDoomedReplica() {
@@ -139,65 +146,103 @@ final class SimHost implements HostProcess.Embedder {
     }
 
     boolean hasCompacted() {
-        return machine.store().segments().getFirst() > 2;
+        return hardware.store.segments().getFirst() > 2;
     }
 
+    /** With a disk that works. Does nothing if it is up. */
     void start() {
-        if (process != null) {
-            return;
+        if (process == null) {
+            diskFaults.heal();
+            start(options);
         }
+    }
+
+    @Override
+    public void start(NodeOptions next) {
+        options = next;
         cluster.note(this + " starts");
-        stateMachines.clear();
+        poisonedGroups.clear();
         // Only the last frames of a closed replica are lost, not those of its successor.
         closedGroups.forEach(groupId -> cluster.unmute(id, groupId));
         closedGroups.clear();
         openCalls = 0;
         pausedUntilNs = 0;
-        diskFaults.heal();
-        diskFailuresBefore = diskFaults.injected();
+        nodes.values().forEach(HostedReplica::onHostStarting);
+        hardware.beforeStart(options.durability());
+        BalsaConfig inForce = config.withSection(options.raft())
+                .withSection(options.limits())
+                .withSection(options.sessions())
+                .withSection(Objects.requireNonNull(options.snapshots()));
         try {
-            process = new HostProcess(machine, config, RECORDS, this, new Chance(chance.nextLong()));
-        } catch (RuntimeException e) {
-            cluster.fail(Check.NO_CRASH, this + " cannot start: " + e, e);
+            // The shard has a pool of its own.
+            Process.Machine machine = hardware.connectedTo(cluster.network, new BufferPool(0));
+            process = new HostProcess(machine, inForce, options.journal(), this, new Chance(chance.nextLong()));
+            hardware.afterStart(options.durability());
+        } catch (JournalException e) {
+            onEnded(e);
         }
         audit();
         wake();
     }
 
-    /** @param fate of what was not synced; null if only the process dies */
-    void crash(@Nullable PageCache fate) {
+    @Override
+    public void crash(@Nullable PageCache fate) {
+        kill(null);
+        if (fate != null) {
+            hardware.losePower(fate);
+        }
+    }
+
+    private void kill(@Nullable RuntimeException cause) {
         audit();
         if (process != null) {
-            noteDurableIndexes(process);
             process.kill();
-        }
-        onEnded();
-        if (fate != null) {
-            machine.store().losePower(fate);
-            machine.snapshots().losePower(fate);
+            onEnded(cause);
         }
     }
 
-    private void noteDurableIndexes(HostProcess ending) {
-        for (Replica replica : ending.shard().replicas()) {
-            NodeLoop loop = replica.loop();
-            if (loop != null) {
-                durableIndexes.put(replica.spec().id(), loop.raft().durableIndex());
-            }
+    @Override
+    public void stop() {
+        if (process != null) {
+            process.stop();
+            onEnded(null);
+            cluster.note(this + " has closed");
         }
     }
 
-    /** @return whether the group needs no further look. One that has heard a leader may have been truncated by it */
-    private boolean checkDurable(int groupId, long durableIndex) {
-        NodeLoop loop = loop(groupId);
-        if (loop != null && loop.raft().leaderId() == 0 && loop.raft().lastIndex() < durableIndex) {
-            cluster.fail(
-                    Check.DURABLE,
-                    this + " had synced index " + durableIndex + " of group " + groupId + ", and recovered only "
-                            + loop.raft().lastIndex(),
-                    null);
+    @Override
+    public void wipe() {
+        kill(null);
+        hardware.wipe();
+        deleted.clear();
+        nodes.values().forEach(HostedReplica::onWiped);
+    }
+
+    @Override
+    public void scrub() {
+        Objects.requireNonNull(process).scrub();
+    }
+
+    @Override
+    public void giveTurn(int groupId) {
+        if (process != null) {
+            var unused = process.shard().handle(groupId);
         }
-        return loop != null || replica(groupId) == null;
+    }
+
+    @Override
+    public List<Recovered> rehearseRecovery(int groupId, int starts) {
+        if (rehearsal.size() != starts) {
+            rehearsal = HostProcess.rehearse(hardware.store, config, options.journal(), starts);
+        }
+        return rehearsal.stream()
+                .map(groups -> groups.getOrDefault(groupId, Recovered.empty(0)))
+                .toList();
+    }
+
+    @Override
+    public long pausedUntilNs() {
+        return pausedUntilNs;
     }
 
     /** Hands its leaderships over, and then ends. */
@@ -209,23 +254,25 @@ final class SimHost implements HostProcess.Embedder {
         }
     }
 
-    private void onEnded() {
+    private void onEnded(@Nullable RuntimeException cause) {
         process = null;
         blockedGroups.clear();
         closeByNs = Long.MAX_VALUE;
         cluster.time.cancel(round);
-        machine.store().loseProcess();
-        machine.snapshots().loseProcess();
+        nodes.values().forEach(node -> node.onEnded(cause));
+        rehearsal = List.of();
+        hardware.loseProcess();
     }
 
     /** The process stands still until then. */
-    void pauseUntil(long timeNs) {
+    @Override
+    public void pauseUntil(long timeNs) {
         pausedUntilNs = timeNs;
         wake();
     }
 
     void stallDiskUntil(long timeNs) {
-        machine.pace().stallUntil(timeNs);
+        hardware.pace.stallUntil(timeNs);
     }
 
     /** A replica that has not started yet is blocked as soon as it has. */
@@ -256,19 +303,16 @@ final class SimHost implements HostProcess.Embedder {
         return isFit() && replica(groupId) != null && !blockedGroups.contains(groupId);
     }
 
-    /** Checks that no deleted group is back, and that no replica has failed by itself. */
+    /** Checks that no deleted group is back. */
     void audit() {
         HostProcess running = process;
         if (running == null) {
             return;
         }
         for (Replica replica : running.shard().replicas()) {
-            Throwable cause = replica.failure();
             int groupId = replica.spec().id();
             if (deleted.contains(groupId)) {
                 cluster.fail(Check.CATALOGUE, this + " runs group " + groupId + ", which it had deleted", null);
-            } else if (cause != null && !(cause instanceof RemovedException) && !HashChain.isInjected(cause)) {
-                cluster.fail(Check.NO_CRASH, "group " + groupId + " failed on " + this + ": " + cause, cause);
             }
         }
         if (!running.journal().isSyncing()) {
@@ -280,26 +324,49 @@ final class SimHost implements HostProcess.Embedder {
 
     @Override
     public StateMachine stateMachine(GroupSpec group) {
-        GroupHistory history = cluster.groups.computeIfAbsent(group.id(), unused -> new GroupHistory(cluster, group));
-        if (!history.spec.equals(group)) {
-            cluster.fail(Check.CATALOGUE, this + " starts " + group + ", and another host " + history.spec, null);
-        }
-        HashChain made = new HashChain(history, id);
-        stateMachines.put(group.id(), made);
-        return made;
+        return node(group.id()).newStateMachine();
     }
 
     @Override
     public RaftListener listener(int groupId) {
-        return new RaftListener() {
-            @Override
-            public void onRole(RoleName role, long term) {
-                if (role == RoleName.LEADER) {
-                    String group = groupId == Catalogue.GROUP_ID ? "the catalogue" : "group " + groupId;
-                    cluster.onLeader(id, group + " in term " + term);
-                }
-            }
-        };
+        return node(groupId).listener();
+    }
+
+    @Override
+    public Journal observe(GroupSpec group, Journal journal) {
+        return adopt(cluster.group(group)).onOpened(journal, options);
+    }
+
+    @Override
+    public StateMachine observe(Catalogue catalogue) {
+        return node(Catalogue.GROUP_ID).observe(catalogue);
+    }
+
+    @Override
+    public void beforeStep(Replica replica) {
+        cluster.stepping = node(replica.spec().id());
+    }
+
+    @Override
+    public void onStarted(Replica replica) {
+        node(replica.spec().id()).onStarted(Objects.requireNonNull(replica.loop()));
+    }
+
+    @Override
+    public void onTaken(DirectBuffer frame, int offset, int length) {
+        if (cluster.stepping != null) {
+            cluster.stepping.onTaken(frame, offset, length);
+        }
+    }
+
+    @Override
+    public void afterStep(Replica replica) {
+        cluster.stepping = null;
+        // An erased replica may still be in the run queue.
+        if (replica.equals(replica(replica.spec().id()))) {
+            node(replica.spec().id()).afterStep(replica.hasEnded(), replica.failure());
+            rehearsal = List.of();
+        }
     }
 
     @Override
@@ -315,31 +382,26 @@ final class SimHost implements HostProcess.Embedder {
     }
 
     private void turn(HostProcess running) {
+        if (failedWrites != diskFaults.failedWrites()) {
+            failedWrites = diskFaults.failedWrites();
+            cluster.onWriteFailed();
+        }
         int work = running.turn();
         if (startingGroup != 0 && suspend(startingGroup, blockedGroups.contains(startingGroup))) {
             startingGroup = 0;
         }
-        durableIndexes.entrySet().removeIf(entry -> checkDurable(entry.getKey(), entry.getValue()));
         if (writesUntilPowerCut > 0 && work > 0 && running.journal().isSyncing() && --writesUntilPowerCut == 0) {
             cluster.note(this + " loses power");
             crash(PageCache.values()[chance.below(PageCache.values().length)]);
         } else if (isClosing() && (running.shard().isQuiet() || cluster.time.nowNs() >= closeByNs)) {
-            running.stop();
-            onEnded();
-            cluster.note(this + " has closed");
+            stop();
         } else if (work > 0) {
             roundWithin(chance.between(MS / 20, MS / 2));
         } else {
-            roundWithin(running.shard().isLively() ? LIVELY_TICK_NS : IDLE_TICK_NS);
-        }
-    }
-
-    private void onFailed(RuntimeException cause) {
-        if (cause instanceof JournalException && diskFaults.injected() > diskFailuresBefore) {
-            cluster.note(this + " stops, because its disk has failed");
-            crash(null);
-        } else {
-            cluster.fail(Check.NO_CRASH, this + " failed: " + cause, cause);
+            roundWithin(
+                    running.shard().isLively()
+                            ? LIVELY_TICK_NS
+                            : Math.min(IDLE_TICK_NS, options.raft().heartbeatIntervalNs() / 2));
         }
     }
 
@@ -356,10 +418,12 @@ final class SimHost implements HostProcess.Embedder {
             } else if (process != null) {
                 try {
                     turn(process);
-                } catch (RemovedException e) {
-                    crash(null);
+                } catch (JournalException | RemovedException e) {
+                    kill(e);
+                } catch (BrokenNodeException e) {
+                    throw e;
                 } catch (RuntimeException e) {
-                    onFailed(e);
+                    cluster.fail(Check.NO_CRASH, SimHost.this + " failed: " + e, e);
                 }
             }
         }

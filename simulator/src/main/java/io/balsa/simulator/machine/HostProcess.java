@@ -8,22 +8,30 @@ import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.journal.SharedJournal;
 import io.balsa.internal.host.server.HostSetup;
+import io.balsa.internal.host.server.ReplicaObserver;
 import io.balsa.internal.host.server.Shard;
+import io.balsa.journal.Durability;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.RecordJournal;
+import io.balsa.spi.Recovered;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** One incarnation of a host: the production shard and journals, over a simulated disk, network and clock. */
 public final class HostProcess {
     private final SimJournalThreads threads;
     private final SimBackgroundTasks tasks;
     private final SimTransport transport;
+    private final RecordJournal underlying;
     private final SharedJournal journal;
     private final Shard shard;
     private final ArrayDeque<Runnable> completions = new ArrayDeque<>();
 
     /** The program that runs the host. */
-    public interface Embedder {
+    public interface Embedder extends ReplicaObserver {
         StateMachine stateMachine(GroupSpec group);
 
         RaftListener listener(int groupId);
@@ -42,23 +50,51 @@ public final class HostProcess {
         threads = new SimJournalThreads(machine.time(), machine.store(), machine.pace(), embedder::wake);
         tasks = new SimBackgroundTasks(machine.time(), machine.snapshots(), machine.pace(), embedder::wake);
         machine.snapshots().open();
-        RecordJournal underlying =
-                new RecordJournal(machine.store(), Shard.identity(config), records, threads, machine::snapshots, true);
+        underlying = new RecordJournal(machine.store(), Shard.identity(config), records, threads, machine::snapshots, true);
         journal = SharedJournal.open(
                 underlying, Shard.journalSettings(config.section(HostConfig.class)), threads::finishTasks);
         transport = new SimTransport(machine.network(), config.cluster().nodeId(), embedder::wake);
-        shard = new Shard(new HostSetup(
-                config,
-                journal,
-                underlying.recovered().incarnation(),
-                transport,
-                embedder::stateMachine,
-                embedder::listener,
-                new Clocks(machine.clock()::monotonicNs, machine.clock()::wallMs, chance::nextLong),
-                tasks,
-                completions::add,
-                false));
+        shard = new Shard(
+                new HostSetup(
+                        config,
+                        journal,
+                        underlying.recovered().incarnation(),
+                        transport,
+                        embedder::stateMachine,
+                        embedder::listener,
+                        new Clocks(machine.clock()::monotonicNs, machine.clock()::wallMs, chance::nextLong),
+                        tasks,
+                        completions::add,
+                        false),
+                embedder);
         shard.onWork(embedder::wake);
+    }
+
+    /** What consecutive starts would recover, by group id. As {@link Rehearsal#recover}. */
+    public static List<Map<Integer, Recovered>> rehearse(
+            SimStore store, BalsaConfig config, JournalConfig records, int starts) {
+        SimStore copy = store.copy();
+        List<Map<Integer, Recovered>> all = new ArrayList<>();
+        while (all.size() < starts) {
+            copy.losePower(records.durability() == Durability.PAGE_CACHE ? PageCache.KEPT : PageCache.LOST);
+            SimJournalThreads threads =
+                    new SimJournalThreads(new EventQueue(), copy, new DiskPace(new Chance(0)), () -> {});
+            SharedJournal shared = SharedJournal.open(
+                    new RecordJournal(copy, Shard.identity(config), records, threads),
+                    Shard.journalSettings(config.section(HostConfig.class)),
+                    threads::finishTasks);
+            Map<Integer, Recovered> groups = new TreeMap<>();
+            for (int groupId : shared.groups()) {
+                groups.put(groupId, shared.open(groupId).recovered());
+            }
+            all.add(groups);
+        }
+        return all;
+    }
+
+    /** One pass of the scrub, which takes no time. */
+    public void scrub() {
+        underlying.scrub(bytes -> {});
     }
 
     public Shard shard() {

@@ -10,7 +10,7 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Passes everything on to a journal, and tells an observer of it. */
-final class ObservedJournal implements Journal {
+public final class ObservedJournal implements Journal {
     /** Position of a write that nobody will call durable. */
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -20,7 +20,7 @@ final class ObservedJournal implements Journal {
     private final Reports reports = new Reports();
 
     /** {@code storesBatches}: false to act as a journal of an earlier release. */
-    ObservedJournal(Journal journal, JournalObserver observer, boolean storesBatches) {
+    public ObservedJournal(Journal journal, JournalObserver observer, boolean storesBatches) {
         this.storesBatches = storesBatches;
         this.journal = journal;
         this.observer = observer;

@@ -24,7 +24,7 @@ import io.balsa.spi.Recovered;
 import org.jspecify.annotations.Nullable;
 
 /** One life of a node: the journal and the loop that production runs, over a simulated disk, network and clock. */
-public final class Process {
+public final class Process implements Incarnation {
     private final NodeLoop loop;
     private final CallForms calls;
     private final SimTransport transport;
@@ -133,24 +133,27 @@ public final class Process {
         this.recovered = journal.recovered();
     }
 
+    @Override
     public NodeLoop loop() {
         return loop;
     }
 
+    @Override
     public CallForms calls() {
         return calls;
     }
 
-    /** What it found on its disk when it began. */
+    @Override
     public Recovered recovered() {
         return recovered;
     }
 
+    @Override
     public JournalRepair repair() {
         return journal.repair();
     }
 
-    /** One pass of the scrub, which takes no time. */
+    @Override
     public void scrub() {
         journal.scrub(bytes -> {});
     }

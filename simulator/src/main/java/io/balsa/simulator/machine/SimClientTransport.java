@@ -43,7 +43,8 @@ public final class SimClientTransport implements ClientTransport {
     }
 
     private static int nodeAt(String address) {
-        return Integer.parseInt(address.substring("node".length(), address.lastIndexOf(':')));
+        String prefix = address.startsWith("node") ? "node" : "host-";
+        return Integer.parseInt(address.substring(prefix.length(), address.lastIndexOf(':')));
     }
 
     int id() {

@@ -218,6 +218,14 @@ public final class SimNetwork {
         }
     }
 
+    /** A message for observers only, valid until the end of the step. */
+    public Message copyOf(int from, int to, DirectBuffer frame, int offset, int length) {
+        Message copy = take().address(0, from, to);
+        copy.put(frame, offset, length);
+        retire(copy);
+        return copy;
+    }
+
     void taken(Message message) {
         retire(message);
         wire.onTaken(message);

@@ -69,7 +69,7 @@ public final class SimSnapshots implements SnapshotStore {
 
     @Override
     public void deleteGroup(int groupId) {
-        groups.remove(groupId);
+        ofGroup(groupId).wipe();
     }
 
     // What happens to a disk.
@@ -126,7 +126,7 @@ public final class SimSnapshots implements SnapshotStore {
 
     /** Somebody emptied the directory. */
     public void wipe() {
-        groups.clear();
+        groups.values().forEach(SimSnapshots::wipe);
         newestFirst = List.of();
         heads = List.of();
         unsynced = null;

@@ -164,7 +164,8 @@ public final class Run {
         }
     }
 
-    private static Result.Failure failureOf(Throwable cause) {
+    /** Classifies what ended a run. */
+    public static Result.Failure failureOf(Throwable cause) {
         return new Result.Failure(kindOf(cause), String.valueOf(cause.getMessage()), cause);
     }
 

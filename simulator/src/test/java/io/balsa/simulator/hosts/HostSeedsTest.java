@@ -14,9 +14,11 @@ class HostSeedsTest {
     void theFirstSeedsPassAndReachEveryFaultAndFeature() {
         Set<String> reached = new TreeSet<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
-            HostRun.Result result = HostRun.of(seed, line -> {});
+            HostRun.Result result = HostRun.of(seed, null);
             if (result.failure() != null) {
-                throw new AssertionError("./balsa simulate --hosts --replay " + seed, result.failure());
+                throw new AssertionError(
+                        "./balsa simulate --hosts --replay " + seed,
+                        result.failure().cause());
             }
             reached.addAll(result.counts().keySet());
         }
@@ -27,6 +29,9 @@ class HostSeedsTest {
                 .contains(
                         "command",
                         "read",
+                        "remote command",
+                        "remote read",
+                        "linearizable history",
                         "deletion",
                         "drain",
                         "replacement",

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.balsa.simulator.history.Anomaly;
-import io.balsa.simulator.hosts.HostFailure;
+import io.balsa.simulator.hosts.Check;
 import io.balsa.simulator.run.Jury;
 import io.balsa.simulator.schemas.SchemaRun;
 import java.io.IOException;
@@ -86,7 +86,7 @@ class MutantsTest {
         List<String> known = new ArrayList<>(Jury.judges());
         // What the oracle says, when it is the first to notice.
         Arrays.stream(Anomaly.Kind.values()).map(Enum::name).forEach(known::add);
-        Arrays.stream(HostFailure.Check.values()).map(Enum::name).forEach(known::add);
+        Arrays.stream(Check.values()).map(Enum::name).forEach(known::add);
         known.add(SchemaRun.CHECKER);
         // The node itself.
         known.add("broken-node");

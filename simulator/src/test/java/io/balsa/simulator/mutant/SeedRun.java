@@ -1,7 +1,6 @@
 package io.balsa.simulator.mutant;
 
 import io.balsa.simulator.check.Violation;
-import io.balsa.simulator.hosts.HostFailure;
 import io.balsa.simulator.hosts.HostRun;
 import io.balsa.simulator.nemesis.LivenessException;
 import io.balsa.simulator.nemesis.Nemesis;
@@ -26,8 +25,7 @@ public final class SeedRun {
      */
     public static String run(long seed, String plan, String judge) {
         if (plan.equals(Mutant.HOSTS)) {
-            HostFailure failure = HostRun.of(seed, line -> {}).failure();
-            return failure == null ? "" : failure.check() + ": " + failure.getMessage();
+            return describe(HostRun.of(seed, null).failure());
         }
         if (plan.equals(Mutant.SCHEMAS)) {
             return runSchemas(seed);
@@ -40,7 +38,10 @@ public final class SeedRun {
             case Mutant.IDENTITIES -> Nemesis.drawWithIdentities(seed);
             default -> Plan.parse("seed=" + seed + " " + plan);
         };
-        Result.Failure failure = judge.isEmpty() ? Run.of(played).failure() : noticedBy(judge, played);
+        return describe(judge.isEmpty() ? Run.of(played).failure() : noticedBy(judge, played));
+    }
+
+    private static String describe(Result.@Nullable Failure failure) {
         return failure == null ? "" : failure.kind().replaceFirst(":.*", "").replace(' ', '-') + ": " + failure.text();
     }
 

@@ -30,6 +30,7 @@ final class GroupTransport implements Transport {
     private final FrameInbox inbox;
     private final HostLinks hosts;
     private final HostSecurity security;
+    private final ReplicaObserver observer;
     /** The catalogue still speaks to a removed host, to notify it. */
     private final boolean isCatalogue;
 
@@ -49,11 +50,13 @@ final class GroupTransport implements Transport {
             int maxInboxBytes,
             HostLinks hosts,
             HostSecurity security,
+            ReplicaObserver observer,
             boolean isCatalogue) {
         this.shared = shared;
         this.inbox = new FrameInbox(pool, maxInboxBytes);
         this.hosts = hosts;
         this.security = security;
+        this.observer = observer;
         this.isCatalogue = isCatalogue;
     }
 
@@ -114,7 +117,10 @@ final class GroupTransport implements Transport {
 
     private void deliver(TransportHandler handler, FrameInbox inbox, DirectBuffer frame, int offset, int length) {
         switch (inbox.kind()) {
-            case PEER -> handler.onPeerFrame(frame, offset, length);
+            case PEER -> {
+                observer.onTaken(frame, offset, length);
+                handler.onPeerFrame(frame, offset, length);
+            }
             case PEER_PROGRESS -> handler.onPeerProgress(frame, offset, length);
             case CLIENT, AUTHENTICATED_CLIENT -> {
                 principal = inbox.kind() == CLIENT

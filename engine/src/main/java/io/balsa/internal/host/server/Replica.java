@@ -94,7 +94,7 @@ public final class Replica extends RunQueue.Item {
             Supplier<StateMachine> stateMachine) {
         this.shard = shard;
         this.spec = spec;
-        this.journal = journal;
+        this.journal = shard.observer.observe(spec, journal);
         this.initialMembers = initialMembers;
         this.stateMachine = stateMachine;
         this.transport = new GroupTransport(
@@ -103,6 +103,7 @@ public final class Replica extends RunQueue.Item {
                 shard.hostConfig.maxInboxBytes(),
                 shard.hosts,
                 shard.security,
+                shard.observer,
                 isCatalogue());
     }
 
@@ -246,6 +247,7 @@ public final class Replica extends RunQueue.Item {
         NodeHandle made = new NodeHandle(identity(), loop, control, completer, limits.closeTimeoutNs());
         handle = made;
         state = State.RUNNING;
+        shard.observer.onStarted(this);
         shard.queue.add(this);
         shard.setup.completers().execute(() -> started.complete(made));
     }

@@ -46,7 +46,7 @@ final class Replicas implements Catalogue.Listener {
                 spec,
                 journal.open(spec.id()),
                 shard.setup.config().cluster().initialMembers(),
-                () -> catalogue);
+                () -> shard.observer.observe(catalogue));
         replicas.put(spec.id(), catalogueReplica);
         queue.add(catalogueReplica);
         for (int groupId : journal.groups()) {

@@ -48,6 +48,7 @@ public final class Shard implements Loop {
     private static final long LIVELY_NS = 20_000_000;
 
     final HostSetup setup;
+    final ReplicaObserver observer;
     final HostConfig hostConfig;
     /** Of all groups but the catalogue. */
     final RaftConfig groupConfig;
@@ -92,6 +93,11 @@ public final class Shard implements Loop {
     private long turns;
 
     public Shard(HostSetup setup) {
+        this(setup, ReplicaObserver.NONE);
+    }
+
+    public Shard(HostSetup setup, ReplicaObserver observer) {
+        this.observer = observer;
         this.setup = setup;
         journal = setup.journal();
         transport = setup.transport();
@@ -215,9 +221,11 @@ public final class Shard implements Loop {
 
     private void run(Replica replica) {
         turns += replica.isCatalogue() ? 0 : 1;
+        observer.beforeStep(replica);
         running.setRelease(replica);
         boolean isBlocked = !replica.resume();
         running.setRelease(null);
+        observer.afterStep(replica);
         if (isBlocked != replica.isBlocked) {
             blocked.onBlocked(replica, isBlocked);
         }
