@@ -1,7 +1,9 @@
 package io.balsa.simulator.cli;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.balsa.simulator.hosts.HostPlans;
 import io.balsa.simulator.hosts.HostRun;
+import io.balsa.simulator.hosts.PlanOnHosts;
 import io.balsa.simulator.nemesis.Nemesis;
 import io.balsa.simulator.nemesis.Plan;
 import io.balsa.simulator.run.Result;
@@ -63,6 +65,10 @@ final class Campaign {
         return nodes == 0 ? Nemesis.draw(seed) : Nemesis.draw(seed, nodes);
     }
 
+    static Plan drawForHosts(long seed) {
+        return HostPlans.applicable(Nemesis.draw(seed));
+    }
+
     /** Runs; calls {@code onProgress} now and then. @return the first run that failed, by seed; null when none did */
     @Nullable
     Result run(Runnable onProgress) throws InterruptedException {
@@ -93,6 +99,7 @@ final class Campaign {
                 }
                 if (isHostsOnly || (nodes == 0 && seed % SEEDS_PER_HOST_RUN == 0)) {
                     hosts.add(HostRun.of(seed, null));
+                    hosts.add(PlanOnHosts.of(drawForHosts(seed)));
                 }
             }
         } catch (RuntimeException | Error e) {

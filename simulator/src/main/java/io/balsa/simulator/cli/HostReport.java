@@ -2,17 +2,21 @@ package io.balsa.simulator.cli;
 
 import io.balsa.simulator.hosts.HostRun;
 import io.balsa.simulator.run.Result;
+import io.balsa.simulator.run.Tally;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Sums up and prints runs of hosts. Any thread. */
 final class HostReport {
     private final Map<String, Long> counts = new TreeMap<>();
     private final Map<Long, Result.Failure> failures = new TreeMap<>();
+    private final Tally plans = new Tally();
+    private @Nullable Result failedPlan;
     private long runs;
     private long simulatedNs;
 
@@ -38,8 +42,23 @@ final class HostReport {
         }
     }
 
+    synchronized void add(Result result) {
+        simulatedNs += result.simulatedNs();
+        plans.add(result.tally());
+        if (!result.isOk()
+                && (failedPlan == null
+                        || result.plan().seed() < failedPlan.plan().seed())) {
+            failedPlan = result;
+        }
+    }
+
+    /** The one with the lowest seed; null for none. */
+    synchronized @Nullable Result failedPlan() {
+        return failedPlan;
+    }
+
     synchronized boolean hasPassed() {
-        return failures.isEmpty();
+        return failures.isEmpty() && failedPlan == null;
     }
 
     synchronized String progress() {
@@ -56,6 +75,8 @@ final class HostReport {
             out.println(counts.entrySet().stream()
                     .map(entry -> String.format(Locale.ROOT, "%s %,d", entry.getKey(), entry.getValue()))
                     .collect(Collectors.joining(", ", progress() + ": ", "")));
+            out.println("plans on hosts: " + Simulate.counts(plans.faults(), Long::toString) + "; undecided: "
+                    + plans.undecided());
         }
         failures.forEach((seed, failure) -> {
             out.println("seed " + seed + " of the hosts FAILED (" + failure.kind() + "): " + failure.text());

@@ -3,6 +3,8 @@ package io.balsa.simulator.cli;
 import io.balsa.config.HomePaths;
 import io.balsa.simulator.ProtocolTrace;
 import io.balsa.simulator.Simulation;
+import io.balsa.simulator.hosts.HostPlans;
+import io.balsa.simulator.hosts.PlanOnHosts;
 import io.balsa.simulator.nemesis.Plan;
 import io.balsa.simulator.run.Result;
 import io.balsa.simulator.run.Run;
@@ -18,6 +20,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +37,8 @@ import picocli.CommandLine.Option;
             "       balsa simulate --replay SEED [--nodes K] [--messages] [--trace FILE]",
             "       balsa simulate --plan 'PLAN' [--messages] [--trace FILE]",
             "       balsa simulate --hosts [--seeds N] [--from S] [--minutes M]",
-            "       balsa simulate --hosts --replay SEED"
+            "       balsa simulate --hosts --replay SEED [--messages]",
+            "       balsa simulate --hosts --plan 'PLAN' [--messages]"
         },
         description = {
             "",
@@ -49,6 +53,7 @@ public final class Simulate {
     private static final int FAILED = 1;
     private static final int WRONG_USAGE = 2;
     private static final int MOST_SHRINKING_RUNS = 2_000;
+    private static final int MOST_SHRINKING_RUNS_OF_HOSTS = 200;
     private static final int LINES_BETWEEN = 15;
     private static final long DEFAULT_SEEDS = 1_000;
     private static final int MAX_NODES = 7;
@@ -136,22 +141,42 @@ public final class Simulate {
     }
 
     private int runHosts() throws InterruptedException {
-        if (nodes != null || planText != null || messages || traceFile != null) {
-            throw new UsageException("--hosts takes only --seeds, --from, --minutes and --replay");
+        if (nodes != null || traceFile != null) {
+            throw new UsageException("--hosts takes neither --nodes nor --trace");
         }
         requireOneMode();
         if (replay != null) {
-            return HostReport.replay(replay, out) ? OK : FAILED;
+            return HostReport.replay(replay, out) ? tellOnHosts(Campaign.drawForHosts(replay)) : FAILED;
+        }
+        if (planText != null) {
+            return tellOnHosts(parsePlan(planText));
         }
         Campaign campaign = newCampaign();
         var unused = campaign.run(() -> showProgress(campaign, false));
         endProgress();
-        campaign.hosts().print(out);
+        reportHosts(campaign.hosts());
         if (!campaign.hosts().hasPassed()) {
             return FAILED;
         }
         out.println("no failure");
         return OK;
+    }
+
+    private int tellOnHosts(Plan plan) {
+        out.println(PLAN + plan);
+        return tellEnd(PlanOnHosts.told(plan, messages, out::println));
+    }
+
+    private void reportHosts(HostReport report) {
+        report.print(out);
+        Result failed = report.failedPlan();
+        if (failed != null) {
+            long seed = failed.plan().seed();
+            out.println("the plan of seed " + seed + " FAILED on hosts; shrinking");
+            Plan smallest = shrink(failed, PlanOnHosts::of, MOST_SHRINKING_RUNS_OF_HOSTS);
+            out.println("to see the whole run: ./balsa simulate --hosts --replay " + seed);
+            out.println("to see the smallest:  ./balsa simulate --hosts --plan '" + smallest + "'");
+        }
     }
 
     private Campaign newCampaign() {
@@ -185,10 +210,13 @@ public final class Simulate {
         }
     }
 
-    private static Plan parsePlan(String text) {
+    private Plan parsePlan(String text) {
         try {
             Plan plan = Plan.parse(text.strip().startsWith(PLAN) ? text.strip().substring(PLAN.length()) : text);
             plan.check();
+            if (hosts) {
+                HostPlans.check(plan);
+            }
             return plan;
         } catch (IllegalArgumentException e) {
             throw new UsageException("--plan: " + e.getMessage());
@@ -228,14 +256,20 @@ public final class Simulate {
 
     private int tellObserved(Plan plan, Consumer<Simulation> onBegin) {
         out.println(PLAN + plan);
-        Result result = Run.told(plan, messages, out::println, onBegin);
+        int code = tellEnd(Run.told(plan, messages, out::println, onBegin));
+        if (code == FAILED) {
+            out.println("to watch it: " + watching(plan));
+            out.println("or, while ./balsa visualize runs, open " + VisualizerLink.of(plan.toString()));
+        }
+        return code;
+    }
+
+    private int tellEnd(Result result) {
         if (result.failure() != null && result.failure().cause() instanceof UnfitPlanException) {
             throw new UsageException(result.failure().text());
         }
         if (result.failure() != null) {
             tellFailure(result.failure());
-            out.println("to watch it: " + watching(plan));
-            out.println("or, while ./balsa visualize runs, open " + VisualizerLink.of(plan.toString()));
             return FAILED;
         }
         if (result.tally().undecided() > 0) {
@@ -252,7 +286,7 @@ public final class Simulate {
         endProgress();
         out.println("mix: " + mixOf(campaign));
         out.println("faults: " + counts(campaign.tally().faults(), count -> String.format(Locale.ROOT, "%,d", count)));
-        campaign.hosts().print(out);
+        reportHosts(campaign.hosts());
         if (!campaign.undecided().isEmpty()) {
             out.println("UNDECIDED, neither good nor bad: the histories of seeds " + campaign.undecided()
                     + "; the search for a linearization took more steps than it may");
@@ -265,18 +299,23 @@ public final class Simulate {
             return OK;
         }
         out.println("seed " + failed.plan().seed() + " FAILED; shrinking");
-        Shrinker shrinker = new Shrinker(failed, Run::of, MOST_SHRINKING_RUNS, this::overwrite);
-        Plan smallest = shrinker.shrink();
-        endProgress();
-        tellFailure(shrinker.failure());
-        out.println("smallest plan found, " + smallest.actions().size() + " actions:");
-        smallest.actions().forEach(timed -> out.println("  " + timed));
+        Plan smallest = shrink(failed, Run::of, MOST_SHRINKING_RUNS);
         out.println("to see the whole run: ./balsa simulate --replay "
                 + failed.plan().seed() + (nodes == null ? "" : " --nodes " + nodes));
         out.println("to see the smallest:  ./balsa simulate --plan '" + smallest + "'");
         out.println("to watch it:          " + watching(smallest));
         out.println("or, while ./balsa visualize runs, open " + VisualizerLink.of(smallest.toString()));
         return FAILED;
+    }
+
+    private Plan shrink(Result failed, Function<Plan, Result> runner, int mostRuns) {
+        Shrinker shrinker = new Shrinker(failed, runner, mostRuns, this::overwrite);
+        Plan smallest = shrinker.shrink();
+        endProgress();
+        tellFailure(shrinker.failure());
+        out.println("smallest plan found, " + smallest.actions().size() + " actions:");
+        smallest.actions().forEach(timed -> out.println("  " + timed));
+        return smallest;
     }
 
     private static String watching(Plan plan) {
@@ -310,7 +349,7 @@ public final class Simulate {
                 tally.undecided());
     }
 
-    private static String counts(Map<String, Long> counts, LongFunction<String> format) {
+    static String counts(Map<String, Long> counts, LongFunction<String> format) {
         return counts.entrySet().stream()
                 .map(entry -> entry.getKey() + " " + format.apply(entry.getValue()))
                 .collect(Collectors.joining(", "));

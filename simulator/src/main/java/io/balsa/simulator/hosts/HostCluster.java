@@ -7,6 +7,7 @@ import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.simulator.HostedGroup;
 import io.balsa.simulator.HostedReplica;
+import io.balsa.simulator.NodeOptions;
 import io.balsa.simulator.Seconds;
 import io.balsa.simulator.SimulationOptions;
 import io.balsa.simulator.check.Checkers;
@@ -27,6 +28,7 @@ import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +55,9 @@ final class HostCluster {
 
     /** Called before a group's first replica starts. */
     Consumer<SimGroup> onNewGroup = group -> {};
+
+    /** Applied to the options of each start. */
+    UnaryOperator<NodeOptions> adjustment = UnaryOperator.identity();
 
     /** The replica whose step runs now; null for none. */
     @Nullable

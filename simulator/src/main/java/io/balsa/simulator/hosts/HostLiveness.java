@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * complaint, or null if its condition holds.
  */
 final class HostLiveness {
+    /** Of the state machine, with room for drift. A later deadline is the expiry of a session. */
+    private static final long LONGEST_TIMER_MS = 5_000;
+
     private final HostCluster cluster;
     private final HostOperator operator;
 
@@ -167,7 +170,7 @@ final class HostLiveness {
         if (isMisplaced) {
             return "of hosts " + hosts + " is led by " + leader;
         }
-        return Objects.requireNonNull(leader.loop(groupId)).msUntilTimer() != Long.MAX_VALUE
+        return Objects.requireNonNull(leader.loop(groupId)).msUntilTimer() <= LONGEST_TIMER_MS
                 ? "has a timer that did not fire"
                 : null;
     }

@@ -159,7 +159,7 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
 
     @Override
     public void start(NodeOptions next) {
-        options = next;
+        options = cluster.adjustment.apply(next);
         cluster.note(this + " starts");
         poisonedGroups.clear();
         // Only the last frames of a closed replica are lost, not those of its successor.

@@ -10,6 +10,19 @@ public sealed interface Action
     /** Does it. @return false when there was nothing to do */
     boolean perform(Stage stage);
 
+    /** Whether hosts get it once for each group. Any other action is performed on the first group, and hits all that share the machine or link. */
+    default boolean isPerGroup() {
+        return switch (this) {
+            case LoadAction _, DemandAction _, MemberAction.Transfer _, LifeAction.Diverge _, LifeAction.Upgrade _ ->
+                true;
+            case DiskAction.TakeSnapshot _,
+                    DiskAction.DamageSnapshot _,
+                    DiskAction.DeleteSnapshot _,
+                    DiskAction.LoseSnapshots _ -> true;
+            default -> false;
+        };
+    }
+
     /** Whether it only ends what another began: then it does not count as a fault. */
     default boolean repairs() {
         return false;

@@ -11,6 +11,7 @@ import io.balsa.simulator.Timing;
 import io.balsa.simulator.machine.Link;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,10 +30,10 @@ public final class Stage {
     private final Network network;
     private final List<Network.HoldRule> holds = new ArrayList<>();
     private final Parameters plan;
-    private final Map<Integer, Parameters> own = new TreeMap<>();
-    private final Set<Integer> wiped = new TreeSet<>();
+    private final Map<Integer, Parameters> own;
+    private final Set<Integer> wiped;
     /** A readmission that is given up may leave them shut out. */
-    private final Set<Integer> readmitted = new TreeSet<>();
+    private final Set<Integer> readmitted;
 
     private final Operator operator;
     Predicate<LoadAction.Burst> bursts = burst -> false;
@@ -40,17 +41,25 @@ public final class Stage {
     private long standsSinceNs;
 
     /** As links name them: by negative numbers. */
-    private final int[] remoteClients;
+    private final Set<Integer> remoteClients;
 
     /** After all remote clients were made. */
     public Stage(Simulation simulation, Parameters plan) {
+        this(simulation, plan, null);
+    }
+
+    /** @param neighbour the stage of another group on the same hosts, with which it shares what it knows of them; null for none */
+    public Stage(Simulation simulation, Parameters plan, @Nullable Stage neighbour) {
+        own = neighbour == null ? new TreeMap<>() : neighbour.own;
+        wiped = neighbour == null ? new TreeSet<>() : neighbour.wiped;
+        readmitted = neighbour == null ? new TreeSet<>() : neighbour.readmitted;
+        remoteClients = neighbour == null ? new TreeSet<>(Comparator.reverseOrder()) : neighbour.remoteClients;
         this.simulation = simulation;
         this.plan = plan;
         this.network = simulation.network();
-        this.remoteClients = simulation.clients().stream()
+        simulation.clients().stream()
                 .filter(SimClient::isRemote)
-                .mapToInt(client -> (int) -client.id())
-                .toArray();
+                .forEach(client -> remoteClients.add((int) -client.id()));
         this.operator = new Operator(this);
     }
 

@@ -4,7 +4,6 @@ import io.balsa.simulator.BrokenNodeException;
 import io.balsa.simulator.NondeterminismError;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.check.Violation;
-import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.nemesis.Action;
 import io.balsa.simulator.nemesis.LivenessException;
 import io.balsa.simulator.nemesis.Parameter;
@@ -13,6 +12,8 @@ import io.balsa.simulator.nemesis.Plan;
 import io.balsa.simulator.nemesis.Stage;
 import io.balsa.simulator.nemesis.Wording;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -20,11 +21,6 @@ import java.util.function.Consumer;
  * come about has to come about in time. One thread; the same plan gives the same run to the bit.
  */
 public final class Run {
-    private static final int LOAD = 3;
-    private static final int BURSTS = 4;
-    private static final int FEED = 5_202;
-    private static final int CERTIFICATES = 4_001;
-    private static final int CHURN = 4_002;
 
     private final Plan plan;
     private final Jury jury;
@@ -87,13 +83,24 @@ public final class Run {
         return new Run(plan, Jury.EVERYBODY, simulation -> {}, onBegin).play();
     }
 
+    /**
+     * Plays a plan on groups that have the same hosts, and throws what fails. Each group has its own clients and checks.
+     *
+     * @param awaitReplicas runs after the healing, until the hosts have started their replicas
+     */
+    public static void onGroups(Plan plan, List<Simulation> groups, Tally tally, Consumer<Stage> awaitReplicas) {
+        Run run = new Run(plan, Jury.EVERYBODY, simulation -> {}, simulation -> {});
+        run.play(groups, awaitReplicas);
+        tally.add(run.tally);
+    }
+
     private Result play() {
         try (Simulation simulation =
                 new Simulation(plan.seed(), plan.parameters().options())) {
             Result.Failure failure = null;
             long mistakeHash = 0;
             try {
-                play(simulation);
+                play(List.of(simulation), stage -> {});
                 if (plan.parameters().get(Parameter.PROVISIONING) != 0) {
                     mistakeHash = ProvisioningMistakes.play(plan.seed(), plan.parameters(), tell);
                 }
@@ -117,50 +124,41 @@ public final class Run {
         simulation.divergences.begin(Duration.ofMillis(parameters.get(Parameter.CHECK_MS)));
     }
 
-    private void play(Simulation simulation) {
-        Parameters parameters = plan.parameters();
-        useFeatures(simulation, parameters);
-        tell.andThen(onBegin).accept(simulation);
-        jury.watch(simulation);
-        Judge judge = new Judge(simulation, jury);
-        simulation.observe(tally);
-        Load load = new Load(simulation, judge, parameters, new Chance(plan.seed()).branch(LOAD));
-        load.begin();
-        Bursts bursts = new Bursts(simulation, judge, plan, new Chance(plan.seed()).branch(BURSTS));
-        load.include(bursts.clients());
-        CertificateChanges.schedule(simulation, parameters, new Chance(plan.seed()).branch(CERTIFICATES));
-        FeedReaders readers = new FeedReaders(simulation, parameters, jury, new Chance(plan.seed()).branch(FEED));
-        ClientChurn churn = new ClientChurn(simulation, plan, new Chance(plan.seed()).branch(CHURN));
-        Stage stage = new Stage(simulation, parameters);
-        stage.onBurst(burst -> bursts.perform(burst, stage));
-        stage.restartNodes();
-        stage.slowSnapshots();
-        plan.actions().forEach(timed -> simulation.at(timed.atMs() * Stage.MS, () -> perform(stage, timed.action())));
-        simulation.advance(Duration.ofMillis(parameters.get(Parameter.SAFETY_MS)));
-        churn.end();
-        if (stage.isStanding()) {
-            new Standing(stage, load, judge).check();
+    private void play(List<Simulation> simulations, Consumer<Stage> awaitReplicas) {
+        List<Workload> groups = new ArrayList<>();
+        for (Simulation simulation : simulations) {
+            useFeatures(simulation, plan.parameters());
+            tell.andThen(onBegin).accept(simulation);
+            groups.add(new Workload(simulation, plan, jury, tally, groups));
         }
-        load.end();
-        readers.end();
-        simulation.tell(() -> "--- everything is healed");
-        stage.heal();
-        if (new Liveness(stage, load, judge, stage.slowest()).check()) {
-            readers.check(stage);
-            churn.awaitEndOfSessions();
-            new FullDiskDrill(stage, judge).checkAfter(plan);
-        } else {
+        Simulation first = simulations.getFirst();
+        Stage stage = groups.getFirst().stage;
+        plan.actions().forEach(timed -> first.at(timed.atMs() * Stage.MS, () -> perform(groups, timed.action())));
+        first.advance(Duration.ofMillis(plan.parameters().get(Parameter.SAFETY_MS)));
+        groups.forEach(Workload::endChurn);
+        if (stage.isStanding()) {
+            groups.forEach(Workload::checkLastingFault);
+        }
+        groups.forEach(Workload::end);
+        first.tell(() -> "--- everything is healed");
+        groups.forEach(group -> group.stage.heal());
+        awaitReplicas.accept(stage);
+        if (!groups.stream().allMatch(Workload::checkLiveness)) {
             tally.onBeyondRepair();
         }
-        if (!judge.atEnd()) {
-            tally.notDecided();
+        for (Workload group : groups) {
+            if (!group.checkHistory()) {
+                tally.notDecided();
+            }
         }
     }
 
-    private void perform(Stage stage, Action action) {
-        stage.simulation().tell(() -> "--- " + Wording.print(action));
-        if (action.perform(stage)) {
-            tally.hit(action);
+    private void perform(List<Workload> groups, Action action) {
+        groups.getFirst().stage.simulation().tell(() -> "--- " + Wording.print(action));
+        for (Workload group : action.isPerGroup() ? groups : groups.subList(0, 1)) {
+            if (action.perform(group.stage)) {
+                tally.hit(action);
+            }
         }
     }
 
