@@ -142,7 +142,7 @@ public final class Simulate {
 
     private int runHosts() throws InterruptedException {
         if (nodes != null || traceFile != null) {
-            throw new UsageException("--hosts takes neither --nodes nor --trace");
+            throw new UsageException("--hosts takes only --seeds, --from, --minutes, --replay, --plan and --messages");
         }
         requireOneMode();
         if (replay != null) {

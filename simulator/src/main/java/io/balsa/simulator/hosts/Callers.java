@@ -33,6 +33,7 @@ final class Callers {
         this.cluster = cluster;
         this.chance = chance;
         cluster.onNewGroup = this::watch;
+        Checkers.all(cluster.catalogue.simulation);
     }
 
     private void watch(SimGroup group) {

@@ -10,7 +10,6 @@ import io.balsa.simulator.HostedReplica;
 import io.balsa.simulator.NodeOptions;
 import io.balsa.simulator.Seconds;
 import io.balsa.simulator.SimulationOptions;
-import io.balsa.simulator.check.Checkers;
 import io.balsa.simulator.check.Violation;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.Event;
@@ -101,7 +100,6 @@ final class HostCluster {
             ids.add(newHost().id);
         }
         catalogue = newGroup(new GroupSpec(Catalogue.GROUP_ID, "catalogue", "catalogue", ids));
-        Checkers.all(catalogue.simulation);
     }
 
     /** The group of that definition, which is added if it is new. */

@@ -7,6 +7,7 @@ import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeOptions;
+import io.balsa.simulator.check.Checkers;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.nemesis.Parameter;
 import io.balsa.simulator.nemesis.Plan;
@@ -58,7 +59,12 @@ public final class PlanOnHosts {
 
     /** @param plan one that is {@linkplain HostPlans#applicable applicable} */
     public static Result of(Plan plan) {
-        return new PlanOnHosts(plan, null).play();
+        return judgedBy("", plan);
+    }
+
+    /** As {@link Run#judgedBy}. A single judge does not watch the catalogue. */
+    public static Result judgedBy(String judge, Plan plan) {
+        return new PlanOnHosts(plan, null).play(judge);
     }
 
     /** As {@link #of}, with a line for each event. */
@@ -66,16 +72,20 @@ public final class PlanOnHosts {
         PlanOnHosts run = new PlanOnHosts(plan, log);
         run.cluster.tell(run.cluster.catalogue, withMessages);
         run.groups.forEach(group -> run.cluster.tell(group, withMessages));
-        return run.play();
+        return run.play("");
     }
 
-    private Result play() {
+    private Result play(String judge) {
+        if (judge.isEmpty()) {
+            Checkers.all(cluster.catalogue.simulation);
+        }
         Tally tally = new Tally();
         Result.Failure failure = null;
         try {
             cluster.hosts.forEach(SimHost::start);
             cluster.hosts.forEach(this::createGroups);
-            Run.onGroups(plan, groups.stream().map(group -> group.simulation).toList(), tally, this::awaitReplicas);
+            Run.onGroups(
+                    plan, judge, groups.stream().map(group -> group.simulation).toList(), tally, this::awaitReplicas);
         } catch (RuntimeException | AssertionError e) {
             failure = Run.failureOf(e);
         }

@@ -55,6 +55,9 @@ public record Mutant(
     /** In place of a plan: drawn ones with TLS, and clients that exchange their certificates. */
     public static final String IDENTITIES = "with-identities";
 
+    /** After the name in {@code checked-by}: the plans are played on hosts. */
+    public static final String ON_HOSTS = "@hosts";
+
     private static final String SUFFIX = ".mutant";
 
     /** What is replaced in one source. */

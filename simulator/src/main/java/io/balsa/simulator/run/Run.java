@@ -86,10 +86,12 @@ public final class Run {
     /**
      * Plays a plan on groups that have the same hosts, and throws what fails. Each group has its own clients and checks.
      *
+     * @param judge as for {@link #judgedBy}; empty for all
      * @param awaitReplicas runs after the healing, until the hosts have started their replicas
      */
-    public static void onGroups(Plan plan, List<Simulation> groups, Tally tally, Consumer<Stage> awaitReplicas) {
-        Run run = new Run(plan, Jury.EVERYBODY, simulation -> {}, simulation -> {});
+    public static void onGroups(
+            Plan plan, String judge, List<Simulation> groups, Tally tally, Consumer<Stage> awaitReplicas) {
+        Run run = new Run(plan, Jury.of(judge), simulation -> {}, simulation -> {});
         run.play(groups, awaitReplicas);
         tally.add(run.tally);
     }

@@ -33,7 +33,8 @@ class SimulateHostsTest {
     @Test
     void aReplayPrintsTheEventsAndIsTheSameEachTime() throws InterruptedException {
         String first = run(0, "--hosts", "--replay", "3");
-        assertThat(first).contains("host 1 starts", "leads group 1 in term 1", "settled", "all is well; trace hash ");
+        assertThat(first)
+                .contains("host 1 starts", "is LEADER in term 1 [group 1]", "settled", "all is well; trace hash ");
         assertThat(run(0, "--hosts", "--replay", "3")).isEqualTo(first);
     }
 
@@ -52,6 +53,14 @@ class SimulateHostsTest {
         assertThat(bytes.toString(UTF_8))
                 .contains("of the hosts FAILED (CATALOGUE)", "./balsa simulate --hosts --replay ")
                 .doesNotContain("no failure");
+    }
+
+    @Test
+    void aPlanRunsOnHostsUnlessAnActionDoesNotApply() throws InterruptedException {
+        assertThat(run(0, "--hosts", "--plan", "seed=7 safety-ms=4000; 2s crash node=2"))
+                .contains("--- crash node=2", "[group 2]", "all is well");
+        assertThat(run(2, "--hosts", "--plan", "seed=7; 2s add node=4"))
+                .contains("leave out '2.000s add node=4': the catalogue decides");
     }
 
     @Test

@@ -87,6 +87,7 @@ class MutantsTest {
         // What the oracle says, when it is the first to notice.
         Arrays.stream(Anomaly.Kind.values()).map(Enum::name).forEach(known::add);
         Arrays.stream(Check.values()).map(Enum::name).forEach(known::add);
+        Jury.judges().forEach(judge -> known.add(judge + Mutant.ON_HOSTS));
         known.add(SchemaRun.CHECKER);
         // The node itself.
         known.add("broken-node");

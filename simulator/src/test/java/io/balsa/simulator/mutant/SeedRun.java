@@ -1,7 +1,9 @@
 package io.balsa.simulator.mutant;
 
 import io.balsa.simulator.check.Violation;
+import io.balsa.simulator.hosts.HostPlans;
 import io.balsa.simulator.hosts.HostRun;
+import io.balsa.simulator.hosts.PlanOnHosts;
 import io.balsa.simulator.nemesis.LivenessException;
 import io.balsa.simulator.nemesis.Nemesis;
 import io.balsa.simulator.nemesis.Plan;
@@ -54,9 +56,12 @@ public final class SeedRun {
         }
     }
 
-    private static Result.@Nullable Failure noticedBy(String judge, Plan plan) {
+    private static Result.@Nullable Failure noticedBy(String name, Plan plan) {
+        String judge = name.replace(Mutant.ON_HOSTS, "");
         boolean comparesRuns = judge.equals(Jury.DETERMINISM);
-        Result.Failure failure = (comparesRuns ? Run.twice(plan) : Run.judgedBy(judge, plan)).failure();
+        Result.Failure failure = name.endsWith(Mutant.ON_HOSTS)
+                ? PlanOnHosts.judgedBy(judge, HostPlans.applicable(plan)).failure()
+                : (comparesRuns ? Run.twice(plan) : Run.judgedBy(judge, plan)).failure();
         if (failure == null) {
             return null;
         }
@@ -66,6 +71,6 @@ public final class SeedRun {
             case HistoryException impossible -> judge.equals(Jury.ORACLE) || judge.equals(Jury.LINEARIZABILITY);
             default -> false;
         };
-        return isItsOwn ? new Result.Failure(judge, failure.text(), failure.cause()) : null;
+        return isItsOwn ? new Result.Failure(name, failure.text(), failure.cause()) : null;
     }
 }
