@@ -57,6 +57,7 @@ final class Callers {
         for (int i = 0; i < BUSY_GROUPS; i++) {
             Parameters load = Parameters.SIMPLEST
                     .with(Parameter.SESSIONS, 1)
+                    .with(Parameter.STREAMS, chance.below(2))
                     .with(Parameter.CLIENTS, 1 + chance.below(3))
                     .with(Parameter.IN_FLIGHT, 1 + chance.below(8))
                     .with(Parameter.THINK_MS, (int) chance.between(100, 1_000))

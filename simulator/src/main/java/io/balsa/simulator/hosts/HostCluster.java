@@ -109,7 +109,7 @@ final class HostCluster {
             group = newGroup(spec);
             groups.put(spec.id(), group);
             onNewGroup.accept(group);
-        } else if (group != catalogue && !group.spec.equals(spec)) {
+        } else if (group != catalogue && !group.spec.name().equals(spec.name())) {
             throw violation(Check.CATALOGUE, "one host starts " + spec + ", and another " + group.spec);
         }
         return group;

@@ -24,6 +24,7 @@ final class HostSettings {
                 "balsa.host { group-round-bytes = 2KiB, round-bytes = 8KiB, read-bytes = 8KiB, snapshot-bytes = 1KiB }",
                 "balsa.host.retained-bytes = " + pick(chance, "8KiB", "32KiB"),
                 "balsa.host.sleep-after = " + pick(chance, "10ms", "100ms", "300ms"),
+                "balsa.host.move-rate = 0",
                 "balsa.host.wake-rate = " + pick(chance, "50", "500", "4000"),
                 "");
     }

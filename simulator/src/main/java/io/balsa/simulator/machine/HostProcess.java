@@ -50,7 +50,8 @@ public final class HostProcess {
         threads = new SimJournalThreads(machine.time(), machine.store(), machine.pace(), embedder::wake);
         tasks = new SimBackgroundTasks(machine.time(), machine.snapshots(), machine.pace(), embedder::wake);
         machine.snapshots().open();
-        underlying = new RecordJournal(machine.store(), Shard.identity(config), records, threads, machine::snapshots, true);
+        underlying =
+                new RecordJournal(machine.store(), Shard.identity(config), records, threads, machine::snapshots, true);
         journal = SharedJournal.open(
                 underlying, Shard.journalSettings(config.section(HostConfig.class)), threads::finishTasks);
         transport = new SimTransport(machine.network(), config.cluster().nodeId(), embedder::wake);
@@ -80,7 +81,7 @@ public final class HostProcess {
             SimJournalThreads threads =
                     new SimJournalThreads(new EventQueue(), copy, new DiskPace(new Chance(0)), () -> {});
             SharedJournal shared = SharedJournal.open(
-                    new RecordJournal(copy, Shard.identity(config), records, threads),
+                    new RecordJournal(copy, Shard.identity(config), records, threads, () -> null, true),
                     Shard.journalSettings(config.section(HostConfig.class)),
                     threads::finishTasks);
             Map<Integer, Recovered> groups = new TreeMap<>();

@@ -41,7 +41,7 @@ class SimulateHostsTest {
     @Test
     void aFailureNamesItsCheckAndHowToReplayIt() throws ReflectiveOperationException {
         Mutant mutant = Mutant.all().stream()
-                .filter(one -> one.name().equals("host-forgets-tombstones"))
+                .filter(one -> one.name().equals("host-sleeps-through-a-timer"))
                 .findFirst()
                 .orElseThrow();
         String[] arguments = {"--hosts", "--from", Integer.toString(mutant.seed()), "--seeds", "100"};
@@ -51,7 +51,7 @@ class SimulateHostsTest {
                 .invoke(null, out, out, arguments);
         assertThat(exitCode).isEqualTo(1);
         assertThat(bytes.toString(UTF_8))
-                .contains("of the hosts FAILED (CATALOGUE)", "./balsa simulate --hosts --replay ")
+                .contains("of the hosts FAILED (SETTLES)", "./balsa simulate --hosts --replay ")
                 .doesNotContain("no failure");
     }
 

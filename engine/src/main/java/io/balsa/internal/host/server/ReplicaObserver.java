@@ -20,7 +20,7 @@ public interface ReplicaObserver {
         return catalogue;
     }
 
-    /** A step is a turn, or a part of the replica's start or end. */
+    /** A step is a turn, the acknowledgement of a sync, or a part of the replica's start or end. */
     default void beforeStep(Replica replica) {}
 
     /** Within a step: the replica has its loop, which has not been turned yet. */

@@ -18,7 +18,9 @@ final class ReplicaWakeups implements SharedJournal.Events, HostLinks.Listener {
     public void onProgress(int groupId) {
         Replica replica = shard.find(groupId);
         if (replica != null && replica.loop() != null) {
+            shard.observer.beforeStep(replica);
             replica.onJournalProgress();
+            shard.observer.afterStep(replica);
         }
     }
 
