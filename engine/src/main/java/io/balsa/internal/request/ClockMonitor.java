@@ -98,6 +98,11 @@ public final class ClockMonitor {
         }
     }
 
+    /** See {@link MajorityClock#onResumed}. */
+    public void onResumed(long nowNs, long leapsNs, boolean hasSlept) {
+        majority.onResumed(nowNs, leapsNs, hasSlept);
+    }
+
     /** Once a turn. @param appliedStamp the time stamp that the state machine has reached */
     public void poll(long appliedStamp) {
         long nowNs = clock.nowNs();

@@ -37,6 +37,8 @@ final class MajorityClock {
     private boolean isStarted;
     private long monotonicNs;
     private long steadyNs;
+    private long hostLeapsNs;
+    private long sleptNs;
     private boolean isChosen;
     private long ownOffsetMs;
     private long chosenOffsetMs;
@@ -59,6 +61,21 @@ final class MajorityClock {
     void onTime(long nowNs) {
         steadyNs += isStarted ? Math.min(nowNs - monotonicNs, electionTimeoutNs) : 0;
         monotonicNs = nowNs;
+        isStarted = true;
+    }
+
+    /**
+     * Before a turn on a host, where turns may be far apart without a leap. Members of a sleeping group are not asked for reports, so those that
+     * they gave last do not age.
+     *
+     * @param leapsNs the sum of the leaps that the host has seen between its rounds
+     */
+    void onResumed(long nowNs, long leapsNs, boolean hasSlept) {
+        long passedNs = isStarted ? nowNs - monotonicNs - (leapsNs - hostLeapsNs) : 0;
+        steadyNs += passedNs;
+        sleptNs += hasSlept ? passedNs : 0;
+        monotonicNs = nowNs;
+        hostLeapsNs = leapsNs;
         isStarted = true;
     }
 
@@ -87,7 +104,7 @@ final class MajorityClock {
             reports.put(member, report);
         }
         report.offsetMs = offsetMs;
-        report.atNs = steadyNs;
+        report.atNs = steadyNs - sleptNs;
     }
 
     /** The time that another leader goes by. */
@@ -198,7 +215,7 @@ final class MajorityClock {
     }
 
     private boolean isFresh(Report report) {
-        return steadyNs - report.atNs <= REPORT_LIFETIME * electionTimeoutNs;
+        return steadyNs - sleptNs - report.atNs <= REPORT_LIFETIME * electionTimeoutNs;
     }
 
     private long steadyMs() {

@@ -344,7 +344,8 @@ public final class NodeLoop implements Loop, JournalEvents {
     }
 
     /** Before each turn of a loop that is not turned all the time. */
-    public void onResumed(long nowNs) {
+    public void onResumed(long nowNs, long hostLeapsNs, boolean hasSlept) {
+        parts.clocks.onResumed(nowNs, hostLeapsNs, hasSlept);
         parts.failureDetector.onResumed(nowNs);
     }
 

@@ -111,7 +111,7 @@ final class GroupSleep {
 
     /** @param isHeld whether it only answers in this turn: it neither campaigns nor asks silent members whether they are there */
     void beforeTurn(long nowNs, boolean isHeld, boolean isBusy) {
-        loop.onResumed(nowNs);
+        loop.onResumed(nowNs, hosts.leapsNs(), isQuiescent);
         core.holdCampaigns(isHeld);
         if (isQuiescent && raft.role() == RoleName.LEADER) {
             core.resumeLeader(nowNs, !isCalled);

@@ -52,6 +52,7 @@ final class HostLinks implements Quiescence.Hosts {
     private final HostLoad load;
     private final long zone;
     private long nowNs;
+    private long leapsNs;
     private int namedGroup;
     private long sentAtNs;
     private long heartbeats;
@@ -117,6 +118,11 @@ final class HostLinks implements Quiescence.Hosts {
         this.sentAtNs = nowNs - config.heartbeatIntervalNs();
     }
 
+    /** The time between rounds beyond an election timeout, summed up. The process was paused, or its monotonic clock leapt. */
+    long leapsNs() {
+        return leapsNs;
+    }
+
     long nowNs() {
         return nowNs;
     }
@@ -161,6 +167,7 @@ final class HostLinks implements Quiescence.Hosts {
     /** A round begins. While this process stood still no host could be heard, so that time does not count as silence. */
     void onTime(long roundNs) {
         long pauseNs = roundNs - nowNs - config.heartbeatIntervalNs();
+        leapsNs += Math.max(0, roundNs - nowNs - config.electionTimeoutNs());
         nowNs = roundNs;
         for (int i = 0; pauseNs > 0 && i < peers.size(); i++) {
             peers.get(i).receivedAtNs += pauseNs;
