@@ -378,7 +378,9 @@ final class Repair {
     }
 
     private String describe(Shortage found) {
-        return "node " + raft.envelope().nodeId() + " cannot repair its journal: " + found.describe()
+        int group = raft.envelope().groupId();
+        String of = group == 0 ? "" : group == Integer.MAX_VALUE ? " of the catalogue" : " of group " + group;
+        return "node " + raft.envelope().nodeId() + of + " cannot repair its journal: " + found.describe()
                 + ". See docs/repair.md";
     }
 }

@@ -159,10 +159,6 @@ final class MetricList {
         count("balsa.snapshots", "Snapshots written.", Counter.SNAPSHOTS);
         count("balsa.snapshots.failed", "Snapshots that could not be written.", Counter.SNAPSHOT_FAILURES);
         count("balsa.snapshots.installed", "Snapshots taken over from other members.", Counter.SNAPSHOTS_INSTALLED);
-        count("balsa.snapshots.damaged", "Snapshots found damaged or missing.", Counter.SNAPSHOTS_DAMAGED);
-        count("balsa.snapshots.repaired", "Those that an intact snapshot covers again.", Counter.SNAPSHOTS_REPAIRED);
-        String missing = "Index up to which the node waits for another member's snapshot; 0 while it has its state.";
-        gauge("balsa.state.missing.index", "", missing, Counter.MISSING_STATE_INDEX);
         gauge("balsa.snapshot.index", "", "Last index in the newest snapshot.", NO_TAGS, loop.snapshotIndex());
     }
 
@@ -177,21 +173,7 @@ final class MetricList {
     }
 
     private void disk() {
-        gauge("balsa.disk.full", "", "1 while the disk of this node is full.", Counter.DISK_FULL);
-        for (String cause : List.of("space", "inodes", "quota")) {
-            int value = cause.equals(counters.diskShortage()) ? 1 : 0;
-            gauge("balsa.disk.full.cause", "", "1 for what the full disk lacks.", Map.of("cause", cause), value);
-        }
-        String cursor = counters.holdingCursor();
-        if (!cursor.isEmpty()) {
-            gauge(
-                    "balsa.cursor.held.entries",
-                    "",
-                    "Entries that the oldest cursor keeps from being purged; balsa cursor delete frees them.",
-                    Map.of("cursor", cursor),
-                    counters.get(Counter.CURSOR_HELD_ENTRIES));
-        }
-        gauge("balsa.read.only", "", "1 on a leader that refuses commands because disks are full.", Counter.READ_ONLY);
+        values.addAll(StorageMetrics.of(counters));
         count(
                 "balsa.queries.forwarded",
                 "Queries passed to the leader because the disk is full.",
@@ -199,9 +181,6 @@ final class MetricList {
     }
 
     private void scrub() {
-        count("balsa.journal.damaged", "Damaged or missing parts of the journal found.", Counter.JOURNAL_DAMAGE_FOUND);
-        count("balsa.journal.repaired", "Those that are repaired.", Counter.JOURNAL_DAMAGE_REPAIRED);
-        gauge("balsa.journal.entries.lost", "", "Entries of which no member has a copy.", Counter.JOURNAL_ENTRIES_LOST);
         count("balsa.scrub.passes", "Completed passes of the scrub.", NO_TAGS, loop.parts.journal.scrubPasses());
         String help = "Read by the scrub from the journal and the snapshots.";
         values.add(new Metric(

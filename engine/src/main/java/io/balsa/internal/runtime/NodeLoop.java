@@ -256,6 +256,13 @@ public final class NodeLoop implements Loop, JournalEvents {
         }
     }
 
+    /** The host needs the space of this group's log. Between two turns. */
+    public void compactLog() {
+        if (parts.snapshots != null) {
+            parts.snapshots.compact();
+        }
+    }
+
     /** Last index that the newest snapshot reflects; 0 for none. Any thread. */
     public long snapshotIndex() {
         return parts.snapshots == null ? 0 : parts.snapshots.newestIndex();

@@ -299,9 +299,18 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots, LoopPart {
         }
     }
 
-    /** Not for the groups of a host: thousands of small snapshots would need more room than they free. */
+    /** Takes a snapshot, or on a full disk as many as free the whole log. */
+    void compact() {
+        if (!context.raft().diskSpace().isFull()) {
+            taker.want();
+        } else if (whileFull == null) {
+            whileFull = new FullDiskSnapshots(store, taker);
+        }
+    }
+
+    /** A group waits until its host calls {@link #compact}: thousands of small snapshots would need more room than they free. */
     private void compactIfFull(long nowNs) {
-        if (!context.raft().diskSpace().isFull() || sharesDisk) {
+        if (!context.raft().diskSpace().isFull() || sharesDisk && whileFull == null) {
             whileFull = null;
             return;
         }

@@ -23,7 +23,7 @@ final class GroupFolders {
     GroupFolders(Path directory, FileOperations disk, SpareRoom spare) {
         this.path = directory.resolve(FOLDER);
         this.disk = disk;
-        this.spare = spare;
+        this.spare = spare.shared();
     }
 
     /** The groups that have a folder, ascending. */

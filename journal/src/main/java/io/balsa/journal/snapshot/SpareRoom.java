@@ -1,6 +1,7 @@
 package io.balsa.journal.snapshot;
 
 import io.balsa.journal.errors.DiskShortage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,32 @@ public record SpareRoom(LongSupplier bytes, Runnable release, Owner owner) {
     /** Of a journal without a reserve. */
     public SpareRoom(LongSupplier bytes, Runnable release) {
         this(bytes, release, new Owner() {});
+    }
+
+    /** For the groups of a host. The journal hears of the largest snapshot, or each small one would shrink the reserve. */
+    SpareRoom shared() {
+        AtomicLong largest = new AtomicLong();
+        return new SpareRoom(bytes, release, new Owner() {
+            @Override
+            public boolean survivesFullDisk() {
+                return owner.survivesFullDisk();
+            }
+
+            @Override
+            public @Nullable DiskShortage shortage() {
+                return owner.shortage();
+            }
+
+            @Override
+            public void onWritingEnded() {
+                owner.onWritingEnded();
+            }
+
+            @Override
+            public void onNewestSnapshot(long length) {
+                owner.onNewestSnapshot(largest.accumulateAndGet(length, Math::max));
+            }
+        });
     }
 
     /** The journal's side. */

@@ -5,6 +5,7 @@ import io.balsa.internal.host.HostReport;
 import io.balsa.internal.host.HostReport.CatalogueView;
 import io.balsa.internal.host.HostReport.Groups;
 import io.balsa.internal.host.HostValues;
+import io.balsa.server.survey.StorageReport;
 import io.balsa.server.survey.TlsReport;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -127,6 +128,7 @@ public record HostsStatus(
         } else if (readmitting.count() > 0) {
             problems.add("not readmitted yet to " + names(readmitting));
         }
+        problems.addAll(StorageReport.problemsOfHost(report.values()));
         add(problems, report.leaderless(), "leaderless");
         add(problems, report.blocked(), "blocked");
         add(problems, report.stopped(), "stopped");

@@ -312,7 +312,7 @@ final class Diagnosis {
         return lateness(member.id(), own, leader);
     }
 
-    private static String fullDisk(NodeInfo own) {
+    static String fullDisk(NodeInfo own) {
         if (own.text("disk_full").equals("yes")) {
             return "its disk is full" + (own.text("read_only").equals("yes") ? ", and the cluster is read-only" : "")
                     + ": " + remedy(own.text("disk_full_cause")) + ", and it recovers without a restart";
@@ -332,7 +332,7 @@ final class Diagnosis {
     }
 
     /** A cursor is a problem only while the disk is short of room. */
-    private static String holdingCursor(NodeInfo own) {
+    static String holdingCursor(NodeInfo own) {
         String cursor = own.text("holding_cursor");
         return cursor.isEmpty() || fullDisk(own).isEmpty()
                 ? ""

@@ -1,6 +1,10 @@
 package io.balsa.server.survey;
 
+import io.balsa.internal.host.server.HostStorage;
 import io.balsa.server.cluster.NodeInfo;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The damage that one member has found on its disk since it started, and how much of it is repaired.
@@ -22,6 +26,19 @@ public record StorageReport(
                 count(info, "snapshots_damaged"),
                 count(info, "snapshots_repaired"),
                 count(info, "missing_state_index"));
+    }
+
+    /** What is wrong with the disk of a host, from its status values. A host of an earlier release has none. */
+    public static List<String> problemsOfHost(Map<String, String> values) {
+        if (!values.containsKey("disk_full")) {
+            return List.of();
+        }
+        NodeInfo own = new NodeInfo(values);
+        String cursor = Diagnosis.holdingCursor(own);
+        String group = cursor.isEmpty() ? "" : " --group " + own.text(HostStorage.CURSOR_GROUP);
+        return Stream.of(Diagnosis.fullDisk(own), cursor + group, of(own).note())
+                .filter(problem -> !problem.isEmpty())
+                .toList();
     }
 
     /** A node of an earlier release reports none of these. */

@@ -10,9 +10,11 @@ import io.balsa.spi.Journal;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Recovered;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The journal of a host on a simulated disk, without threads, through power cuts that hit its compaction. */
+/** The journal of a host on a simulated disk, without threads, through power cuts that hit its compaction, and on a full disk. */
 class SharedJournalOnDiskTest implements SharedJournal.Events {
     private static final NodeIdentity HOST = new NodeIdentity("shared", Integer.MAX_VALUE, 1);
     private static final int RECORD_LENGTH = JournalConfig.MIN_RECORD_LENGTH;
@@ -25,6 +27,7 @@ class SharedJournalOnDiskTest implements SharedJournal.Events {
     private final DiskFaults faults = new DiskFaults(chance);
     private final SimStore store = new SimStore(chance, faults, 2 * RECORD_LENGTH);
     private final SimSnapshots snapshots = new SimSnapshots(chance, faults);
+    private final List<Integer> snapshotsWanted = new ArrayList<>();
     private long durableIndex;
 
     @Test
@@ -46,6 +49,80 @@ class SharedJournalOnDiskTest implements SharedJournal.Events {
         }
 
         assertThat(store.segments().getFirst()).as("the oldest file").isGreaterThan(100);
+    }
+
+    @Test
+    void aFullDiskGetsBackTheLogOfADeletedGroupThatAnIdleOnePins() {
+        SharedJournal shared = openWithLog();
+        int segments = store.segments().size();
+        store.reserve().fill(8192);
+        probe(shared);
+        assertThat(store.spareBytes()).as("live entries are not copied").isGreaterThan(7000);
+        assertThat(snapshotsWanted).containsOnly(2);
+
+        shared.delete(2);
+        probe(shared);
+
+        assertThat(store.segments()).hasSizeLessThan(segments / 4);
+        long position = shared.durablePosition();
+        probe(shared);
+        assertThat(shared.durablePosition()).as("it comes to rest").isEqualTo(position);
+    }
+
+    @Test
+    void entriesThatTheReserveCannotHoldDoNotHoldUpVotes() {
+        SharedJournal shared = openWithLog();
+        Journal group = shared.open(3);
+        store.reserve().fill(0);
+        for (int round = 0, index = 1; round < 50; round++) {
+            shared.poll(this);
+            if (group.isReady(512)) {
+                EntryBatch.from(index++).commands(1, "x".repeat(400)).appendTo(group);
+            }
+            shared.flush();
+        }
+
+        for (int term = 1; term < 20; term++) {
+            group.storeVote(term, 1);
+            settle(shared);
+            assertThat(shared.isSyncing()).isFalse();
+        }
+        assertThat(group.isReady(512)).isFalse();
+        store.reserve().free();
+        assertThat(group.isReady(512)).isTrue();
+    }
+
+    /** Group 1 has one old entry, and group 2 a long log. Both are far below the limit. */
+    private SharedJournal openWithLog() {
+        SimJournalThreads threads = new SimJournalThreads(time, store, new DiskPace(chance), () -> {});
+        Journal underlying = new RecordJournal(store, HOST, CONFIG, threads, () -> snapshots);
+        SharedJournal shared = SharedJournal.open(
+                underlying, new SharedJournal.Settings(1024, 4096, 4096, 1 << 20, 8192), threads::finishTasks);
+        EntryBatch.from(1).commands(1, "a").appendTo(shared.open(1));
+        Journal busy = shared.open(2);
+        for (int index = 1; index <= 100; index++) {
+            EntryBatch.from(index).commands(1, "x".repeat(900)).appendTo(busy);
+            settle(shared);
+        }
+        return shared;
+    }
+
+    private void probe(SharedJournal shared) {
+        for (int i = 0; i < 5; i++) {
+            shared.probe();
+            settle(shared);
+        }
+    }
+
+    private void settle(SharedJournal shared) {
+        for (int round = 0; round < 100; round++) {
+            shared.poll(this);
+            shared.flush();
+            Event next = time.take();
+            if (next != null) {
+                next.happen();
+            }
+        }
     }
 
     private void write(SharedJournal shared, Journal busy) {
@@ -71,5 +148,7 @@ class SharedJournalOnDiskTest implements SharedJournal.Events {
     public void onProgress(int groupId) {}
 
     @Override
-    public void onSnapshotWanted(int groupId) {}
+    public void onSnapshotWanted(int groupId) {
+        snapshotsWanted.add(groupId);
+    }
 }

@@ -47,7 +47,7 @@ class SharedJournalRepairTest implements SharedJournal.Events {
     private SharedJournal shared;
 
     static IntStream seeds() {
-        return IntStream.rangeClosed(1, Integer.getInteger("seeds", 20));
+        return IntStream.rangeClosed(1, Integer.getInteger("seeds", 80));
     }
 
     @ParameterizedTest

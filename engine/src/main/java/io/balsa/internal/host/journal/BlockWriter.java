@@ -8,7 +8,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.LongArrayQueue;
 
 /**
- * Buffers records in blocks, appends the blocks to the underlying journal, and tracks which are durable. Adding a record never calls the
+ * Buffers records in blocks, appends the blocks to the underlying journal, and tracks which are durable. Adding a record never writes to the
  * underlying journal, because a group that blocked in it would be suspended there while the shard went on.
  */
 final class BlockWriter {
@@ -30,6 +30,9 @@ final class BlockWriter {
     private int recordOffset;
     private long lastBlock;
     private long appendedBlock;
+    /** The last block with entries that were admitted while the disk had room. */
+    private long uncheckedBlock;
+
     private long durableBlock;
     private long durablePosition;
 
@@ -57,6 +60,9 @@ final class BlockWriter {
         }
         openBlock();
         long location = Records.location(lastBlock, payloadLength());
+        if ((type == Records.ENTRIES || type == Records.COPY) && !isDiskFull()) {
+            uncheckedBlock = lastBlock;
+        }
         recordOffset = length;
         length += recordLength;
         Records.putHeader(buffer, recordOffset, type, groupId, bodyLength);
@@ -108,7 +114,10 @@ final class BlockWriter {
         int offset = 0;
         while (offset < length) {
             int frameLength = frame.wrap(buffer, offset).frameLength();
-            if (!mayBlock && !underlying.isReady(frameLength)) {
+            // Entries were admitted only if they fit, and votes may use the part of the reserve that is closed to
+            // entries.
+            boolean isForced = mayBlock || underlying.spareBytes() == 0 && appendedBlock >= uncheckedBlock;
+            if (!isForced && !underlying.isReady(frameLength)) {
                 break;
             }
             appendedBlock++;
@@ -132,6 +141,23 @@ final class BlockWriter {
             positions.pollLong();
             durableBlock++;
         }
+    }
+
+    boolean isDiskFull() {
+        return underlying.spareBytes() != Journal.UNLIMITED;
+    }
+
+    /** As {@link Journal#spareBytes}, after what is buffered. */
+    long spareBytes() {
+        long spare = underlying.spareBytes();
+        return spare == Journal.UNLIMITED ? spare : Math.max(0, spare - length);
+    }
+
+    /** Whether the underlying journal would take an append after what is buffered and reserved. Only the shard may ask. */
+    boolean canStore(long reservedBytes, int appendBytes) {
+        long total = length + reservedBytes + appendBytes;
+        boolean isAnswerReliable = total == appendBytes || total <= underlying.maxReadyLength();
+        return total <= underlying.spareBytes() || isAnswerReliable && underlying.isReady((int) total);
     }
 
     int bufferedBytes() {

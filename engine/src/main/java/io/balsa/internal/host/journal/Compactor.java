@@ -4,11 +4,12 @@ import io.balsa.spi.Journal;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.collections.IntArrayQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Purges the underlying log, in steps that each visit a bounded number of groups. A survey finds the oldest block that is still needed,
  * and asks groups with long, old logs for snapshots. If the remaining log exceeds its limit, everything needed in its older half is copied
- * forward, and a second survey follows.
+ * forward, and a second survey follows. On a full disk a {@link ReclaimPlan} decides what is copied.
  *
  * <p>The oldest block that a group needs never decreases, so a survey may be spread over many rounds.
  */
@@ -20,6 +21,15 @@ final class Compactor {
     private static final int SPACE_FACTOR = 3;
     /** Scans grow by this factor while compaction falls behind the writers. */
     private static final int CATCH_UP_FACTOR = 8;
+
+    /** On a full disk: the groups that one survey asks for snapshots, and how much shorter than usual their logs may be. */
+    private static final int FULL_SNAPSHOTS = 16;
+
+    private static final int FULL_SNAPSHOT_DIVISOR = 8;
+    /** A full disk lowers {@code retainedBytes} to this fraction at most. */
+    private static final int LEAST_RETAINED_DIVISOR = 16;
+    /** The fraction of {@code retainedBytes} that copying on a full disk must free. */
+    private static final int LEAST_RECLAIM_DIVISOR = 512;
 
     private enum Phase {
         IDLE,
@@ -57,6 +67,14 @@ final class Compactor {
     private long damagedBefore;
 
     private boolean isSurveyDue;
+    /** As configured, or less once the disk has turned out to be too small for that. */
+    private long retainedBytes;
+    /** Null unless the disk was full when the last survey began. */
+    private @Nullable ReclaimPlan plan;
+    /** Copied on a full disk since a segment was last freed. */
+    private long spentBytes;
+
+    private int snapshotCursor;
 
     Compactor(
             Journal underlying,
@@ -69,6 +87,7 @@ final class Compactor {
         this.size = size;
         this.tombstones = tombstones;
         this.settings = settings;
+        this.retainedBytes = settings.retainedBytes();
         this.purgedBefore = underlying.recovered().firstIndex();
     }
 
@@ -90,6 +109,11 @@ final class Compactor {
     /** A group may have stopped needing a damaged block. */
     void onReleased() {
         isSurveyDue |= isEvacuating();
+    }
+
+    /** Little is written to a full disk, so surveys follow the probes. One more follows when there is room again. */
+    void onProbe() {
+        isSurveyDue |= plan != null || writer.isDiskFull();
     }
 
     private boolean isEvacuating() {
@@ -121,8 +145,7 @@ final class Compactor {
     int step() {
         switch (phase) {
             case IDLE -> {
-                if (!isSurveyDue
-                        && size.totalBytes() - surveyedAtBytes + freedBytes < settings.retainedBytes() / SURVEYS) {
+                if (!isSurveyDue && size.totalBytes() - surveyedAtBytes + freedBytes < retainedBytes / SURVEYS) {
                     return 0;
                 }
                 isSurveyDue = false;
@@ -153,7 +176,12 @@ final class Compactor {
         // What compaction itself wrote does not count towards the next survey, so an idle host comes to rest.
         surveyedAtBytes = size.totalBytes() + writer.bufferedBytes();
         freedBytes = 0;
-        oldBefore = size.blockAtDistance(settings.retainedBytes() / 4);
+        if (writer.isDiskFull() && plan == null) {
+            long least = settings.retainedBytes() / LEAST_RETAINED_DIVISOR;
+            retainedBytes = Math.clamp(size.bytesFrom(purgedBefore) / 2, least, retainedBytes);
+        }
+        plan = writer.isDiskFull() ? new ReclaimPlan(size, underlying.firstIndex()) : null;
+        oldBefore = size.blockAtDistance(retainedBytes / 4);
         neededBlock = Math.min(writer.appendedBlock(), tombstones.oldestBlock());
     }
 
@@ -168,45 +196,90 @@ final class Compactor {
             cursor++;
             neededBlock = Math.min(neededBlock, group.oldestBlock());
             Extents extents = group.state().extents();
-            if (extents.bytes() >= settings.snapshotBytes() && extents.oldestBlock() < oldBefore) {
+            if (plan != null) {
+                plan.add(group);
+            } else if (extents.bytes() >= settings.snapshotBytes() && extents.oldestBlock() < oldBefore) {
                 snapshotsWanted.offerInt(group.id());
             }
         }
         if (cursor == groups.size()) {
+            if (plan != null && !hasMoved) {
+                askForSnapshotsInTurn();
+            }
             // The records that made older blocks unnecessary must be durable before those go.
             awaitedBlock = writer.lastBlock();
             phase = Phase.AWAIT_DURABLE;
         }
     }
 
-    private void purge() {
-        if (neededBlock > purgedBefore) {
-            purgedBefore = neededBlock;
-            underlying.purgeBefore(purgedBefore);
-            size.purgeBefore(purgedBefore);
+    /** On a full disk a few groups take turns, so that each has the two snapshots that free its log before the room is used up. */
+    private void askForSnapshotsInTurn() {
+        int asked = 0;
+        for (int left = groups.size(); left > 0 && asked < FULL_SNAPSHOTS; left--) {
+            snapshotCursor = (snapshotCursor + 1) % groups.size();
+            GroupJournal group = groups.get(snapshotCursor);
+            if (group.state().extents().bytes() > settings.snapshotBytes() / FULL_SNAPSHOT_DIVISOR) {
+                snapshotsWanted.offerInt(group.id());
+                asked++;
+            }
         }
-        boolean isTooLong = size.bytesFrom(purgedBefore) > limitBytes();
-        // On a full disk, copies would use up the reserve before they free anything.
-        if (hasMoved || underlying.spareBytes() != Journal.UNLIMITED || !isTooLong && !isEvacuating()) {
-            phase = Phase.IDLE;
+    }
+
+    private void purge() {
+        // On a full disk this also ends the current segment, so that it can be freed next time.
+        if (neededBlock > purgedBefore || plan != null) {
+            long firstBlock = underlying.firstIndex();
+            purgedBefore = Math.max(purgedBefore, neededBlock);
+            underlying.purgeBefore(purgedBefore);
+            size.purgeBefore(underlying.firstIndex());
+            spentBytes = underlying.firstIndex() > firstBlock ? 0 : spentBytes;
+        }
+        phase = Phase.IDLE;
+        if (hasMoved || !mayCopy()) {
             return;
         }
+        boolean isTooLong = size.bytesFrom(purgedBefore) > limitBytes();
+        if (plan != null) {
+            reclaim(plan);
+        } else if (isTooLong || isEvacuating()) {
+            beginMove(Math.max(damagedBefore, isTooLong ? size.blockAtDistance(limitBytes() / 2) : 0));
+        }
+    }
+
+    /** Copies take at most half of the reserve until a segment is freed. A few checkpoints fit into the part that is closed to commands. */
+    private void reclaim(ReclaimPlan prefixes) {
+        long leastBytes = settings.retainedBytes() / LEAST_RECLAIM_DIVISOR;
+        long budget = Math.max((underlying.spareBytes() - spentBytes) / 2, leastBytes - spentBytes);
+        ReclaimPlan.Prefix prefix = prefixes.choose(underlying.firstIndex(), budget, leastBytes);
+        if (prefix != null) {
+            spentBytes += prefix.costBytes();
+            size.startStep();
+            beginMove(Math.min(prefix.end(), writer.appendedBlock() + 1));
+        }
+    }
+
+    /** False if the disk has become full since the survey. Copies that were not planned for that would use up the reserve. */
+    boolean mayCopy() {
+        return plan != null || !writer.isDiskFull();
+    }
+
+    private void beginMove(long beforeBlock) {
         phase = Phase.MOVE;
         cursor = 0;
-        oldBefore = Math.max(damagedBefore, isTooLong ? size.blockAtDistance(limitBytes() / 2) : 0);
+        oldBefore = beforeBlock;
         if (tombstones.oldestBlock() < oldBefore) {
             tombstones.copyForward(writer);
         }
     }
 
     private long limitBytes() {
-        return Math.max(settings.retainedBytes(), SPACE_FACTOR * (liveBytes + tombstones.liveBytes()));
+        return Math.max(retainedBytes, SPACE_FACTOR * (liveBytes + tombstones.liveBytes()));
     }
 
     private void move() {
         for (int left = GROUPS_PER_STEP; left > 0 && cursor < groups.size(); left--) {
             GroupJournal group = groups.get(cursor++);
-            if (group.isDeleted()) {
+            if (group.isDeleted() || !mayCopy()) {
                 continue;
             }
             if (group.state().checkpointBlock() < oldBefore) {
@@ -217,7 +290,7 @@ final class Compactor {
             // A hole keeps the old blocks anyway, and the end of its repair causes another survey.
             if (from <= extents.lastIndex() && group.repair().skipHole(from) == from) {
                 copies++;
-                group.copyForward(from, extents.lastIndex());
+                group.copyForward(from, plan == null ? extents.lastIndex() : extents.lastIndexBefore(oldBefore));
             }
         }
         if (cursor == groups.size()) {

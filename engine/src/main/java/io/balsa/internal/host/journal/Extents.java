@@ -98,6 +98,27 @@ final class Extents {
         return nextIndex;
     }
 
+    /** The last index that may lie before a block; 0 if there is none. */
+    long lastIndexBefore(long block) {
+        for (int extent = count - 1; extent >= 0; extent--) {
+            if (Records.blockOf(start(extent)) < block) {
+                return lastIndex(extent);
+            }
+        }
+        return 0;
+    }
+
+    /** The approximate size of the entries from {@link #firstIndexBefore} to {@link #lastIndexBefore}. */
+    long bytesBefore(long block) {
+        long first = firstIndexBefore(block);
+        long last = lastIndexBefore(block);
+        long sum = 0;
+        for (int extent = 0; extent < count; extent++) {
+            sum += firstIndex(extent) >= first && firstIndex(extent) <= last ? get(extent, BYTES) : 0;
+        }
+        return sum;
+    }
+
     /** Adds a record with the entries up to {@code lastIndex}. */
     void append(long lastIndex, long location, int length) {
         long firstIndex = nextIndex;

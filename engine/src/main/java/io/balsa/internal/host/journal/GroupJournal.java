@@ -143,8 +143,7 @@ final class GroupJournal implements Journal {
 
     @Override
     public long spareBytes() {
-        long spare = shared.underlying().spareBytes();
-        return spare == UNLIMITED ? spare : Math.max(0, spare - shared.writer().bufferedBytes());
+        return shared.writer().spareBytes();
     }
 
     @Override
@@ -514,7 +513,10 @@ final class GroupJournal implements Journal {
     }
 
     void onReadEnded(GroupRead read) {
-        if (read.isCopy()) {
+        if (read.isCopy() && !shared.compactor().mayCopy()) {
+            remove(read);
+            shared.compactor().onCopyEnded();
+        } else if (read.isCopy()) {
             remove(read);
             writeCopy(read.frames(), 0, read.length(), read.start());
             copyForward(read.nextIndex(), read.toIndex());

@@ -132,6 +132,11 @@ final class GroupState {
         return extents.bytes() + Records.length(checkpointLength);
     }
 
+    /** The part of that which frees the blocks before that one. */
+    long bytesToCopy(long block) {
+        return extents.bytesBefore(block) + (checkpointBlock < block ? Records.length(checkpointLength) : 0);
+    }
+
     void onCheckpoint(long block, int length) {
         checkpointBlock = block;
         checkpointLength = length;

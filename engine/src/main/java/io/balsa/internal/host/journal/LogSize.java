@@ -10,6 +10,7 @@ final class LogSize {
     private final LongArrayList offsets = new LongArrayList();
 
     private long totalBytes;
+    private boolean isStepDue = true;
 
     LogSize(long stepBytes) {
         this.stepBytes = stepBytes;
@@ -17,7 +18,8 @@ final class LogSize {
 
     /** Counts blocks of that total length, of which the first has that index. */
     void add(long block, int length) {
-        if (blocks.isEmpty() || totalBytes - offsets.getLong(offsets.size() - 1) >= stepBytes) {
+        if (isStepDue || totalBytes - offsets.getLong(offsets.size() - 1) >= stepBytes) {
+            isStepDue = false;
             blocks.addLong(block);
             offsets.addLong(totalBytes);
         }
@@ -36,6 +38,21 @@ final class LogSize {
             at--;
         }
         return at < 0 ? 0 : totalBytes - offsets.getLong(at);
+    }
+
+    /** Makes distances from the next block exact. */
+    void startStep() {
+        isStepDue = true;
+    }
+
+    /** The bytes from one block up to another, rounded down; {@link Long#MAX_VALUE} stands for the end. */
+    long bytesBetween(long from, long to) {
+        for (int at = 0; at < blocks.size(); at++) {
+            if (blocks.getLong(at) >= from) {
+                return totalBytes - offsets.getLong(at) - (to == Long.MAX_VALUE ? 0 : bytesFrom(to));
+            }
+        }
+        return 0;
     }
 
     /** A block such that all before it are at least that far from the end; 0 if the log is shorter. */

@@ -67,7 +67,7 @@ public final class SharedJournal implements AutoCloseable {
         /** The group's view has something to report, its notes are durable, or it is ready again: the group needs a turn. */
         void onProgress(int groupId);
 
-        /** The group pins much old log. Repeated while that lasts, also for a group that is not open. */
+        /** The group pins much old log, or some on a full disk. Repeated while that lasts, also for a group that is not open. */
         void onSnapshotWanted(int groupId);
     }
 
@@ -323,11 +323,12 @@ public final class SharedJournal implements AutoCloseable {
         }
     }
 
-    /** Makes the next flush write something, so that a hung disk shows while all groups sleep. */
+    /** Makes the next flush write something, so that a hung disk shows while all groups sleep. A full disk is compacted instead. */
     public void probe() {
         requireUsable();
         copy.onProbe();
-        if (writer.bufferedBytes() == 0) {
+        compactor.onProbe();
+        if (writer.bufferedBytes() == 0 && !isDiskFull()) {
             writer.openBlock();
         }
     }
@@ -335,6 +336,10 @@ public final class SharedJournal implements AutoCloseable {
     /** Whether anything written or buffered is not durable yet. */
     public boolean isSyncing() {
         return writer.durableBlock() < writer.lastBlock() || copy.isPending();
+    }
+
+    public boolean isDiskFull() {
+        return writer.isDiskFull();
     }
 
     /** Damaged places found in the underlying journal since it was opened. */

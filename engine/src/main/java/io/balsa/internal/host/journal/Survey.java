@@ -199,7 +199,9 @@ final class Survey implements LogPass.Visitor {
             }
             boolean isEndKnown = endBlock >= unexplained.lastEntry().getValue() || promises.term() == 0;
             LogEnd floor = (isEndKnown ? end : new LogEnd(promises.term(), LogEnd.UNKNOWN)).max(promises.promisedEnd());
-            if (replayed != null && isReadable(replayed.extents())) {
+            // Compared with its own floor too: a log from before a lost rebuild has none, and may have truncated
+            // entries.
+            if (replayed != null && replayed.promisedEnd().equals(floor) && isReadable(replayed.extents())) {
                 replayed.adoptPromises(promises);
                 if (replayed.promisedEnd().equals(floor)) {
                     return replayed;

@@ -25,6 +25,9 @@ final class WriteQuota {
     private final int groupBytes;
     private final int roundBytes;
     private final ArrayDeque<Account> refused = new ArrayDeque<>();
+    /** Refused groups whose entries a full disk cannot store. In the buffer they would hold up the votes of all groups. */
+    private final ArrayDeque<Account> withoutSpace = new ArrayDeque<>();
+
     private long round;
     private long reservedBytes;
 
@@ -38,7 +41,8 @@ final class WriteQuota {
     boolean admits(Account account, int length) {
         refresh(account);
         boolean isWithinQuota = account.usedBytes == 0 || account.usedBytes + length <= groupBytes;
-        if (account.reservedBytes > 0 || (isWithinQuota && hasRoom())) {
+        if (account.reservedBytes > 0
+                || (isWithinQuota && hasRoom() && reservedBytes + length <= writer.spareBytes())) {
             return true;
         }
         if (account.wantedBytes == 0) {
@@ -57,8 +61,17 @@ final class WriteQuota {
 
     /** Reserves room in this round for refused groups, and signals them. */
     void admitRefused() {
+        while (!withoutSpace.isEmpty()) {
+            refused.addFirst(withoutSpace.removeLast());
+        }
+        int tooLong = Integer.MAX_VALUE;
         while (canAdmitRefused()) {
             Account account = refused.remove();
+            if (account.wantedBytes >= tooLong || !writer.canStore(reservedBytes, account.wantedBytes)) {
+                tooLong = Math.min(tooLong, account.wantedBytes);
+                withoutSpace.add(account);
+                continue;
+            }
             refresh(account);
             account.reservedBytes += account.wantedBytes;
             reservedBytes += account.wantedBytes;

@@ -1,6 +1,7 @@
 package io.balsa.internal.host.server;
 
 import io.balsa.internal.divergence.DivergenceMetrics;
+import io.balsa.internal.runtime.StorageMetrics;
 import io.balsa.metrics.Metric;
 import io.balsa.metrics.NodeMetrics;
 import java.util.ArrayList;
@@ -10,8 +11,14 @@ import java.util.Map;
 /** The metrics of a host. None has a tag for a group, so their number is fixed. */
 public final class HostMetrics {
     /** Prefixes of the metrics of the catalogue's replica that describe the host, and keep their names, so that the alerts for nodes work. */
-    private static final List<String> OF_CATALOGUE =
-            List.of("balsa.leader", "balsa.term", "balsa.member.", "balsa.clock.", "balsa.cluster.time.", "balsa.tls.");
+    private static final List<String> OF_CATALOGUE = List.of(
+            "balsa.leader",
+            "balsa.term",
+            "balsa.member.",
+            "balsa.clock.",
+            "balsa.cluster.time.",
+            "balsa.tls.",
+            "balsa.scrub.");
 
     private HostMetrics() {}
 
@@ -19,6 +26,7 @@ public final class HostMetrics {
         List<Metric> all = new ArrayList<>(gauges(host));
         all.add(gauge("stalled", "1 while no group gets a turn.", isStalled ? 1 : 0));
         all.addAll(counters(host));
+        all.addAll(StorageMetrics.of(host.storage().counters()));
         all.addAll(DivergenceMetrics.gauges(host.fenced(), host.disputed()));
         all.addAll(DivergenceMetrics.counters(
                 host.totals().divergences(), host.totals().repairs()));

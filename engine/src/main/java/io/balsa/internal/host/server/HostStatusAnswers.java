@@ -99,12 +99,13 @@ final class HostStatusAnswers {
                 now.totals().commands(),
                 HostReport.Tls.of(shard.setup.transport().security()),
                 shard.snapshots,
-                furtherValues(loop));
+                furtherValues(loop, now));
     }
 
-    private Map<String, String> furtherValues(NodeLoop loop) {
+    private Map<String, String> furtherValues(NodeLoop loop, HostSummary now) {
         Map<String, String> values = new LinkedHashMap<>();
         loop.statusValues().forEach((name, value) -> values.put(name, String.valueOf(value)));
+        now.storage().putInto(values);
         // Tools would take it for balsa.cluster.group-id.
         values.remove("group_id");
         // Unlimited in length; the report names a few.

@@ -32,7 +32,8 @@ public record HostSummary(
         long framesDropped,
         Totals totals,
         int fenced,
-        int disputed) {
+        int disputed,
+        HostStorage storage) {
 
     /** Counters summed over all replicas since the start, also over those that are gone. */
     public record Totals(long commands, long applied, long elections, long divergences, long repairs) {
@@ -79,7 +80,8 @@ public record HostSummary(
                 framesDropped,
                 tally.totals,
                 tally.fenced,
-                tally.disputed);
+                tally.disputed,
+                new HostStorage(shard));
     }
 
     private static final class Tally {

@@ -24,6 +24,10 @@ final class Placement {
 
     /** Whether the leader of this group has a step to take. */
     boolean isDue(Raft raft, GroupSpec spec) {
+        if (spec.id() == Catalogue.GROUP_ID) {
+            // Its members are the hosts themselves, and it may be idle for so long that it never notices a hung disk.
+            return !hosts.isFit(hosts.self()) && nextLeader(raft) != 0;
+        }
         return replaced(raft) != null || missing(raft, spec) != null || nextLeader(raft) != 0;
     }
 

@@ -266,7 +266,7 @@ public final class Replica extends RunQueue.Item {
         sleeping.watchLeadership();
         Raft raft = running.raft();
         beginReadmission(raft);
-        boolean isMisplaced = !isCatalogue() && raft.takesCommands() && shard.placement.isDue(raft, spec);
+        boolean isMisplaced = raft.takesCommands() && shard.placement.isDue(raft, spec);
         if (isMisplaced && nowNs - placeAtNs >= 0) {
             shard.placement.step(raft, spec);
             // Commands wait during a transfer, so one that fails is not repeated at once.

@@ -29,7 +29,7 @@ final class ReplicaWakeups implements SharedJournal.Events, HostLinks.Listener {
         Replica replica = shard.find(groupId);
         NodeLoop loop = replica == null ? null : replica.loop();
         if (replica != null && loop != null) {
-            loop.wantSnapshot();
+            loop.compactLog();
             shard.queue.addPaced(replica);
         }
     }

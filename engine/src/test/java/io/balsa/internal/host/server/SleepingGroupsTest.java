@@ -151,6 +151,21 @@ class SleepingGroupsTest {
     }
 
     @Test
+    void theLeaderOfTheCatalogueHandsOverOnAHungDisk() {
+        int leader = catalogueLeader();
+
+        hosts.host(leader).journal.holdDurability(true);
+
+        hosts.until("another host leads the catalogue", () -> catalogueLeader() != leader && catalogueLeader() != 0);
+    }
+
+    private int catalogueLeader() {
+        return Objects.requireNonNull(hosts.host(1).shard.catalogueLoop())
+                .raft()
+                .leaderId();
+    }
+
+    @Test
     void aHostWithAHungDiskHandsOverToADrainedHostIfTheOtherIsBehind() {
         hosts.await(hosts.host(1).catalogue().drain(2, true));
         hosts.until("host 2 is drained", () -> hosts.leaders().get(1) == 0);
