@@ -319,6 +319,8 @@
 
     <sbe:message name="Goodbye" id="14" description="The sender closes this link in good order">
         <field name="nonce" id="1" type="int64"/>
+        <field name="reason" id="2" type="int32" sinceVersion="11" description="From a host: the code of GROUP_STOPPED or GROUP_DELETED; else 0"/>
+        <field name="voters" id="3" type="int32" sinceVersion="11" description="With GROUP_STOPPED: how many voters the group has"/>
     </sbe:message>
 
     <sbe:message name="Elsewhere" id="15" description="Answer to a ClientHello for another cluster; never longer than that hello">

@@ -19,7 +19,9 @@ import io.balsa.internal.platform.JvmFlags;
 import io.balsa.spi.ClientTransport;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -320,16 +322,49 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
         }
 
         void requireShareable() {
-            if (isPolled || messages != null) {
-                throw new IllegalArgumentException(
-                        "a client of hosts is not polled and has no message listener; leave out .polled() and"
-                                + " .messages(...)");
+            if (isPolled) {
+                throw new IllegalArgumentException("a client of hosts has a thread of its own; leave out .polled()");
             }
-            if (sessionTimeout != null || resumed != null || readsFromFollowers) {
+            if (messages != null || resumed != null) {
                 throw new IllegalArgumentException(
-                        "a client of hosts lets its groups sleep and reads from their leaders;"
-                                + " leave out .sessionTimeout(...), .resume(...) and .readFromFollowers()");
+                        "each group has its own session; set .messages(...) and .resume(...) in"
+                                + " RaftHostClient.group(name, settings)");
             }
+        }
+
+        /** Copies what {@link #requireShareable} allows. */
+        Builder copy() {
+            Builder copy = new Builder(addresses);
+            copy.clusterName = clusterName;
+            copy.groupId = groupId;
+            copy.transport = transport;
+            copy.maxCommandLength = maxCommandLength;
+            copy.queueBytes = queueBytes;
+            copy.maxPendingCalls = maxPendingCalls;
+            copy.submitTimeout = submitTimeout;
+            copy.closeTimeout = closeTimeout;
+            copy.times = times;
+            copy.profile = profile;
+            copy.readsFromFollowers = readsFromFollowers;
+            copy.sessionTimeout = sessionTimeout;
+            copy.messageQueueBytes = messageQueueBytes;
+            return copy;
+        }
+
+        /** The settings of one group of a client of hosts. */
+        ClientSettings settingsWith(Consumer<Builder> changes) {
+            Builder own = copy();
+            changes.accept(own);
+            if (own.isPolled
+                    || own.profile != profile
+                    || own.groupId != groupId
+                    || own.transport != transport
+                    || !Objects.equals(own.clusterName, clusterName)) {
+                throw new IllegalArgumentException(
+                        "all groups share one thread and its links; leave out .cluster, .group, .transport, .profile"
+                                + " and .polled for a single group");
+            }
+            return own.settings();
         }
 
         Supplier<? extends ClientTransport> transports() {

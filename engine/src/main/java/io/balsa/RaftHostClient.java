@@ -3,6 +3,7 @@ package io.balsa;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.MembershipChange;
 import io.balsa.config.Address;
+import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.host.HostReport;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
@@ -12,18 +13,23 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reaches all groups of a cluster of {@link RaftHost}s from another process, over one link for each host and on one thread. It remembers the
- * leader of each group, and a group without calls costs no traffic. Thread safe. Futures fail as those of {@link RaftHost} do.
+ * leader of each group, and a group without calls, session timeout or message listener costs no traffic. Thread safe.
+ * Futures fail as those of {@link RaftHost} do.
  */
 public final class RaftHostClient implements AutoCloseable {
     private final ClientShard shard;
+    private final RaftClient.Builder defaults;
     private final RaftClient calls;
     private final CatalogueCalls catalogue;
 
-    private RaftHostClient(ClientShard shard) {
-        this.shard = shard;
+    private RaftHostClient(RaftClient.Builder settings) {
+        this.defaults = settings.copy();
+        this.shard = ClientShard.start(settings.settings(), settings.transports());
         this.calls = new RaftClient(shard.catalogue());
         this.catalogue = new CatalogueCalls(calls::submit, calls::query);
     }
@@ -31,25 +37,37 @@ public final class RaftHostClient implements AutoCloseable {
     /**
      * Starts a client. Returns at once, and connects in the background.
      *
-     * @param settings with the addresses of some hosts. Its limits apply to each group, and its transport factory is called once for each link
-     * @throws IllegalArgumentException if a required setting is missing, or the builder is polled or has a message listener
+     * @param settings with the addresses of some hosts. They apply to each group, and the transport factory is called once for each link
+     * @throws IllegalArgumentException if a required setting is missing, or the builder is polled, has a message listener or resumes a session
      */
     public static RaftHostClient start(RaftClient.Builder settings) {
         settings.requireShareable();
-        return Interrupts.without(
-                () -> new RaftHostClient(ClientShard.start(settings.settings(), settings.transports())));
+        return Interrupts.without(() -> new RaftHostClient(settings));
     }
 
     /**
-     * The client of a group, after asking the catalogue for it. Keep it for as long as the group exists: once that is deleted, its calls time
-     * out and its feeds fail. All results for one group share one session, and closing one closes them all.
+     * The client of a group, after asking the catalogue for it. Keep it for as long as the group exists: once that is deleted, its calls end
+     * with {@link io.balsa.api.Reason#GROUP_DELETED} and its feeds fail.
+     * All results for one group share one session, and closing one closes them all.
      */
     public CompletableFuture<RaftClient> group(String name) {
-        return catalogue.find(name).thenCompose(this::clientOf);
+        return catalogue.find(name).thenCompose(group -> clientOf(group, null));
     }
 
-    private CompletableFuture<RaftClient> clientOf(Catalogue.Entry group) {
-        return shard.group(group).thenApply(handle -> {
+    /**
+     * As {@link #group(String)}, with settings of its own, such as a message listener or a session to resume. The future fails with an
+     * {@link IllegalStateException} if the group already has a client that is not closed.
+     *
+     * @param settings changes a copy of the builder that was given to {@link #start}
+     * @throws IllegalArgumentException if it changes the cluster, the transport or the loop, which all groups share
+     */
+    public CompletableFuture<RaftClient> group(String name, Consumer<RaftClient.Builder> settings) {
+        ClientSettings own = defaults.settingsWith(settings);
+        return catalogue.find(name).thenCompose(group -> clientOf(group, own));
+    }
+
+    private CompletableFuture<RaftClient> clientOf(Catalogue.Entry group, @Nullable ClientSettings own) {
+        return shard.group(group, own).thenApply(handle -> {
             handle.pendingCalls().forms().feeds().source().detectDeletionWith(() -> isDeleted(group));
             return new RaftClient(handle);
         });
@@ -144,7 +162,10 @@ public final class RaftHostClient implements AutoCloseable {
         return calls;
     }
 
-    /** Closes the clients of all groups, as {@link RaftClient#close} does, and the links. Idempotent. */
+    /**
+     * Closes the clients of all groups, as {@link RaftClient#close} does, and the links. Sessions without a timeout of their own are left to
+     * expire, because closing them would wake every group at once. Idempotent.
+     */
     @Override
     public void close() {
         shard.close();

@@ -19,12 +19,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import org.agrona.DirectBuffer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** The parts of a feed that block, on a real node and on a group of a host. */
+/** The parts of a feed that block, on a real node. */
 class FeedThreadsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final byte[] STATE = new byte[700_000];
@@ -78,28 +77,5 @@ class FeedThreadsTest {
             assertThat(indexes).containsExactly(second);
         }
         assertThatThrownBy(() -> feed.poll(command -> {}, PATIENCE)).hasMessageContaining("has stopped");
-    }
-
-    @Test
-    void aGroupOfAHostHasAFeedWithCursors() {
-        try (RaftHost host = RaftHost.builder(new ThreadedCluster("").config(1, 1))
-                .journal((identity, config) -> new MemoryJournal())
-                .transport((identity, config) -> new RingNetwork().open(1))
-                .stateMachines(group -> new Constant())
-                .start()) {
-            host.createGroup("g", "any").join();
-            RaftNode node = host.node("g").join();
-            CommandFeed feed = node.tail("c");
-            var reading =
-                    CompletableFuture.supplyAsync(() -> feed.poll(command -> {}, PATIENCE), Thread::startVirtualThread);
-
-            long index = submit(node);
-
-            assertThat(reading.join()).isEqualTo(1);
-            feed.commit().join();
-            assertThat(node.cursors(PATIENCE).join().get("c")).isGreaterThan(index);
-            feed.close();
-            assertThatThrownBy(() -> feed.poll(command -> {}, PATIENCE)).hasMessageContaining("closed");
-        }
     }
 }

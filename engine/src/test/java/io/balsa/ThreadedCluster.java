@@ -80,13 +80,6 @@ final class ThreadedCluster implements AutoCloseable {
         return nodes.indexOf(node) + 1;
     }
 
-    void awaitCount(long expected) {
-        Awaitility.await()
-                .atMost(PATIENCE)
-                .untilAsserted(() ->
-                        assertThat(services).extracting(CountingService::count).containsOnly(expected));
-    }
-
     /** Each thread submits so many commands, one after the other, on all nodes in turn. */
     Outcomes submitFromVirtualThreads(int threads, int commandsEach) {
         Map<Class<?>, Long> outcomes = new ConcurrentHashMap<>();

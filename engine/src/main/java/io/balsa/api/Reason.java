@@ -53,7 +53,11 @@ public enum Reason {
     /** An earlier command of the same {@link CommandStream} failed. Resume the stream, then submit again. */
     STREAM_BROKEN(22),
     /** An earlier command of the session is missing. Nodes and clients then send both again, so callers never see this reason. */
-    OUT_OF_ORDER(23);
+    OUT_OF_ORDER(23),
+    /** The deadline passed, and so many replicas of the group have stopped that it has no majority. The logs of their hosts say why. */
+    GROUP_STOPPED(24),
+    /** The client's group has been deleted. A new group of the same name needs a new client. */
+    GROUP_DELETED(25);
 
     private static final Reason[] BY_CODE = new Reason[values().length + 1];
 

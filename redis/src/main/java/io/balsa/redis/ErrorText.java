@@ -168,6 +168,7 @@ final class ErrorText {
             case DEADLINE -> "there was no answer within balsa.limits.submit-timeout";
             case SUPERSEDED -> "the leader changed and another command took its place";
             case CLOSED -> "the node is closing";
+            case GROUP_STOPPED, GROUP_DELETED -> "the group has stopped or was deleted";
             case DIVERGED -> "this node's data differs from the majority's and is being replaced";
             case STREAM_BROKEN, OUT_OF_ORDER -> "an earlier command of this connection failed";
             case FAILED -> "the store failed to answer, and the node's log says why";

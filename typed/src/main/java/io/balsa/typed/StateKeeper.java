@@ -11,6 +11,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -69,6 +71,11 @@ final class StateKeeper<S> implements StateInspector {
     @Override
     public PendingHash beginHash(BooleanSupplier isOutOfTime) {
         return StateHash.beginUntil(Objects.requireNonNull(root), state.get(), isOutOfTime);
+    }
+
+    @Override
+    public Collection<Object> mutableParts() {
+        return root == null ? List.of() : Sharing.mutableParts(root, state.get());
     }
 
     @Override

@@ -431,7 +431,8 @@ public final class PendingCalls {
             Request next = request.next;
             long leftNs = request.deadlineNs - nowNs;
             if (leftNs <= 0) {
-                giveUp(request, hasLeader ? Reason.DEADLINE : withoutLeader, Reason.DEADLINE);
+                Reason reason = hasLeader ? Reason.DEADLINE : withoutLeader;
+                giveUp(request, reason, reason == Reason.GROUP_STOPPED ? reason : Reason.DEADLINE);
             } else {
                 nextNs = Math.min(nextNs, leftNs);
             }
@@ -448,14 +449,23 @@ public final class PendingCalls {
 
     /** Ends all requests that certainly were not applied: this node does nothing more for them. */
     public void giveUpUntouched() {
-        giveUpAll(false);
+        giveUpAll(false, Reason.CLOSED);
     }
 
-    private void giveUpAll(boolean evenInDoubt) {
+    /** In place of a turn, once no call can ever succeed. @return how many calls were taken */
+    public int refuseAll(Reason reason, long nowNs) {
+        int calls = take(nowNs, _ -> {});
+        giveUpAll(true, reason);
+        unknownOutcomes.end();
+        flush(nowNs);
+        return calls;
+    }
+
+    private void giveUpAll(boolean evenInDoubt, Reason reason) {
         for (Request request = first; request != null; ) {
             Request next = request.next;
             if (evenInDoubt || !request.mayApply()) {
-                giveUp(request, Reason.CLOSED, Reason.CLOSED);
+                giveUp(request, reason, reason);
             }
             request = next;
         }
@@ -464,7 +474,7 @@ public final class PendingCalls {
     /** The loop turned for the last time: every call ends with what is known of it, and every later one is refused. */
     public void end(ClosingSteps ending, long nowNs) {
         queue.close();
-        ending.step("end the calls in flight", () -> giveUpAll(true));
+        ending.step("end the calls in flight", () -> giveUpAll(true, Reason.CLOSED));
         ending.step("end the open questions", unknownOutcomes::end);
         ending.step("refuse the queued calls", this::refuseQueued);
         ending.step("end the questions about the session", () -> forms.session().fail("this node or client is closed"));

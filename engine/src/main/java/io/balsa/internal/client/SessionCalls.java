@@ -130,7 +130,7 @@ public final class SessionCalls {
     }
 
     /** No session will open for the callers that wait. Loop thread. */
-    void fail(String why) {
+    public void fail(String why) {
         for (Question<?> question = next(); question != null; question = next()) {
             question.answer().completeExceptionally(new IllegalStateException(why));
         }

@@ -243,7 +243,7 @@ public final class Clients implements LoopPart {
 
     private void sayGoodbye(long link, long nonce) {
         context.raft().envelope().write(frame, Requester.NONE, GoodbyeEncoder.TEMPLATE_ID, GoodbyeEncoder.BLOCK_LENGTH);
-        goodbye.wrap(frame, Envelope.LENGTH).nonce(nonce);
+        goodbye.wrap(frame, Envelope.LENGTH).nonce(nonce).voters(0).reason(0);
         context.transport().reply(link, frame, 0, goodbye.limit());
     }
 

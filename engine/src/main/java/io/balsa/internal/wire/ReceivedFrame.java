@@ -282,7 +282,7 @@ public final class ReceivedFrame {
             case RequestsDecoder.TEMPLATE_ID -> RequestsDecoder.BLOCK_LENGTH;
             case ClientHelloDecoder.TEMPLATE_ID -> ClientHelloDecoder.sessionEncodingOffset();
             case FeedRequestDecoder.TEMPLATE_ID -> inVersion(version, templateId, FeedRequestDecoder.BLOCK_LENGTH);
-            case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.BLOCK_LENGTH;
+            case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.reasonEncodingOffset();
             default -> NOT_SPOKEN;
         };
     }
@@ -292,7 +292,7 @@ public final class ReceivedFrame {
         return switch (templateId) {
             case RepliesDecoder.TEMPLATE_ID -> RepliesDecoder.BLOCK_LENGTH;
             case WelcomeDecoder.TEMPLATE_ID -> inVersion(version, templateId, WelcomeDecoder.BLOCK_LENGTH);
-            case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.BLOCK_LENGTH;
+            case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.reasonEncodingOffset();
             case MessagesDecoder.TEMPLATE_ID -> MessagesDecoder.BLOCK_LENGTH;
             case FeedPageDecoder.TEMPLATE_ID -> inVersion(version, templateId, FeedPageDecoder.BLOCK_LENGTH);
             default -> NOT_SPOKEN;

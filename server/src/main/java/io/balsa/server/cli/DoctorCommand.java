@@ -5,11 +5,14 @@ import io.balsa.server.client.ClientTls;
 import io.balsa.server.console.StillBusy;
 import io.balsa.server.doctor.Doctor;
 import io.balsa.server.doctor.Finding;
+import io.balsa.spi.ClientTransport;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -46,7 +49,7 @@ final class DoctorCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         BalsaConfig config = NodeFile.load(file);
-        Doctor doctor = new Doctor(config, connection(config));
+        Doctor doctor = new Doctor(config, connection(config), transports(config));
         PrintWriter out = spec.commandLine().getOut();
         List<Finding> findings = new ArrayList<>();
         try (StillBusy busy = new StillBusy(spec.commandLine().getErr(), "looking at this machine")) {
@@ -75,6 +78,15 @@ final class DoctorCommand implements Callable<Integer> {
                 throw e;
             }
             return ClientTls.OFF;
+        }
+    }
+
+    /** Null if the node's own files are unusable. */
+    private @Nullable Supplier<ClientTransport> transports(BalsaConfig config) {
+        try {
+            return tls.transport(config);
+        } catch (UserError e) {
+            return null;
         }
     }
 

@@ -3,32 +3,39 @@ package io.balsa.server.doctor;
 import io.balsa.api.Member;
 import io.balsa.config.BalsaConfig;
 import io.balsa.server.client.ClientTls;
+import io.balsa.spi.ClientTransport;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Runs every check for the node of one file, on the machine that it is to run on. Nothing is changed. */
 public final class Doctor {
     private final BalsaConfig config;
 
     private final ClientTls tls;
+    private final @Nullable Supplier<ClientTransport> transports;
 
     public Doctor(BalsaConfig config) {
-        this(config, ClientTls.OFF);
+        this(config, ClientTls.OFF, null);
     }
 
-    /** @param tls how to connect to the running nodes */
-    public Doctor(BalsaConfig config, ClientTls tls) {
+    /**
+     * @param tls how to connect to the running nodes
+     * @param transports for asking the Raft port; null to leave that out
+     */
+    public Doctor(BalsaConfig config, ClientTls tls, @Nullable Supplier<ClientTransport> transports) {
+        this.transports = transports;
         this.config = config;
         this.tls = tls;
     }
 
     /** @param findings hears each as soon as it is known */
     public void look(Consumer<Finding> findings) {
-        OwnNode node = OwnNode.of(config, tls);
+        OwnNode node = findProcess();
         Security security = new Security(config);
         Disk disk = new Disk(config);
         Sockets sockets = new Sockets(config, node.hasProcess());
@@ -39,7 +46,9 @@ public final class Doctor {
                 disk::syncs,
                 sockets::buffers,
                 sockets::peerPort,
-                sockets::clientPort,
+                () -> node.state() == OwnNode.State.RUNS_WITHOUT_REDIS
+                        ? Finding.ok("Redis port", "not checked")
+                        : sockets.clientPort(),
                 sockets::adminPort,
                 security::exposure,
                 security::certificate,
@@ -47,6 +56,17 @@ public final class Doctor {
                 () -> Processors.ofThisMachine().look(),
                 () -> Clock.look(node.clocks(), node.clusterTimeAheadMs()));
         checks.forEach(check -> findings.accept(check.get()));
+    }
+
+    /** A host and an embedded node have only their Raft port. It is asked only if it is taken, because silence takes long. */
+    private OwnNode findProcess() {
+        OwnNode node = OwnNode.of(config, tls);
+        return transports == null
+                        || node.hasProcess()
+                        || !isHere()
+                        || new Sockets(config, false).peerPort().grade() != Finding.Grade.FAIL
+                ? node
+                : node.orAtRaftPort(config, transports);
     }
 
     /** What is wrong with the disk of a node that does not answer; empty for nothing, and where this is not the node's machine. */

@@ -1,16 +1,22 @@
 package io.balsa.server.doctor;
 
+import io.balsa.api.Member;
 import io.balsa.config.BalsaConfig;
+import io.balsa.config.ClusterConfig;
 import io.balsa.redis.ServerConfig;
 import io.balsa.server.client.ClientTls;
 import io.balsa.server.cluster.Inquiry;
 import io.balsa.server.cluster.NodeInfo;
 import io.balsa.server.survey.ClusterReport;
 import io.balsa.server.survey.MemberReport;
+import io.balsa.server.survey.RaftPorts;
 import io.balsa.server.survey.Survey;
+import io.balsa.spi.ClientTransport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +43,8 @@ record OwnNode(
         /** Its Redis port is not known, or cannot be reached. */
         UNKNOWN,
         RUNS,
+        /** It answers only on its Raft port, as a host or an embedded node does. */
+        RUNS_WITHOUT_REDIS,
         /** It has all the clients that it takes, so nobody else can ask it. */
         FULL,
         /** TLS or authentication with it fails. */
@@ -64,6 +72,18 @@ record OwnNode(
                 survey.clocks(),
                 survey.clusterTimeAheadMs(),
                 inquiry == null ? "" : inquiry.refusal());
+    }
+
+    /** This, unless the node or host of the file answers at its member address. */
+    OwnNode orAtRaftPort(BalsaConfig config, Supplier<ClientTransport> transports) {
+        ClusterConfig cluster = config.cluster();
+        Member self = Objects.requireNonNull(cluster.initialMembers().find(cluster.nodeId()));
+        try (RaftPorts ports = new RaftPorts(transports, cluster.name(), cluster.groupId())) {
+            NodeInfo info = ports.identify(List.of(self.address())).getFirst().info();
+            return info != null && isOwn(config, info)
+                    ? new OwnNode(State.RUNS_WITHOUT_REDIS, null, clocks, info.number("cluster_time_ahead_ms"), "")
+                    : this;
+        }
     }
 
     /** Of a node that is no member yet the others know nothing. */
@@ -99,6 +119,8 @@ record OwnNode(
                             WHAT,
                             "runs, but cannot be asked: " + refusal,
                             "see its log, and the line on the certificate");
+                case RUNS_WITHOUT_REDIS ->
+                    Finding.ok(WHAT, "runs, and answers on its Raft port; balsa status shows its state");
                 case RUNS -> Finding.ok(WHAT, "runs, and is no member yet");
                 case FULL ->
                     Finding.warn(

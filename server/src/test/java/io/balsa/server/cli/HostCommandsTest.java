@@ -117,6 +117,7 @@ class HostCommandsTest {
         expect(2, "group create --type kv fine a,b", "\"a,b\" is not a group's name");
         expect(2, "group create --type kv --hosts 1,9 x", "there is no host 9; the hosts are [1]");
         expect(2, "group delete g1 none", "there is no group none, so nothing was deleted");
+        expect(2, "tail", "name a group with --group");
         expect(2, "host drain 9", "there is no host 9");
         expect(2, "host replace 9 4=" + address(4), "there is no host 9");
         expect(2, "host replace 1 4", "4 is no member: write ID=HOST:PORT");

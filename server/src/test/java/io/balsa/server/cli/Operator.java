@@ -19,11 +19,16 @@ public final class Operator {
     /** A command of {@code balsa}, in this process. @return what it printed, errors included */
     public static String run(String... arguments) {
         StringWriter out = new StringWriter();
+        execute(out, arguments);
+        return out.toString();
+    }
+
+    /** As {@link #run}. @return the exit code */
+    public static int execute(StringWriter out, String... arguments) {
         CommandLine line = BalsaCommand.commandLine();
         line.setOut(new PrintWriter(out, true));
         line.setErr(new PrintWriter(out, true));
-        line.execute(arguments);
-        return out.toString();
+        return line.execute(arguments);
     }
 
     /** A command of Redis to one node. */

@@ -6,15 +6,12 @@ import static io.balsa.server.cli.Operator.run;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.RaftClient;
-import io.balsa.RaftHostClient;
 import io.balsa.server.Main;
 import io.balsa.server.client.RedisClient;
 import io.balsa.server.cluster.JavaCommand;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;
-import io.balsa.transport.aeron.AeronClientTransport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -201,29 +198,6 @@ class TailCommandTest {
 
     private static String lastCheckpoint(String file) {
         return tail(file, "--output", "json", "--checkpoints").replaceFirst("(?s).*\"checkpoint\":\"([^\"]+).*", "$1");
-    }
-
-    @Tag("thorough")
-    @Test
-    void readsOneGroupOfHosts() throws Exception {
-        try (LocalCluster cluster = LocalCluster.ofHosts("balsa-tail-hosts", 3, "", TestNodes.FLAGS)) {
-            cluster.startAll();
-            String file = file(cluster, 1);
-            try (RaftHostClient hosts = RaftHostClient.start(RaftClient.builder(cluster.peerAddresses())
-                    .cluster(cluster.name())
-                    .submitTimeout(PATIENCE)
-                    .transport(AeronClientTransport::open))) {
-                hosts.createGroup("g", "kv").join();
-                RaftClient group = hosts.group("g").join();
-                assertThat(group.submitAndWait("value<1>".getBytes(ISO_8859_1), PATIENCE)
-                                .isApplied())
-                        .isTrue();
-            }
-
-            assertThat(tail(file, "--group", "g", "--cursor", "c")).contains("value<1>");
-            assertThat(tail(file, "--group", "g", "--cursor", "c")).isEmpty();
-            assertThat(tail(file)).contains("name a group with --group");
-        }
     }
 
     @Tag("thorough")

@@ -10,6 +10,7 @@ import io.balsa.api.Command;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
+import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.config.BalsaConfig;
@@ -17,6 +18,8 @@ import io.balsa.journal.ChronicleJournal;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.transport.aeron.AeronClientTransport;
 import io.balsa.transport.aeron.AeronTransport;
+import io.balsa.typed.Protocol;
+import io.balsa.typed.TypedStateMachine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,13 +47,36 @@ class HostClientTest {
 
     private final List<RaftHost> hosts = new ArrayList<>();
     private final AtomicInteger links = new AtomicInteger();
+    private final Lines sharedInstance = new Lines(List.of());
+    private final List<String> sharedList = new ArrayList<>();
     private List<String> addresses = List.of();
+
+    record Text(List<String> lines) {}
+
+    private static final class Lines extends TypedStateMachine<String, String, Boolean, Text> {
+        Lines(List<String> lines) {
+            super(Protocol.binary(String.class, String.class, Boolean.class), Text.class, new Text(lines));
+        }
+
+        @Override
+        protected Boolean apply(String line, Command entry) {
+            return state.lines().add(line);
+        }
+
+        @Override
+        protected Boolean query(String line) {
+            return state.lines().contains(line);
+        }
+    }
 
     private static final class Counter implements StateMachine {
         private long value;
 
         @Override
         public void apply(Command command, ResultWriter result) {
+            if (command.length() == 0) {
+                throw new IllegalArgumentException("poison");
+            }
             result.putLong(++value);
         }
 
@@ -121,6 +147,11 @@ class HostClientTest {
 
             client.deleteGroup("g").join();
 
+            assertThat(group.submit(ONE).join())
+                    .isIn(new Outcome.NotAppended(Reason.GROUP_DELETED), new Outcome.Unknown(Reason.GROUP_DELETED));
+            assertThat(group.queryAndWait(ONE, PATIENCE)).isEqualTo(new Outcome.NotAppended(Reason.GROUP_DELETED));
+            assertThatThrownBy(group.session(PATIENCE)::join).hasMessageContaining("deleted");
+
             assertThatThrownBy(() -> remote.poll(command -> {}, PATIENCE)).hasMessageContaining("has been deleted");
             assertThatThrownBy(() -> local.poll(command -> {}, PATIENCE)).hasMessageContaining("has stopped");
             client.createGroup("g", "counter").join();
@@ -135,6 +166,8 @@ class HostClientTest {
     void settingsThatItCannotShareAreRefused() {
         addresses = List.of("127.0.0.1:1");
         assertThatThrownBy(() -> RaftHostClient.start(settings().polled())).hasMessageContaining("leave out .polled()");
+        assertThatThrownBy(() -> RaftHostClient.start(settings().resume(new RaftClient.Session(1, 1), 0)))
+                .hasMessageContaining("group(name, settings)");
         assertThat(links).hasValue(0);
     }
 
@@ -167,7 +200,60 @@ class HostClientTest {
             """.formatted(members, id, directory.resolve("host-" + id)), "hosts"))
                 .journal(ChronicleJournal::open)
                 .transport(AeronTransport::open)
-                .stateMachines(group -> new Counter())
+                .stateMachines(group -> switch (group.type()) {
+                    case "shared-instance" -> sharedInstance;
+                    case "shared-list" -> new Lines(sharedList);
+                    case "immutable" -> new Lines(List.of());
+                    default -> new Counter();
+                })
                 .start();
+    }
+
+    @Test
+    void callersLearnThatTheReplicasOfAGroupHaveStopped() throws IOException {
+        addresses = FreePorts.udp(3).stream().map(port -> "127.0.0.1:" + port).toList();
+        IntStream.rangeClosed(1, 3).forEach(id -> hosts.add(start(id)));
+        hosts.getFirst().createGroup("g", "counter").join();
+        try (RaftHostClient client = RaftHostClient.start(settings())) {
+            RaftClient group = client.group("g").join();
+            addToAll(List.of(group), 1);
+
+            var poison = group.submit(new byte[0]);
+
+            awaitStopped(group);
+            hosts.stream()
+                    .map(host -> host.node("g").join())
+                    .filter(node -> !node.isStopped())
+                    .forEach(HostClientTest::awaitStopped);
+            assertThatThrownBy(() -> client.group("g", _ -> {}).join()).hasMessageContaining("has a client already");
+            assertThatThrownBy(() -> client.group("g", RaftClient.Builder::polled))
+                    .hasMessageContaining("all groups share");
+            client.deleteGroup("g").join();
+            assertThat(poison.join()).isEqualTo(new Outcome.Unknown(Reason.GROUP_DELETED));
+        }
+    }
+
+    private static void awaitStopped(ReplicatedStateMachine group) {
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(group.submitAndWait(ONE, Duration.ofMillis(100)))
+                        .isEqualTo(new Outcome.NotAppended(Reason.GROUP_STOPPED)));
+    }
+
+    @Test
+    void typedGroupsShareNeitherAnInstanceNorAMutableState() throws IOException {
+        addresses = List.of("127.0.0.1:" + FreePorts.udp(1).getFirst());
+        RaftHost host = start(1);
+        hosts.add(host);
+        for (String type : List.of("shared-instance", "shared-list", "immutable")) {
+            host.createGroup(type + "-1", type)
+                    .thenCompose(group -> host.node(group.name()))
+                    .join();
+            host.createGroup(type + "-2", type).join();
+        }
+
+        assertThatThrownBy(host.node("shared-instance-2")::join).hasMessageContaining("a new instance");
+        assertThatThrownBy(host.node("shared-list-2")::join).hasMessageContaining("shares a mutable ArrayList");
+        assertThat(host.node("immutable-2").join().isStopped()).isFalse();
     }
 }

@@ -29,7 +29,7 @@ public final class FeedSource {
         }
     }
 
-    /** For the client of a group. Hosts do not answer for a group that they lack, so the check asks the catalogue. */
+    /** For the client of a group. Hosts of earlier releases do not answer for a group that they lack, so the check asks the catalogue. */
     public void detectDeletionWith(Supplier<CompletableFuture<Boolean>> check) {
         deletionCheck = check;
     }
@@ -51,6 +51,11 @@ public final class FeedSource {
                 : new FeedException("the feed has reached no leader for " + TimeUnit.NANOSECONDS.toMillis(timeoutNs)
                         + " ms: the cluster is down, has no majority, or cannot be reached; check it with"
                         + " balsa status");
+    }
+
+    /** A host has reported that the group is deleted. */
+    public void onDeleted() {
+        isDeleted = true;
     }
 
     private void onChecked(boolean isGone) {

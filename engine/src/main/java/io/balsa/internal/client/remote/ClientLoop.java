@@ -120,6 +120,9 @@ public final class ClientLoop implements Loop {
     private int turnParts() {
         long nowNs = clock.nanoTime();
         int work = transport.poll(incoming.at(nowNs), framesPerTurn);
+        if (isGroupDeleted()) {
+            return work + refuseAll(nowNs);
+        }
         // Before any command of a new session leaves, the node hears that its messages are wanted.
         if (!own.isClosing()) {
             messages.follow(own.id(), own.heardBefore());
@@ -129,7 +132,10 @@ public final class ClientLoop implements Loop {
         }
         connection.needsLeader(followerReads == null || followerReads.needsLeader(nowNs));
         work += connection.drive(nowNs);
-        own.poll(nowNs, connection.version());
+        // After a pause the leader must answer again before it is sent the request to close the session.
+        if (!own.isCloseDue() || !connection.isAtLeader() || connection.takesRequests()) {
+            own.poll(nowNs, connection.version());
+        }
         turnedAtNs = nowNs;
         int calls = pendingCalls.take(nowNs, taker);
         if (calls > 0) {
@@ -149,6 +155,27 @@ public final class ClientLoop implements Loop {
         work += pendingCalls.sweep(nowNs, hasLeader);
         pendingCalls.flush(nowNs);
         return work;
+    }
+
+    private int refuseAll(long nowNs) {
+        pendingCalls.forms().feeds().source().onDeleted();
+        pendingCalls.forms().session().fail("the group has been deleted");
+        return pendingCalls.refuseAll(Reason.GROUP_DELETED, nowNs);
+    }
+
+    /** Whether a host has reported that. Every call then ends at once. */
+    public boolean isGroupDeleted() {
+        return incoming.isGroupDeleted();
+    }
+
+    /** Whether it needs turns even while it {@linkplain #isIdle is idle}, to keep its session alive or to receive messages. */
+    public boolean needsConnection() {
+        return !isGroupDeleted() && (own.isKeptAlive() || messages.session() != 0);
+    }
+
+    /** Another address at which to look for the leader. */
+    public void addAddress(String address) {
+        addresses.add(address);
     }
 
     private int send(long nowNs) {
@@ -181,7 +208,7 @@ public final class ClientLoop implements Loop {
 
     @Override
     public boolean isQuiet() {
-        return pendingCalls.isQuiet() && !own.isCloseDue();
+        return pendingCalls.isQuiet() && (isGroupDeleted() || !own.isCloseDue());
     }
 
     @Override
@@ -193,9 +220,7 @@ public final class ClientLoop implements Loop {
     public boolean isIdle() {
         return pendingCalls.isQuiet()
                 && pendingCalls.completions().isEmpty()
-                && !own.hasWork()
-                && fetches.isIdle()
-                && !calledWithin(LIVELY_NS);
+                && (isGroupDeleted() || (!own.hasWork() && fetches.isIdle() && !calledWithin(LIVELY_NS)));
     }
 
     /** The open session; null for none. */

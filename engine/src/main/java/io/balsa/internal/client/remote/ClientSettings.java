@@ -52,6 +52,11 @@ public record ClientSettings(
         this(clusterName, groupId, addresses, limits, loop, times, null, null, false);
     }
 
+    /** These settings for one group of hosts. */
+    public ClientSettings forGroup(int id, List<String> members) {
+        return new ClientSettings(clusterName, id, members, limits, loop, times, messages, kept, readsFromFollowers);
+    }
+
     /** {@code queueBytes}: of messages that wait for the listener; a power of two. */
     public record Messages(MessageListener listener, int queueBytes) {
         private static final int LEAST_BYTES = 1024;

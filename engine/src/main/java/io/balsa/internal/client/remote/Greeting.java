@@ -61,7 +61,7 @@ final class Greeting {
     /** Best effort: a node that does not hear it notices that the connection is gone. */
     void sayGoodbye(ClientTransport transport) {
         envelope.write(frame, 0, GoodbyeEncoder.TEMPLATE_ID, GoodbyeEncoder.BLOCK_LENGTH);
-        goodbye.wrap(frame, Envelope.LENGTH).nonce(nonce);
+        goodbye.wrap(frame, Envelope.LENGTH).nonce(nonce).voters(0).reason(0);
         transport.send(frame, 0, Envelope.LENGTH + GoodbyeEncoder.BLOCK_LENGTH);
     }
 

@@ -12,6 +12,7 @@ import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.Sender;
 import io.balsa.internal.client.SessionMessage;
+import io.balsa.internal.client.StoppedReplicas;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.ReceivedFrame.Speaker;
@@ -28,6 +29,8 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
     private final RepliesDecoder replies = new RepliesDecoder();
     private final WelcomeDecoder welcome = new WelcomeDecoder();
     private final MessagesDecoder messages = new MessagesDecoder();
+    private final GoodbyeDecoder goodbye = new GoodbyeDecoder();
+    private final StoppedReplicas stopped = new StoppedReplicas();
     private final SessionMessage message = new SessionMessage();
     private final Envelope envelope;
     private final NodeConnection connection;
@@ -40,6 +43,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
     private final OtherClusterNotice otherCluster;
     private long nowNs;
     private long dropped;
+    private boolean isGroupDeleted;
 
     IncomingFrames(
             Envelope envelope,
@@ -121,10 +125,27 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
                 connection.onTraffic(nowNs);
                 fetches.onPage(received, frame, nowNs);
             }
-            case GoodbyeDecoder.TEMPLATE_ID -> connection.onGoodbye(nowNs);
+            case GoodbyeDecoder.TEMPLATE_ID -> onGoodbye(frame);
             default -> throw new IllegalStateException("no node says " + received.template());
         }
         return true;
+    }
+
+    private void onGoodbye(DirectBuffer frame) {
+        connection.onGoodbye(nowNs);
+        if (received.blockLength() < GoodbyeDecoder.BLOCK_LENGTH) {
+            return;
+        }
+        goodbye.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
+        isGroupDeleted |= goodbye.reason() == Reason.GROUP_DELETED.code();
+        if (goodbye.reason() == Reason.GROUP_STOPPED.code()) {
+            stopped.add(received.sender(), goodbye.voters());
+            pendingCalls.withoutLeader(stopped.reason());
+        }
+    }
+
+    boolean isGroupDeleted() {
+        return isGroupDeleted;
     }
 
     private boolean onWelcome(DirectBuffer frame, int members, int membersLength) {
@@ -147,8 +168,10 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
         connection.onWelcome(received.sender(), leaderId, term, electionNs, nowNs);
         if (connection.isAtLeader()) {
             addresses.forgetFormer();
+            stopped.clear();
         }
-        pendingCalls.withoutLeader(Reason.NO_LEADER);
+        stopped.remove(received.sender());
+        pendingCalls.withoutLeader(stopped.reason());
         return true;
     }
 

@@ -32,6 +32,11 @@ final class NodeAddresses {
         this.addresses = new LinkedHashSet<>(configured);
     }
 
+    /** One more to try, until a leader reports the members. */
+    void add(String address) {
+        hasFormer |= addresses.add(address);
+    }
+
     /** Every known address in turn. */
     String next() {
         String address = addresses.getFirst();

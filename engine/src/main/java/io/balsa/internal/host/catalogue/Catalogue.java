@@ -202,6 +202,10 @@ public final class Catalogue implements StateMachine {
         return groupId < state.nextId && !state.byId.containsKey(groupId);
     }
 
+    public boolean wasCreated(int groupId) {
+        return groupId < state.nextId;
+    }
+
     public boolean isDrained(int host) {
         return !state.drained.isEmpty() && state.drained.contains(host);
     }

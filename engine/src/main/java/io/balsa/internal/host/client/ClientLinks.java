@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /** A client's links, one for each host that it talks to, shared by all groups. Loop thread, except {@link #wake}. */
 final class ClientLinks implements Arrivals {
     private static final int FRAMES_PER_POLL = 256;
+
+    /** A frame that takes longer to arrive delays the answers to the keep-alives of all groups. */
+    private static final long SLOW_FRAME_NS = 20_000_000;
     /** Each attempt to connect gets twice the time of the one before, up to so many timeouts, because a busy host needs long for each. */
     private static final int MAX_BACKOFF = 8;
 
@@ -39,6 +42,12 @@ final class ClientLinks implements Arrivals {
         /** Groups that use it. */
         int users;
 
+        /** Rises while a slow frame arrives (Rule 31). Other traffic does not count: it would hide a replica that has hung. */
+        long progress;
+
+        private boolean isInFrame;
+        private long frameBeganNs;
+        private long polledAtNs;
         private boolean wasConnected;
         private long connectAtNs;
         private int backoff = 1;
@@ -51,10 +60,22 @@ final class ClientLinks implements Arrivals {
 
         @Override
         public void onFrame(DirectBuffer frame, int offset, int length) {
+            isInFrame = false;
             receiver.onFrame(this, frame, offset, length);
         }
 
+        @Override
+        public void onProgress() {
+            if (!isInFrame) {
+                isInFrame = true;
+                frameBeganNs = polledAtNs;
+            } else if (polledAtNs - frameBeganNs >= SLOW_FRAME_NS) {
+                progress++;
+            }
+        }
+
         private int poll(long nowNs) {
+            polledAtNs = nowNs;
             boolean isConnected = transport.isConnected();
             if (wasConnected && !isConnected) {
                 generation++;

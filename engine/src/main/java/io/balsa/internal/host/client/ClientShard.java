@@ -18,8 +18,10 @@ import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.Arrivals;
 import io.balsa.spi.ClientTransport;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -38,6 +40,9 @@ public final class ClientShard implements Loop {
     private static final System.Logger LOG = System.getLogger("io.balsa.client");
     private static final long LIVELY_NS = 20_000_000;
     private static final long TIDY_NS = 1_000_000_000;
+
+    /** How long the catalogue's client stays connected to learn the present hosts. */
+    private static final long REFRESH_NS = 1_000_000_000;
     /** Close timeouts that {@link #close} waits: for calls in flight, the links, and one more. */
     private static final int STEPS_OF_CLOSE = 3;
 
@@ -50,6 +55,10 @@ public final class ClientShard implements Loop {
     private final ConcurrentLinkedQueue<Runnable> posted = new ConcurrentLinkedQueue<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final ReceivedFrame header = new ReceivedFrame();
+
+    /** The hosts that have answered at the addresses of the settings, which may spell them in another way than the catalogue does. */
+    private final Map<String, Integer> hostsByAddress = new HashMap<>();
+
     private final ClientSettings settings;
     private final ClientLinks links;
     private final ReportQuestions reports;
@@ -68,7 +77,13 @@ public final class ClientShard implements Loop {
         reports = new ReportQuestions(settings.clusterName(), completers);
         links = new ClientLinks(transports, settings.times().connectNs(), this::onFrame);
         try {
-            catalogue = add(Catalogue.GROUP_ID, settings.addresses());
+            catalogue = add(new ClientSettings(
+                    settings.clusterName(),
+                    Catalogue.GROUP_ID,
+                    settings.addresses(),
+                    settings.limits(),
+                    settings.loop(),
+                    settings.times()));
         } catch (RuntimeException e) {
             links.close(new ClosingSteps());
             throw e;
@@ -94,20 +109,21 @@ public final class ClientShard implements Loop {
         return catalogue;
     }
 
-    /** The client of a group, the same one until it is closed. Any thread. */
-    public CompletableFuture<ClientHandle> group(Catalogue.Entry entry) {
+    /**
+     * The client of a group, the same one until it is closed. Any thread.
+     *
+     * @param own settings for a group that has no client yet; null for those of all groups
+     */
+    public CompletableFuture<ClientHandle> group(Catalogue.Entry entry, @Nullable ClientSettings own) {
         CompletableFuture<ClientHandle> found = new CompletableFuture<>();
-        Runnable task = () -> {
-            GroupClient client = isClosed ? null : open(entry);
-            completers.execute(() -> {
-                if (client == null) {
-                    found.completeExceptionally(new IllegalStateException("the client is closed"));
-                } else {
-                    found.complete(client);
-                }
-            });
-        };
-        post(task);
+        post(() -> {
+            try {
+                GroupClient client = open(entry, own);
+                completers.execute(() -> found.complete(client));
+            } catch (IllegalArgumentException | IllegalStateException e) {
+                completers.execute(() -> found.completeExceptionally(e));
+            }
+        });
         return found;
     }
 
@@ -133,44 +149,70 @@ public final class ClientShard implements Loop {
         }
     }
 
-    /** The preferred leader is asked first. The other hosts come last, in case all of the group's are replaced. */
-    private GroupClient open(Catalogue.Entry entry) {
+    private GroupClient open(Catalogue.Entry entry, @Nullable ClientSettings own) {
+        if (isClosed) {
+            throw new IllegalStateException("the client is closed");
+        }
         GroupClient known = groups.get(entry.spec().id());
-        if (known != null) {
+        if (known != null && known.loop.isGroupDeleted()) {
+            // A restore has brought the group back.
+            groups.remove(known.groupId);
+            known.finish(true);
+        } else if (known != null) {
+            if (own != null) {
+                throw new IllegalStateException("group " + entry.spec().name()
+                        + " has a client already; close it before you open one with other settings");
+            }
             return known;
         }
-        Set<Integer> hosts = new LinkedHashSet<>(entry.hosts());
-        hosts.addAll(catalogue.loop.memberIds());
-        return add(
+        ClientSettings chosen = own == null ? settings : own;
+        Set<Integer> hosts =
+                new LinkedHashSet<>(chosen.readsFromFollowers() ? nearestFirst(entry.hosts()) : entry.hosts());
+        return add(chosen.forGroup(
                 entry.spec().id(),
-                hosts.stream().map(host -> GroupSpec.member(host, 0).address()).toList());
+                hosts.stream().map(ClientShard::memberAddress).toList()));
     }
 
-    private GroupClient add(int groupId, List<String> addresses) {
-        GroupClient client = new GroupClient(
-                this,
-                new ClientSettings(
-                        settings.clusterName(),
-                        groupId,
-                        addresses,
-                        settings.limits(),
-                        settings.loop(),
-                        settings.times()),
-                ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
-        groups.put(groupId, client);
+    /** In the order of the configured addresses. Other hosts follow, the preferred leader last. */
+    private List<Integer> nearestFirst(List<Integer> hosts) {
+        List<Integer> ordered = new ArrayList<>();
+        for (String address : settings.addresses()) {
+            hosts.stream()
+                    .filter(host ->
+                            address.equals(catalogue.loop.addressOf(host)) || host.equals(hostsByAddress.get(address)))
+                    .forEach(ordered::add);
+        }
+        ordered.addAll(hosts.reversed());
+        return ordered;
+    }
+
+    private static String memberAddress(int host) {
+        return GroupSpec.member(host, 0).address();
+    }
+
+    private GroupClient add(ClientSettings ofGroup) {
+        GroupClient client =
+                new GroupClient(this, ofGroup, ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
+        groups.put(client.groupId, client);
+        if (ofGroup.kept() != null) {
+            queue.add(client);
+        }
         return client;
+    }
+
+    /** A group looks for its leader. Its replicas may have moved, even to hosts that joined while this client was idle. */
+    void onSearch(GroupClient client) {
+        if (client.groupId != Catalogue.GROUP_ID) {
+            catalogue.stayAwakeUntil(clock.nanoTime() + REFRESH_NS);
+            catalogue.loop.memberIds().forEach(host -> client.loop.addAddress(memberAddress(host)));
+        }
     }
 
     /** The link to an address, or to the host that a group's member is named after. Null for a host that the catalogue has not reported. */
     ClientLinks.@Nullable Link linkTo(String member) {
         int host = GroupSpec.hostOf(member);
         String address = host == 0 ? member : catalogue.loop.addressOf(host);
-        if (address == null) {
-            // Its next hello brings the present hosts.
-            queue.add(catalogue);
-            return null;
-        }
-        return links.to(address, clock.nanoTime());
+        return address == null ? null : links.to(address, clock.nanoTime());
     }
 
     int maxFrameLength() {
@@ -200,6 +242,9 @@ public final class ClientShard implements Loop {
         } else if (header.template() == HostReportDecoder.TEMPLATE_ID) {
             reports.onFrame(link, header, frame, length);
         } else {
+            if (header.groupId() == Catalogue.GROUP_ID && settings.addresses().contains(link.address)) {
+                hostsByAddress.put(link.address, header.sender());
+            }
             GroupClient client = groups.get(header.groupId());
             if (client != null) {
                 client.onFrame(link, frame, offset, length);
@@ -221,7 +266,7 @@ public final class ClientShard implements Loop {
             if (!client.hasEnded() && !client.turn(nowNs)) {
                 groups.remove(client.groupId);
             }
-            workedAtNs = nowNs;
+            workedAtNs = client.loop.isLively() ? nowNs : workedAtNs;
             work++;
         }
         return work + links.flush();
@@ -253,7 +298,7 @@ public final class ClientShard implements Loop {
 
     @Override
     public void onStopping() {
-        groups.values().forEach(GroupClient::stop);
+        groups.values().forEach(GroupClient::stopWithShard);
     }
 
     @Override

@@ -3,7 +3,9 @@ package io.balsa.internal.host.client;
 import io.balsa.api.Reason;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.Completer;
+import io.balsa.internal.client.MessageThread;
 import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.client.SessionTerms;
 import io.balsa.internal.client.remote.ClientHandle;
 import io.balsa.internal.client.remote.ClientLoop;
 import io.balsa.internal.client.remote.ClientSettings;
@@ -13,15 +15,19 @@ import io.balsa.internal.host.RunQueue;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.spi.ClientTransport;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The client of one group within a {@link ClientShard}: an ordinary client loop on the shared links. While it has no calls it gets no turns
- * and sends nothing, and it remembers its leader and its session.
+ * and sends nothing, and it remembers its leader and its session. With a session timeout or a message listener it sends keep-alives.
  */
 final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
     private static final long TICK_NS = 1_000_000;
+
+    /** Twice the keep-alives in a session timeout. */
+    private static final int TICKS_PER_SESSION_TIMEOUT = 8;
     /** Close timeouts that {@link #close} waits: for calls in flight, and one more. */
     private static final int STEPS_OF_CLOSE = 2;
 
@@ -33,6 +39,13 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
     private final FrameInbox inbox;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final long closeTimeoutNs;
+    private final @Nullable MessageThread messages;
+    private final boolean hasSessionTimeout;
+
+    /** Between the turns of a client that has no calls, but must stay connected. */
+    private final long idleTickNs;
+
+    private long awakeUntilNs;
     private volatile boolean mustStop;
     private boolean isStopping;
     private long stopByNs;
@@ -53,6 +66,25 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
         inbox = new FrameInbox(shard.pool, settings.limits().submitRingBytes());
         loop = new ClientLoop(settings, new SharedLink(), calls, shard.clock, id);
         calls.connect(this, completer);
+        loop.closeSessionAtEnd();
+        SessionTerms kept = settings.kept();
+        hasSessionTimeout = kept != null;
+        long sessionTimeoutNs = kept == null ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(kept.timeoutMs());
+        idleTickNs = Math.min(settings.times().keepAliveNs() / 2, sessionTimeoutNs / TICKS_PER_SESSION_TIMEOUT);
+        awakeUntilNs = shard.clock.nanoTime();
+        ClientSettings.Messages wanted = settings.messages();
+        messages = wanted == null
+                ? null
+                : MessageThread.growing(wanted.listener(), wanted.queueBytes(), calls.completions()::ranOutOfMemory);
+        if (messages != null) {
+            loop.deliverTo(messages);
+            messages.start("balsa-client-messages-" + groupId);
+        }
+    }
+
+    void stayAwakeUntil(long untilNs) {
+        awakeUntilNs = untilNs;
+        shard.queue.add(this);
     }
 
     void onFrame(ClientLinks.Link from, DirectBuffer frame, int offset, int length) {
@@ -74,13 +106,21 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
         }
         if (work > 0) {
             shard.queue.add(this);
-        } else if (loop.isIdle()) {
-            loop.releaseBuffers();
-            shard.queue.cancelTimer(this);
-        } else {
+        } else if (isStopping || !loop.isIdle()) {
             shard.queue.addAt(this, nowNs + TICK_NS);
+        } else {
+            rest(nowNs);
         }
         return true;
+    }
+
+    private void rest(long nowNs) {
+        loop.releaseBuffers();
+        if (loop.needsConnection() || nowNs - awakeUntilNs < 0) {
+            shard.queue.addAt(this, nowNs + (loop.isLively() ? TICK_NS : idleTickNs));
+        } else {
+            shard.queue.cancelTimer(this);
+        }
     }
 
     void finish(boolean inGoodOrder) {
@@ -90,6 +130,9 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
             loop.finish(inGoodOrder);
         } finally {
             completer.end();
+            if (messages != null) {
+                messages.end();
+            }
             stopped.countDown();
         }
     }
@@ -98,8 +141,16 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
         return stopped.getCount() == 0;
     }
 
+    /** As {@link #stop}, but does not wake the group only to close a session that has no timeout of its own. */
+    void stopWithShard() {
+        if (!hasSessionTimeout && !mustStop) {
+            calls.forms().session().stayOpen();
+        }
+        stop();
+    }
+
     /** Takes no more calls, and ends once those in flight have. Any thread. */
-    void stop() {
+    private void stop() {
         loop.refuseCalls();
         mustStop = true;
         wake();
@@ -140,8 +191,15 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
 
     /** The group's view of whichever link it uses. */
     private final class SharedLink implements ClientTransport {
+        private boolean hasConnected;
+        private long progress;
+
         @Override
         public void connect(String address) {
+            if (hasConnected) {
+                shard.onSearch(GroupClient.this);
+            }
+            hasConnected = true;
             close();
             link = shard.linkTo(address);
             if (link != null) {
@@ -170,6 +228,10 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
 
         @Override
         public int poll(FrameHandler handler, int limit) {
+            if (link != null && link.progress != progress) {
+                progress = link.progress;
+                handler.onProgress();
+            }
             return inbox.poll(handler, limit, (to, unused, frame, offset, length) -> to.onFrame(frame, offset, length));
         }
 

@@ -28,6 +28,7 @@ final class HostRouter implements FrameReceiver {
 
     private final Shard shard;
     private final HostStatusAnswers status;
+    private final AbsentReplicas absent;
     private long dropped;
 
     private static final class Client {
@@ -46,6 +47,7 @@ final class HostRouter implements FrameReceiver {
     HostRouter(Shard shard) {
         this.shard = shard;
         this.status = new HostStatusAnswers(shard);
+        this.absent = new AbsentReplicas(shard);
     }
 
     /** Frames that were damaged, for no replica of this host, or beyond its inbox. */
@@ -141,7 +143,12 @@ final class HostRouter implements FrameReceiver {
     }
 
     private void fromClientToGroup(long link, DirectBuffer frame, int offset, int length) {
-        Replica replica = header.wrap(frame, offset, length) ? shard.find(header.groupId()) : null;
+
+        boolean hasHeader = header.wrap(frame, offset, length);
+        Replica replica = hasHeader ? shard.find(header.groupId()) : null;
+        if (hasHeader && (replica == null || replica.hasEnded())) {
+            absent.answer(link, header);
+        }
         Client client = clients.computeIfAbsent(link, (long unused) -> new Client());
         Principal principal = Principal.of(shard.setup.transport(), link, client.principal);
         client.principal = principal;

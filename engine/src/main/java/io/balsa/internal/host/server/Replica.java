@@ -1,7 +1,9 @@
 package io.balsa.internal.host.server;
 
 import io.balsa.api.Identity.Role;
+import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import io.balsa.api.Reason;
 import io.balsa.api.RoleName;
 import io.balsa.api.StateMachine;
 import io.balsa.config.BalsaConfig;
@@ -10,6 +12,7 @@ import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
 import io.balsa.core.Raft;
 import io.balsa.internal.client.Completer;
+import io.balsa.internal.client.StoppedReplicas;
 import io.balsa.internal.eventloop.LoopControl;
 import io.balsa.internal.eventloop.LoopThread;
 import io.balsa.internal.host.RunQueue;
@@ -22,6 +25,7 @@ import io.balsa.internal.statemachine.Service;
 import io.balsa.spi.Journal;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.SnapshotStore;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -63,6 +67,7 @@ public final class Replica extends RunQueue.Item {
     private @Nullable GroupSleep sleep;
     private @Nullable Throwable failure;
     private volatile @Nullable GroupListeners listeners;
+    private @Nullable StoppedReplicas stoppedPeers;
     private boolean areNotesDurable;
     private boolean mustEnd;
     private boolean isStopping;
@@ -264,6 +269,7 @@ public final class Replica extends RunQueue.Item {
         sleeping.beforeTurn(nowNs, isHeld, shard.load.isBusy() && !isCatalogue());
         work = running.turn();
         sleeping.watchLeadership();
+        forgetStoppedPeers(running);
         Raft raft = running.raft();
         beginReadmission(raft);
         boolean isMisplaced = raft.takesCommands() && shard.placement.isDue(raft, spec);
@@ -368,6 +374,25 @@ public final class Replica extends RunQueue.Item {
             work++;
         }
         hostToReadmit = 0;
+    }
+
+    /** Another host reports that its replica does not run. If that leaves no majority, callers here get it as their reason. */
+    void onPeerStopped(int host) {
+        if (loop != null && loop.raft().leaderId() == 0) {
+            List<Member> voters = loop.raft().membership().voters();
+            if (voters.stream().anyMatch(voter -> voter.id() == host)) {
+                stoppedPeers = stoppedPeers == null ? new StoppedReplicas() : stoppedPeers;
+                stoppedPeers.add(host, voters.size());
+                loop.pendingCalls().withoutLeader(stoppedPeers.reason());
+            }
+        }
+    }
+
+    private void forgetStoppedPeers(NodeLoop running) {
+        if (stoppedPeers != null && running.raft().leaderId() != 0) {
+            stoppedPeers = null;
+            running.pendingCalls().withoutLeader(Reason.NO_LEADER);
+        }
     }
 
     /** Hands leadership over and finishes the calls in flight, within the close timeout; then ends. */

@@ -61,6 +61,9 @@ final class ReplicaWakeups implements SharedJournal.Events, HostLinks.Listener {
     @Override
     public void onGivenUp(int host, int groupId) {
         Replica replica = shard.find(groupId);
+        if (replica != null) {
+            replica.onPeerStopped(host);
+        }
         GroupSleep sleep = replica == null ? null : replica.sleep();
         if (replica != null && sleep != null && sleep.onGivenUp(host)) {
             shard.queue.add(replica);

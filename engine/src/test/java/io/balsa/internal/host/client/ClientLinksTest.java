@@ -3,7 +3,9 @@ package io.balsa.internal.host.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.spi.ClientTransport;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 class ClientLinksTest {
@@ -29,6 +31,22 @@ class ClientLinksTest {
         links.to("host:1", nowNs).users++;
         pass(800 * CONNECT_NS);
         assertThat(host.attempts).isBetween(100, 105);
+    }
+
+    @Test
+    void onlyAFrameThatIsSlowToArriveCountsAsProgress() {
+        ClientLinks.Link link = links.to("host:1", 0);
+        long stepNs = TimeUnit.MILLISECONDS.toNanos(50);
+        link.onProgress();
+        link.onFrame(new UnsafeBuffer(), 0, 0);
+        links.poll(stepNs);
+        link.onProgress();
+        assertThat(link.progress).isZero();
+
+        links.poll(2 * stepNs);
+        link.onProgress();
+
+        assertThat(link.progress).isOne();
     }
 
     private void pass(long ns) {

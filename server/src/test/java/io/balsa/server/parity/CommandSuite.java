@@ -1,0 +1,177 @@
+package io.balsa.server.parity;
+
+import static io.balsa.server.parity.EmbeddedCluster.TIMEOUT;
+import static io.balsa.server.parity.EmbeddedCluster.eventually;
+import static io.balsa.server.parity.Tally.ADD;
+import static io.balsa.server.parity.Tally.COUNT;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.api.Outcome;
+import io.balsa.api.RoleName;
+import io.balsa.server.cli.Operator;
+import io.balsa.server.parity.EmbeddedCluster.Replica;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands of {@code balsa}. {@link CommandCoverageTest} requires each to be here or in the manual's table of differences. */
+abstract class CommandSuite {
+    /** The commands that a test runs. It fails if it does not. */
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface Covers {
+        String[] value();
+    }
+
+    private final EmbeddedCluster cluster;
+    private final List<String> executed = new CopyOnWriteArrayList<>();
+    private final String byFile;
+    private final String byAddress;
+
+    CommandSuite(EmbeddedCluster cluster) {
+        this.cluster = cluster;
+        byFile = " --config " + cluster.file(1);
+        byAddress = " --address " + cluster.address(2);
+    }
+
+    @AfterEach
+    void ranWhatItCovers(TestInfo test) {
+        for (String command :
+                test.getTestMethod().orElseThrow().getAnnotation(Covers.class).value()) {
+            assertThat(executed).as(command).anyMatch(line -> line.startsWith(command + " "));
+        }
+    }
+
+    @Test
+    @Covers({"status", "top"})
+    void aHealthyClusterIsShownByItsFileOrOneAddress() {
+        eventually(() -> expect(0, "status" + byFile, cluster.address(1), cluster.address(2), cluster.address(3)));
+        eventually(() -> expect(0, "top --count 1 --output json" + byAddress, "\"isWell\":true", "PerSecond"));
+    }
+
+    @Test
+    @Tag("thorough")
+    @Covers("status")
+    void statusFailsAndNamesAMemberThatIsDown() {
+        cluster.replica(3).close();
+
+        eventually(() ->
+                assertThat(expect(1, "status" + byFile)).containsPattern(cluster.address(3) + " .*does not answer"));
+    }
+
+    @Test
+    @Covers({"member list", "leader transfer", "time reset"})
+    void theLeaderTakesAdministrativeRequests() {
+        String target = byAddress + cluster.groupOption();
+        Replica successor = cluster.follower();
+
+        eventually(() -> {
+            expect(0, "leader transfer " + successor.id + target);
+            assertThat(successor.node().status().role()).isEqualTo(RoleName.LEADER);
+            assertThat(expect(0, "member list" + target)).containsPattern("(?m)^" + successor.id + " .*leader");
+        });
+        eventually(() -> expect(1, "time reset" + target, "the cluster time is not ahead"));
+    }
+
+    @Test
+    @Covers({"tail", "cursor list", "cursor delete"})
+    void tailPrintsCommandsAndLeavesItsCursor() {
+        String target = byFile + cluster.groupOption();
+        long index =
+                ((Outcome.Applied) cluster.leader().node().submitAndWait("audited".getBytes(UTF_8), TIMEOUT)).index();
+
+        expect(0, "tail --no-follow --cursor auditor --from " + index + target, "audited");
+
+        assertThat(expect(0, "tail --no-follow --cursor auditor" + target)).doesNotContain("audited");
+        expect(0, "cursor list" + target, "auditor");
+        expect(0, "cursor delete auditor" + target, "deleted");
+    }
+
+    @Test
+    @Covers({"config check", "config show", "doctor"})
+    void theFileOfARunningMemberIsChecked() {
+        expect(0, "config check" + byFile);
+        expect(0, "config show --set" + byFile, "parity");
+
+        eventually(() -> {
+            StringWriter findings = new StringWriter();
+            // The other findings, and so the exit code, depend on the machine.
+            execute("doctor" + byFile, findings);
+            assertThat(findings.toString().lines().filter(line -> line.contains(cluster.address(1))))
+                    .as(findings.toString())
+                    .isNotEmpty()
+                    .noneMatch(line -> line.startsWith("FAIL"));
+        });
+    }
+
+    @Test
+    @Covers({"backup", "restore", "journal verify", "journal dump"})
+    void aNewClusterBeginsWithTheBackupOfARunningMember(@TempDir Path folder) throws IOException {
+        long count = cluster.replica(1).node().submitAndWait(ADD, TIMEOUT).asLong();
+        assertThat(cluster.replica(1).node().queryAndWait(COUNT, TIMEOUT).asLong())
+                .isEqualTo(count);
+        cluster.takeSnapshots(1);
+        Path backup = folder.resolve("backup");
+        expect(0, "backup " + cluster.directory(1) + " " + backup);
+
+        try (EmbeddedCluster restored = new EmbeddedCluster(cluster.kind, folder, 1, "")) {
+            expect(0, "restore " + backup + " --config " + restored.file(1));
+            assertThat(restored.start(1).node().submitAndWait(ADD, TIMEOUT).asLong())
+                    .isEqualTo(count + 1);
+            restored.replica(1).close();
+
+            expect(2, "restore " + backup + " --config " + restored.file(1));
+            expect(0, "journal verify " + restored.directory(1), "sound: ");
+            expect(0, "journal dump " + restored.directory(1), "sound: ");
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    @Covers("member readmit")
+    void aMemberWithAnEmptyDiskIsReadmitted(@TempDir Path folder) throws IOException {
+        try (EmbeddedCluster own = new EmbeddedCluster(cluster.kind, folder, 3, "")) {
+            own.startAll();
+            own.replicas()
+                    .forEach(replica ->
+                            replica.node().submitAndWait(ADD, TIMEOUT).asLong());
+            own.replica(3).close();
+            Files.move(own.directory(3), folder.resolve("lost"));
+            Replica empty = own.start(3);
+            eventually(() -> assertThat(expect(1, "status --config " + own.file(1)))
+                    .containsAnyOf("member readmit", "Lost data"));
+
+            eventually(() -> expect(0, "member readmit 3 --config " + own.file(1)));
+
+            eventually(() -> assertThat(empty.tally.count).isEqualTo(3));
+            own.replica(2).close();
+            assertThat(empty.node().submitAndWait(ADD, TIMEOUT).asLong()).isEqualTo(4);
+        }
+    }
+
+    private int execute(String command, StringWriter out) {
+        executed.add(command);
+        return Operator.execute(out, command.split(" ", -1));
+    }
+
+    /** @return what the command printed */
+    private String expect(int exitCode, String command, String... parts) {
+        StringWriter out = new StringWriter();
+        assertThat(execute(command, out)).as("%s%n%s", command, out).isEqualTo(exitCode);
+        assertThat(out.toString()).doesNotContain("\tat ");
+        for (String part : parts) {
+            assertThat(out.toString()).contains(part);
+        }
+        return out.toString();
+    }
+}
