@@ -26,6 +26,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2IntCounterMap;
+import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,6 +108,9 @@ public final class Catalogue implements StateMachine {
 
     private static final class State {
         final TreeMap<Integer, Entry> byId = new TreeMap<>();
+        /** For lookups that must not allocate. */
+        final Int2ObjectHashMap<Entry> hashedById = new Int2ObjectHashMap<>();
+
         final Map<String, Entry> byName = new HashMap<>();
         final TreeSet<Integer> drained = new TreeSet<>();
         final TreeMap<Integer, Integer> successors = new TreeMap<>();
@@ -129,6 +133,7 @@ public final class Catalogue implements StateMachine {
                                     .map(host -> successorIn(spec.id(), host))
                                     .toList());
             byId.put(spec.id(), entry);
+            hashedById.put(spec.id(), entry);
             byName.put(spec.name(), entry);
             count(entry, 1);
             return entry;
@@ -136,6 +141,7 @@ public final class Catalogue implements StateMachine {
 
         void remove(Entry entry) {
             byId.remove(entry.spec().id());
+            hashedById.remove(entry.spec().id());
             byName.remove(entry.spec().name());
             count(entry, -1);
         }
@@ -194,7 +200,7 @@ public final class Catalogue implements StateMachine {
 
     @Nullable
     public Entry find(int groupId) {
-        return state.byId.get(groupId);
+        return state.hashedById.get(groupId);
     }
 
     /** Whether the group was created, and deleted since. */
@@ -302,8 +308,8 @@ public final class Catalogue implements StateMachine {
             boolean stays = areSame && hosts.containsAll(group.hosts());
             next.state.add(new GroupSpec(
                     spec.id(), spec.name(), spec.type(), stays ? group.hosts() : next.choose(replicas, hosts)));
-            if (stays && state.moves.pinned.contains(spec.id())) {
-                next.state.moves.pinned.add(spec.id());
+            if (stays) {
+                next.state.moves.keepPin(group, state.moves);
             }
         }
         return next;

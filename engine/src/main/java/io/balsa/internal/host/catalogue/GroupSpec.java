@@ -20,7 +20,8 @@ import java.util.regex.Pattern;
  */
 public record GroupSpec(int id, String name, String type, List<Integer> founders) {
     private static final Pattern HOST_NAME = Pattern.compile("host-([0-9]{1,9}):1");
-    private static final int PREFERRED = Member.DEFAULT_PRIORITY + 1;
+    /** The priority of the preferred leader. */
+    public static final int PREFERRED = Member.DEFAULT_PRIORITY + 1;
     /** The note that has the definition of a group, so that it starts without the catalogue. */
     private static final String NOTE = "group";
 

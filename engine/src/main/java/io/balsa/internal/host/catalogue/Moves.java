@@ -84,6 +84,15 @@ public final class Moves {
         pinned.remove(groupId);
     }
 
+    /** A restored group is as free to move as it was before its backup. */
+    void keepPin(Catalogue.Entry group, Moves before) {
+        if (before.pinned.contains(group.spec().id())) {
+            pinned.add(group.spec().id());
+        } else if (group.spec().id() <= before.lastUnrecordedId) {
+            addUnrecorded(group);
+        }
+    }
+
     void addUnrecorded(Catalogue.Entry group) {
         lastUnrecordedId = Math.max(lastUnrecordedId, group.spec().id());
         unrecordedHosts.addAll(group.hosts());

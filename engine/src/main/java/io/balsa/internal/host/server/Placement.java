@@ -23,17 +23,17 @@ final class Placement {
     }
 
     /** Whether the leader of this group has a step to take. */
-    boolean isDue(Raft raft, GroupSpec spec) {
-        if (spec.id() == Catalogue.GROUP_ID) {
+    boolean isDue(Raft raft) {
+        if (raft.envelope().groupId() == Catalogue.GROUP_ID) {
             // Its members are the hosts themselves, and it may be idle for so long that it never notices a hung disk.
             return !hosts.isFit(hosts.self()) && nextLeader(raft) != 0;
         }
-        return replaced(raft) != null || missing(raft, spec) != null || nextLeader(raft) != 0;
+        return replaced(raft) != null || missing(raft) != null || nextLeader(raft) != 0;
     }
 
     /** Begins that step. The core refuses while the group is not ready for it, so the caller tries again. */
-    void step(Raft raft, GroupSpec spec) {
-        Member missing = missing(raft, spec);
+    void step(Raft raft) {
+        Member missing = missing(raft);
         Member old = replaced(raft);
         int next = nextLeader(raft);
         if (next != 0) {
@@ -51,15 +51,15 @@ final class Placement {
     }
 
     /** A voter that a group lacks since its recovery, on a host that is up. */
-    private @Nullable Member missing(Raft raft, GroupSpec spec) {
-        List<Integer> founders = spec.founders();
-        for (int i = 0; i < founders.size() && raft.membership().voters().size() < founders.size(); i++) {
-            int host = successorOf(raft, founders.get(i));
+    private @Nullable Member missing(Raft raft) {
+        Catalogue.Entry group = catalogue.find(raft.envelope().groupId());
+        List<Integer> wanted = group == null ? List.of() : group.hosts();
+        for (int i = 0; i < wanted.size() && raft.membership().voters().size() < wanted.size(); i++) {
+            int host = wanted.get(i);
             if (hosts.isFit(host)
                     && raft.membership().voters().stream().noneMatch(voter -> voter.id() == host)
                     && !raft.members().wasRemoved(host)) {
-                return GroupSpec.member(
-                        host, spec.initialMembers(host).voters().get(i).priority());
+                return GroupSpec.member(host, i == 0 ? GroupSpec.PREFERRED : Member.DEFAULT_PRIORITY);
             }
         }
         return null;

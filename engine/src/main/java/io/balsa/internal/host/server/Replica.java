@@ -272,9 +272,9 @@ public final class Replica extends RunQueue.Item {
         forgetStoppedPeers(running);
         Raft raft = running.raft();
         beginReadmission(raft);
-        boolean isMisplaced = raft.takesCommands() && shard.placement.isDue(raft, spec);
+        boolean isMisplaced = raft.takesCommands() && shard.placement.isDue(raft);
         if (isMisplaced && nowNs - placeAtNs >= 0) {
-            shard.placement.step(raft, spec);
+            shard.placement.step(raft);
             // Commands wait during a transfer, so one that fails is not repeated at once.
             boolean hasBegun = !raft.takesCommands();
             placeAtNs = nowNs

@@ -361,8 +361,7 @@ public final class Shard implements Loop {
                     && !replica.hasEnded()
                     && !replica.isAsleep()
                     && (!loop.pendingCalls().isQuiet()
-                            || (replica.leads()
-                                    && (!loop.raft().takesCommands() || placement.isDue(loop.raft(), replica.spec))));
+                            || (replica.leads() && (!loop.raft().takesCommands() || placement.isDue(loop.raft()))));
             if (isBusy) {
                 return false;
             }
