@@ -46,6 +46,9 @@ final class Leader extends Role {
     private long journalProgress;
     private long journalSeenNs;
     private long journalStalledNs;
+    /** Rule 64: load slows the syncs of a host, and a transfer of all its groups would add to it. */
+    boolean isHostBusy;
+
     private boolean hasGivenWay;
     private long seenCommit;
     private long commitStalledNs;
@@ -161,6 +164,7 @@ final class Leader extends Role {
         } else if (limitNs > 0
                 && journalStalledNs > limitNs
                 && !hasGivenWay
+                && !isHostBusy
                 && state.commitIndex() > state.log.durableIndex()) {
             hasGivenWay = true;
             transfer.begin(Transfer.ANYBODY);

@@ -173,7 +173,8 @@ public final class Quiescence {
      *
      * @param savesHeartbeats whether a busy host may leave most of them out
      */
-    public void excuseMembers(boolean savesHeartbeats) {
+    public void excuseMembers(boolean isBusy, boolean savesHeartbeats) {
+        roles.leader.isHostBusy = isBusy;
         for (Progress peer : roles.leader.progress().all()) {
             peer.onHostHeard(hosts.excusedUntilNs(peer.id, peer.answeredAtNs()));
             peer.isCoveredByHost =

@@ -118,7 +118,7 @@ final class GroupSleep {
         }
         resumeFollower();
         if (raft.role() == RoleName.LEADER) {
-            core.excuseMembers(!isCalled);
+            core.excuseMembers(isBusy, !isCalled);
         } else if (raft.leaderId() != formerLeader) {
             core.excuseLeader();
         }

@@ -1,5 +1,8 @@
 package io.balsa.internal.host.server;
 
+import io.balsa.codec.AppendReplyDecoder;
+import io.balsa.codec.AppendResult;
+import io.balsa.codec.CheckReportDecoder;
 import io.balsa.codec.GroupSleepDecoder;
 import io.balsa.codec.HostHeartbeatDecoder;
 import io.balsa.codec.HostReportRequestDecoder;
@@ -9,6 +12,7 @@ import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.FrameReceiver;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.StatusFrames;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntHashSet;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -23,6 +27,7 @@ final class HostRouter implements FrameReceiver {
     private static final int FRAME_HEAD_LENGTH = 256;
 
     private final ReceivedFrame header = new ReceivedFrame();
+    private final AppendReplyDecoder reply = new AppendReplyDecoder();
     private final GroupSleepDecoder asleep = new GroupSleepDecoder();
     private final Long2ObjectHashMap<Client> clients = new Long2ObjectHashMap<>();
 
@@ -95,8 +100,22 @@ final class HostRouter implements FrameReceiver {
         if (sleep != null) {
             sleep.onFrame(header.template(), header.sender());
         }
-        shard.queue.add(replica);
+        if (!(shard.load.isBusy() && replica.isWaiting() && canWait(replica, frame, length))) {
+            shard.queue.add(replica);
+        }
         return true;
+    }
+
+    /** Whether a frame needs no turn of its own: a divergence check, or the acknowledgement of what is committed already. */
+    private boolean canWait(Replica replica, DirectBuffer frame, int length) {
+        if (header.template() != AppendReplyDecoder.TEMPLATE_ID
+                || !HostLinks.hasBlock(header, AppendReplyDecoder.BLOCK_LENGTH, length)) {
+            return header.template() == CheckReportDecoder.TEMPLATE_ID;
+        }
+        reply.wrap(frame, header.bodyOffset(), header.blockLength(), header.version());
+        return reply.resultRaw() == AppendResult.ACCEPTED.value()
+                && reply.matchIndex()
+                        == Objects.requireNonNull(replica.loop()).raft().commitIndex();
     }
 
     private boolean onSleep(DirectBuffer frame, int length) {

@@ -76,9 +76,13 @@ public final class Replica extends RunQueue.Item {
     /** Whether the other hosts are told that this leader is blocked. */
     private boolean isGivenUp;
 
-    /** Between turns: whether a sync gives it nothing to do but to acknowledge entries. */
-    private boolean onlyAcknowledges;
+    /** Between turns: whether it only waits for a sync or the other members, and has a timer. */
+    private boolean isWaiting;
 
+    /** During a turn: whether another follows at once if the loop wakes itself. */
+    private boolean takesOwnCalls;
+
+    private boolean hasOwnCall;
     private long tickNs;
     private long placeAtNs;
     private int work;
@@ -265,9 +269,9 @@ public final class Replica extends RunQueue.Item {
         // If each frame could begin a campaign or a probe, whose frames begin others, a busy host would never catch up.
         boolean isHeld = shard.queue.overtakes(this) && !isCatalogue() && !hasClientFrame && running.isIdle();
         hasClientFrame = false;
-        onlyAcknowledges = false;
+        isWaiting = false;
         sleeping.beforeTurn(nowNs, isHeld, shard.load.isBusy() && !isCatalogue());
-        work = running.turn();
+        turnLoop(running);
         sleeping.watchLeadership();
         forgetStoppedPeers(running);
         Raft raft = running.raft();
@@ -294,6 +298,17 @@ public final class Replica extends RunQueue.Item {
         schedule(running, nowNs, isHeld);
     }
 
+    /** If an outcome handler makes the next call on a busy host, a second turn takes it while the group's memory is still in the cache. */
+    private void turnLoop(NodeLoop running) {
+        takesOwnCalls = shard.load.isBusy();
+        hasOwnCall = false;
+        work = running.turn();
+        takesOwnCalls = false;
+        if (hasOwnCall) {
+            work += running.turn();
+        }
+    }
+
     private void schedule(NodeLoop running, long nowNs, boolean isHeld) {
         if (isAsleep) {
             long timerMs = running.msUntilTimer();
@@ -307,13 +322,17 @@ public final class Replica extends RunQueue.Item {
                 || !(awaitCommit(nowNs) || rest(running, nowNs, isHeld))) {
             tick(running, nowNs);
         } else {
-            onlyAcknowledges = journal.hasKeptNotes() && running.raft().leaderId() != 0;
+            isWaiting = journal.hasKeptNotes() && running.raft().leaderId() != 0;
         }
+    }
+
+    boolean isWaiting() {
+        return isWaiting;
     }
 
     /** Its journal has something to report. */
     void onJournalProgress() {
-        GroupSleep waiting = onlyAcknowledges && !isBlocked ? sleep() : null;
+        GroupSleep waiting = isWaiting && !isBlocked ? sleep() : null;
         if (waiting == null || !waiting.acknowledge() || transport.takeRefused()) {
             shard.queue.add(this);
         }
@@ -466,7 +485,7 @@ public final class Replica extends RunQueue.Item {
 
         @Override
         public void onRunnable() {
-            wake();
+            shard.signal(Replica.this);
         }
 
         @Override
@@ -480,7 +499,11 @@ public final class Replica extends RunQueue.Item {
 
         @Override
         public void wake() {
-            shard.signal(Replica.this);
+            if (takesOwnCalls && isOnLoop()) {
+                hasOwnCall = true;
+            } else {
+                shard.signal(Replica.this);
+            }
         }
 
         @Override

@@ -63,6 +63,19 @@ class OverloadTest {
     }
 
     @Test
+    void aSlowSyncOnABusyHostMovesNoLeader() {
+        start("", 100_000);
+        load(500);
+
+        hosts.host(1).journal.holdDurability(true);
+        load(1_500);
+        hosts.host(1).journal.holdDurability(false);
+        load(500);
+
+        assertThat(terms()).containsOnly(1L);
+    }
+
+    @Test
     void theFramesAheadOfAHeartbeatCountInItsPlace() {
         start("", 100_000);
         hosts.network
