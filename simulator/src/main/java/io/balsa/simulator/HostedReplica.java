@@ -149,6 +149,11 @@ public final class HostedReplica extends Host {
             simulation.onTurn(node);
             afterTurn();
         }
+        if (hasTurned && isLast && cause == null) {
+            // A replica that is closed may commit in its last turn, and the checkers skip the state of one that has
+            // ended.
+            Objects.requireNonNull(simulation.group).endStep();
+        }
         if (isLast && !hasEnded) {
             mayBeErased |= cause == null || cause instanceof RemovedException;
             onEnded(cause == null ? null : expected(cause));

@@ -8,6 +8,8 @@ public enum Check {
     NO_CRASH,
     /** A group with a working majority has a leader, also while a fault lasts. */
     LIVE_LEADER,
+    /** Overload alone begins no new term (Rule 64). */
+    STABLE_LEADER,
     /** After healing, replicas converge, leaders are on their preferred hosts, and all groups sleep. */
     SETTLES
 }

@@ -51,6 +51,8 @@ final class HostFaults {
         // No leader is demanded while one of the following lasts.
         LOSSY_LINKS,
         MUTED_GROUP,
+        /** Turns take so long that a group may wait an election timeout for its next. */
+        OVERLOAD,
         /** One of the next writes or syncs fails, which stops the host. */
         FAILED_DISK,
         /** The power fails in one of the next rounds that write. */
@@ -80,6 +82,13 @@ final class HostFaults {
         inject(Fault.values()[chance.below(Fault.LOSSY_LINKS.ordinal())]);
     }
 
+    /** Overloads some hosts until {@link #heal}. */
+    void overload() {
+        for (int left = 1 + chance.below(cluster.hosts.size()); left > 0; left--) {
+            inject(Fault.OVERLOAD);
+        }
+    }
+
     /** Pauses a host and cuts it off, so that its leaders do not learn that they were replaced. */
     SimHost freezeAny() {
         SimHost host = anyHost();
@@ -101,6 +110,7 @@ final class HostFaults {
                 cutPower(host);
                 later(chance.between(MS, 300 * MS), host::start);
             }
+            case OVERLOAD -> host.turnNs = chance.between(5 * MS, 120 * MS);
             case CLOSE -> host.close();
             case PAUSE -> host.pauseUntil(FOREVER_NS);
             case HUNG_DISK -> host.stallDiskUntil(FOREVER_NS);
@@ -204,6 +214,7 @@ final class HostFaults {
         host.stallDiskUntil(0);
         host.diskFaults.heal();
         host.writesUntilPowerCut = 0;
+        host.turnNs = 0;
         host.unblockReplicas();
         host.start();
     }

@@ -8,9 +8,12 @@ import io.balsa.internal.host.server.Replica;
 import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.simulator.SimClient;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +45,13 @@ final class HostLiveness {
 
     /** A replica that is moving does not count, because it is open on which host it votes. */
     private boolean hasWorkingMajority(SimGroup group) {
+        if (operator.isMoving(group)) {
+            // Any of its old and new hosts may be needed.
+            return cluster.hosts.stream()
+                    .allMatch(one -> one.isFit()
+                            && (one.replica(group.spec.id()) == null || works(one.id, group))
+                            && cluster.hosts.stream().allMatch(other -> cluster.areConnected(one.id, other.id)));
+        }
         List<Integer> voters = operator.hostsOf(group);
         int moving = group.spec.founders().indexOf(operator.replaced());
         List<Integer> working = voters.stream()
@@ -91,6 +101,19 @@ final class HostLiveness {
                 && cluster.areConnected(id, leader)
                 && loop.raft().leaderId() == leader
                 && loop.raft().term() == term;
+    }
+
+    /** The highest term of each group, the catalogue's too. */
+    Map<Integer, Long> terms() {
+        Map<Integer, Long> terms = new TreeMap<>();
+        for (SimHost host : cluster.hosts) {
+            Stream.concat(cluster.groups.keySet().stream(), Stream.of(Catalogue.GROUP_ID))
+                    .map(host::loop)
+                    .filter(Objects::nonNull)
+                    .forEach(loop -> terms.merge(
+                            loop.raft().envelope().groupId(), loop.raft().term(), Math::max));
+        }
+        return terms;
     }
 
     /** Every call has an outcome. */

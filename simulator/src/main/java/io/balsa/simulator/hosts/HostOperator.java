@@ -24,7 +24,7 @@ import java.util.function.UnaryOperator;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Creates and deletes groups, drains and replaces hosts, and checks that the catalogue keeps what it acknowledged. */
+/** Creates and deletes groups, drains, adds, evacuates and replaces hosts, and checks that the catalogue keeps what it acknowledged. */
 final class HostOperator {
     private static final long LIMIT_NS = 30 * SECOND;
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -45,6 +45,8 @@ final class HostOperator {
     private int replaced;
     private int successor;
     private boolean isMoving;
+    /** The furthest that any process has applied. */
+    private Catalogue newest = new Catalogue();
 
     HostOperator(HostCluster cluster, Chance chance, int names, List<Integer> sizes) {
         this.cluster = cluster;
@@ -70,8 +72,61 @@ final class HostOperator {
     /** Where the replicas of a group belong. */
     List<Integer> hostsOf(SimGroup group) {
         return group.spec.founders().stream()
-                .map(host -> host == replaced ? successor : host)
+                .map(host -> host == replaced ? successor : newest().successorIn(group.spec.id(), host))
                 .toList();
+    }
+
+    /** Whether a replica moves for balance or evacuation. */
+    boolean isMoving(SimGroup group) {
+        return newest().moves().inProgress().contains(group.spec.id());
+    }
+
+    private Catalogue newest() {
+        for (SimHost host : cluster.hosts) {
+            if (host.catalogue != null && host.catalogue.index() > newest.index()) {
+                newest = host.catalogue;
+            }
+        }
+        return newest;
+    }
+
+    /** Waits until no replica moves, and none has for longer than the hosts need to find the next move. */
+    void awaitMoves() {
+        long index;
+        do {
+            index = newest().index();
+            cluster.pass(3 * SECOND);
+            cluster.await(
+                    Check.SETTLES,
+                    2 * LIMIT_NS,
+                    () -> newest().moves().inProgress().isEmpty()
+                            ? null
+                            : "the groups " + newest.moves().inProgress() + " are still moving");
+        } while (index != newest().index());
+        if (newest.moves().isEvacuated(drained) && newest.replicasOn(drained) > 0) {
+            cluster.fail(Check.SETTLES, "host " + drained + " is evacuated, but keeps replicas", null);
+        }
+        if (newest.moves().isUsed()) {
+            cluster.count("moved replicas");
+        }
+    }
+
+    /** Adds a host, and sometimes evacuates another. Replicas move during the episode that follows. */
+    void scaleOut() {
+        int old = cluster.hosts.get(chance.below(cluster.hosts.size())).id;
+        if (drained != 0) {
+            toggleDrain();
+        }
+        boolean evacuates = chance.happens(0.5);
+        if (evacuates) {
+            // That keeps the new host free for the replicas of this one.
+            insist("drain", any -> catalogue(any).drain(old, true), done -> true);
+            drained = old;
+        }
+        cluster.note("host " + addHost() + " is added" + (evacuates ? ", and host " + old + " evacuated" : ""));
+        if (evacuates) {
+            insist("evacuate", any -> catalogue(any).evacuate(old), left -> true);
+        }
     }
 
     void createAll() {
@@ -162,14 +217,19 @@ final class HostOperator {
         if (isDead) {
             retire(old);
         }
-        int added = cluster.addHost().id;
-        changeHosts(
-                change -> change.put(new Member(added, HostCluster.addressOf(added), Member.DEFAULT_PRIORITY)),
-                hosts -> hosts.voters().stream().anyMatch(host -> host.id() == added));
+        int added = addHost();
         insist("replace " + old, host -> catalogue(host).replace(old.id, added), done -> true);
         replaced = old.id;
         successor = added;
         isMoving = true;
+    }
+
+    private int addHost() {
+        int added = cluster.addHost().id;
+        changeHosts(
+                change -> change.put(new Member(added, HostCluster.addressOf(added), Member.DEFAULT_PRIORITY)),
+                hosts -> hosts.voters().stream().anyMatch(host -> host.id() == added));
+        return added;
     }
 
     /** Removes the replaced host, if there is one. All replicas have moved. */

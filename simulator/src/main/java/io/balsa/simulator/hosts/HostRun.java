@@ -36,6 +36,7 @@ public final class HostRun {
     private final Chance chance;
     private final int founders;
     private final boolean replaces;
+    private final boolean moves;
     private final HostCluster cluster;
     private final Callers callers;
     private final HostOperator operator;
@@ -56,6 +57,7 @@ public final class HostRun {
         chance = new Chance(Chance.mix(seed));
         founders = 3 + chance.below(3);
         replaces = founders < 5 && chance.happens(0.4);
+        moves = founders < 5 && !replaces && chance.happens(0.6);
         cluster = newCluster(seed, log);
         callers = new Callers(cluster, chance.branch(2));
         // A group of one or two would not survive the replacement of a dead host.
@@ -67,7 +69,9 @@ public final class HostRun {
     }
 
     private HostCluster newCluster(long seed, @Nullable Consumer<String> log) {
-        String settings = HostSettings.ofGroups(chance) + HostSettings.ofHosts(chance);
+        String settings = HostSettings.ofGroups(chance)
+                + HostSettings.ofHosts(chance)
+                + (moves ? "balsa.host { move-rate = 5, max-moves = 3, move-delay = 500ms }\n" : "");
         BalsaConfig config = BalsaConfig.parse(
                 settings
                         + "balsa.node.id = 1\n"
@@ -108,9 +112,11 @@ public final class HostRun {
         cluster.hosts.forEach(SimHost::start);
         operator.createAll();
         settle();
-        int replacesIn = replaces ? chance.below(EPISODES) : -1;
+        int changesHostsIn = replaces || moves ? chance.below(EPISODES) : -1;
         for (int episode = 0; episode < EPISODES; episode++) {
-            if (episode == replacesIn) {
+            if (episode == changesHostsIn && moves) {
+                operator.scaleOut();
+            } else if (episode == changesHostsIn) {
                 faults.restartStopped();
                 operator.beginReplacement();
             } else if (chance.happens(0.15)) {
@@ -126,7 +132,11 @@ public final class HostRun {
             settle();
         }
         faults.restartStopped();
-        callEveryReplica(settle());
+        List<Catalogue.Entry> listed = settle();
+        if (chance.happens(0.5)) {
+            overload();
+        }
+        callEveryReplica(listed);
         callers.checkHistories();
         cluster.hosts.stream().filter(SimHost::hasCompacted).forEach(host -> cluster.count("compacted journal"));
     }
@@ -144,6 +154,26 @@ public final class HostRun {
         if (chance.happens(0.3)) {
             faults.heal();
             lastingFault();
+        }
+    }
+
+    /** All groups get calls while some hosts are overloaded, and nothing else is wrong. */
+    private void overload() {
+        Map<Integer, Long> before = liveness.terms();
+        faults.overload();
+        for (int second = 0; second < 4; second++) {
+            for (SimGroup group : cluster.groups.values()) {
+                List<SimHost> hosts = callers.hostsOf(group);
+                if (!hosts.isEmpty()) {
+                    callers.submit(hosts.get(chance.below(hosts.size())), group);
+                }
+            }
+            cluster.pass(SECOND);
+        }
+        settle();
+        if (!liveness.terms().equals(before)) {
+            cluster.fail(
+                    Check.STABLE_LEADER, "overload changed the terms from " + before + " to " + liveness.terms(), null);
         }
     }
 
@@ -192,11 +222,15 @@ public final class HostRun {
         // A disk operation that failed just now stops its host only when the shard hears of it.
         cluster.pass(SECOND / 10);
         cluster.hosts.forEach(SimHost::start);
-        if (operator.replaced() != 0 || chance.happens(0.3)) {
+        if (moves || operator.replaced() != 0 || chance.happens(0.3)) {
             faults.restartStopped();
         }
         cluster.await(Check.LIVE_LEADER, LEADER_LIMIT_NS, liveness::lackOfLeader);
         cluster.await(Check.SETTLES, SETTLE_LIMIT_NS, liveness::openCalls);
+        if (moves) {
+            operator.list();
+            operator.awaitMoves();
+        }
         List<Catalogue.Entry> listed = operator.list();
         long extraNs = cluster.hosts.stream().anyMatch(SimHost::hasDoomedReplica) ? TRANSFER_LIMIT_NS : 0;
         cluster.await(Check.SETTLES, SETTLE_LIMIT_NS + extraNs, () -> liveness.unrest(listed));

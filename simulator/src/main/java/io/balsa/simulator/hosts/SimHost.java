@@ -51,6 +51,11 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
     int openCalls;
     /** Rounds that leave a write unsynced, after the last of which the power fails; 0 for never. */
     int writesUntilPowerCut;
+    /** How long the turn of a group takes while the host is overloaded; else 0. */
+    long turnNs;
+    /** Of its last process. */
+    @Nullable
+    Catalogue catalogue;
 
     private final HostCluster cluster;
     private final BalsaConfig config;
@@ -72,6 +77,7 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
     private int startingGroup;
 
     private long pausedUntilNs;
+    private long busyUntilNs;
     private long failedWrites;
 
     private long closeByNs = Long.MAX_VALUE;
@@ -339,6 +345,7 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
 
     @Override
     public StateMachine observe(Catalogue catalogue) {
+        this.catalogue = catalogue;
         return node(Catalogue.GROUP_ID).observe(catalogue);
     }
 
@@ -370,12 +377,18 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
     }
 
     @Override
+    public boolean isRoundOver() {
+        busyUntilNs = cluster.time.nowNs() + turnNs;
+        return turnNs > 0;
+    }
+
+    @Override
     public void wake() {
         roundWithin(MS / 20);
     }
 
     private void roundWithin(long ns) {
-        long atNs = Math.max(cluster.time.nowNs() + ns, pausedUntilNs);
+        long atNs = Math.max(cluster.time.nowNs() + ns, Math.max(pausedUntilNs, busyUntilNs));
         if (process != null && (!round.isQueued() || round.timeNs() > atNs)) {
             cluster.time.schedule(round, atNs);
         }
@@ -413,7 +426,7 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
     private final class Round extends Event {
         @Override
         public void happen() {
-            if (pausedUntilNs > cluster.time.nowNs()) {
+            if (Math.max(pausedUntilNs, busyUntilNs) > cluster.time.nowNs()) {
                 wake();
             } else if (process != null) {
                 try {

@@ -35,6 +35,7 @@ class HostSeedsTest {
                         "deletion",
                         "drain",
                         "replacement",
+                        "moved replicas",
                         "restored snapshot",
                         "compacted journal");
     }

@@ -30,4 +30,9 @@ public interface ReplicaObserver {
     default void onTaken(DirectBuffer frame, int offset, int length) {}
 
     default void afterStep(Replica replica) {}
+
+    /** Whether the last turn has used up the time of the round. A simulated clock stands still during a round. */
+    default boolean isRoundOver() {
+        return false;
+    }
 }

@@ -210,6 +210,9 @@ public final class Shard implements Loop {
         for (int left = queue.size(); left > 0 && (count == 0 || nowNs() - beganNs < limitNs); left--) {
             run(queue.next());
             count++;
+            if (observer.isRoundOver()) {
+                break;
+            }
         }
         if (!isReconciled && catalogueReplica.loop() != null) {
             isReconciled = true;
