@@ -25,3 +25,11 @@ groups:
         annotations:
           summary: "{{ $value }} replicas on {{ $labels.instance }} have stopped"
           action: "The host's log says why. Fix the cause, and restart the host."
+
+      - alert: BalsaHostStalled
+        expr: balsa_host_stalled > 0
+        for: 15s
+        labels: { severity: critical }
+        annotations:
+          summary: "No group on {{ $labels.instance }} gets a turn"
+          action: "The host's log has the stack. Restart the host if it is deadlocked."

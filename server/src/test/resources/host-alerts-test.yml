@@ -21,6 +21,7 @@ tests:
       - { series: 'balsa_host_leaderless{instance="a"}', values: "3x30" }
       - { series: 'balsa_host_blocked{instance="a"}', values: "2x30" }
       - { series: 'balsa_host_stopped{instance="a"}', values: "4x30" }
+      - { series: 'balsa_host_stalled{instance="a"}', values: "1x30" }
     alert_rule_test:
       - eval_time: 2m
         alertname: BalsaGroupsLeaderless
@@ -37,3 +38,8 @@ tests:
         exp_alerts: [ { exp_labels: { instance: a, severity: critical }, exp_annotations: {
           summary: "4 replicas on a have stopped",
           action: "The host's log says why. Fix the cause, and restart the host." } } ]
+      - eval_time: 2m
+        alertname: BalsaHostStalled
+        exp_alerts: [ { exp_labels: { instance: a, severity: critical }, exp_annotations: {
+          summary: "No group on a gets a turn",
+          action: "The host's log has the stack. Restart the host if it is deadlocked." } } ]

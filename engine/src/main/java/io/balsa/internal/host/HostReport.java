@@ -38,6 +38,12 @@ public record HostReport(
     /** Names in one {@link Groups}. */
     public static final int NAMES = 20;
 
+    /** Further {@link Groups} among the {@link #values}. */
+    public static final String FENCED = "fenced_groups";
+
+    public static final String DISPUTED = "disputed_groups";
+    public static final String TIME_AHEAD = "time_ahead_groups";
+
     /** How many groups are in some state, and the names of a few. */
     public record Groups(int count, List<String> names) {
         public static Groups of(int count, List<String> names) {

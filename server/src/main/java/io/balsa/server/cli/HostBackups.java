@@ -1,7 +1,9 @@
 package io.balsa.server.cli;
 
 import io.balsa.config.ClusterConfig;
+import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.host.catalogue.Catalogue;
+import io.balsa.internal.host.journal.GroupNotes;
 import io.balsa.internal.host.restore.HostRestore;
 import io.balsa.internal.host.server.Shard;
 import io.balsa.journal.ChronicleJournal;
@@ -13,13 +15,17 @@ import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.TimeStamps;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.agrona.concurrent.SystemEpochClock;
+import org.jspecify.annotations.Nullable;
 
 /** What {@code balsa backup} and {@code balsa restore} do for a host. */
 final class HostBackups {
@@ -36,6 +42,7 @@ final class HostBackups {
     }
 
     void backUp(Path directory, Path file) throws IOException {
+        GroupNotes before = notesIn(directory);
         HostBackupFile backup;
         try {
             backup = HostBackupFile.copyNewest(directory, file, Catalogue.GROUP_ID, this::warn);
@@ -45,6 +52,7 @@ final class HostBackups {
                     none);
         }
         HostRestore content = new HostRestore(List.of(sourceOf(file, backup)));
+        refuseDiverged(file, content, before, notesIn(directory));
         warnOfNewerGroups(content);
         LongSummaryStatistics times = backup.heads().values().stream()
                 .mapToLong(SnapshotHead::clusterTimeMs)
@@ -62,6 +70,53 @@ final class HostBackups {
                 out.println("  and " + (missing.size() - SHOWN_GROUPS) + " more");
             }
         }
+    }
+
+    private static @Nullable GroupNotes notesIn(Path directory) {
+        return GroupNotes.read(name -> {
+            try {
+                return Files.readAllBytes(directory.resolve(name));
+            } catch (IOException unreadable) {
+                return null;
+            }
+        });
+    }
+
+    /** A replica may be fenced or repaired during the copy. It writes its note before the snapshot of its wrong state. */
+    private void refuseDiverged(Path file, HostRestore content, @Nullable GroupNotes before, @Nullable GroupNotes after)
+            throws IOException {
+        if (before == null || after == null) {
+            warn("this directory does not show whether a replica has diverged; check the metric"
+                    + " balsa_divergence_fenced");
+            return;
+        }
+        Set<String> fenced = namesWith(DivergenceMonitor.NOTE, before, content);
+        fenced.addAll(namesWith(DivergenceMonitor.NOTE, after, content));
+        if (!fenced.isEmpty()) {
+            Files.delete(file);
+            throw new UserError("this host's replicas of " + fenced
+                    + " have diverged from the other members, so their snapshots may hold a wrong state; back"
+                    + " up another host, or wait until they are repaired");
+        }
+        Set<String> disputed = namesWith(DivergenceMonitor.DISPUTE_NOTE, after, content);
+        if (!disputed.isEmpty()) {
+            warn("this host's replicas of " + disputed
+                    + " differ from another member and may be the wrong ones; back up the other side too, and"
+                    + " see docs/disputes.md");
+        }
+    }
+
+    private static Set<String> namesWith(String note, GroupNotes notes, HostRestore content) {
+        Set<String> names = new TreeSet<>();
+        if (DivergenceMonitor.isFenceNote(notes.note(Catalogue.GROUP_ID, note))) {
+            names.add("the catalogue");
+        }
+        for (Catalogue.Entry group : content.present()) {
+            if (DivergenceMonitor.isFenceNote(notes.note(group.spec().id(), note))) {
+                names.add(group.spec().name());
+            }
+        }
+        return names;
     }
 
     /** @param isPartial whether groups without a snapshot are left out; else they are an error */

@@ -5,6 +5,9 @@ import io.balsa.internal.host.HostReport;
 import io.balsa.internal.host.HostReport.CatalogueView;
 import io.balsa.internal.host.HostReport.Groups;
 import io.balsa.internal.host.HostValues;
+import io.balsa.server.cluster.NodeInfo;
+import io.balsa.server.survey.ClockNotes;
+import io.balsa.server.survey.DivergenceNotes;
 import io.balsa.server.survey.StorageReport;
 import io.balsa.server.survey.TlsReport;
 import java.util.ArrayList;
@@ -12,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +33,7 @@ public record HostsStatus(
     /**
      * One host. Its counts are 0 if it does not answer.
      *
-     * @param isWell whether it answers, hears all other hosts, and has no leaderless, blocked or stopped group
+     * @param isWell whether it answers, hears all other hosts, and reports no problem
      * @param replacedBy its successor; 0 for none
      * @param commands appended by its leaders since it started
      */
@@ -132,7 +136,21 @@ public record HostsStatus(
         add(problems, report.leaderless(), "leaderless");
         add(problems, report.blocked(), "blocked");
         add(problems, report.stopped(), "stopped");
+        advise(problems, report, HostReport.FENCED, "diverged, and fenced until repaired");
+        advise(problems, report, HostReport.DISPUTED, "disputed, see docs/disputes.md");
+        advise(problems, report, HostReport.TIME_AHEAD, "cluster time ahead, see balsa time reset --group");
+        NodeInfo catalogue = new NodeInfo(report.values());
+        Stream.of(DivergenceNotes.of(catalogue), ClockNotes.of(catalogue, null))
+                .filter(note -> !note.isEmpty())
+                .forEach(problems::add);
         return problems;
+    }
+
+    private static void advise(List<String> problems, HostReport report, String state, String advice) {
+        Groups groups = Groups.in(report.values(), state);
+        if (groups.count() > 0) {
+            problems.add(advice + ": " + names(groups));
+        }
     }
 
     private static void add(List<String> problems, Groups groups, String state) {

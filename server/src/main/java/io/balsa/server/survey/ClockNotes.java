@@ -6,13 +6,13 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /** What a member says of its clock and of the cluster time, as a note of {@code status}. */
-final class ClockNotes {
+public final class ClockNotes {
     private static final String AHEAD = "cluster_time_ahead_ms";
 
     private ClockNotes() {}
 
     /** Empty when nothing is wrong. */
-    static String of(NodeInfo member, @Nullable NodeInfo leader) {
+    public static String of(NodeInfo member, @Nullable NodeInfo leader) {
         StringJoiner notes = new StringJoiner("; ");
         long skewMs = member.number("clock_skew_ms");
         if (skewMs != 0) {

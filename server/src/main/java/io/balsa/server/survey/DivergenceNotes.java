@@ -3,11 +3,11 @@ package io.balsa.server.survey;
 import io.balsa.server.cluster.NodeInfo;
 
 /** What a member says of how its data compares with the others', as a note of {@code status}. */
-final class DivergenceNotes {
+public final class DivergenceNotes {
     private DivergenceNotes() {}
 
     /** Empty when nothing is wrong, also after a repair. */
-    static String of(NodeInfo member) {
+    public static String of(NodeInfo member) {
         String range = "between index " + member.text("diverged_from") + " and " + member.text("diverged_to");
         return switch (member.text("divergence")) {
             case "fenced" ->

@@ -10,9 +10,8 @@ import java.util.stream.Stream;
  * The state of TLS on one member that answered. With the mode {@code off} everything is plain text, and the lists are empty.
  *
  * @param mode {@code off}, {@code prefer} or {@code require}
- * @param certificateExpiry in ISO 8601; empty with {@code off}, and for a host
- *
- * @param authorities number of trusted certificates; 0 with {@code off}, and for a host
+ * @param certificateExpiry in ISO 8601; empty with {@code off}
+ * @param authorities number of trusted certificates; 0 with {@code off}
  * @param plainTextMembers ids of the members with which it exchanges plain text
  * @param plainTextClients addresses of the clients that use plain text on its Raft port
  * @param plainTextRedisClients number of connections in plain text on its Redis port
@@ -43,15 +42,16 @@ public record TlsReport(
     /** A host names only the first of many clients. */
     public static TlsReport of(HostReport host) {
         HostReport.Tls tls = host.tls();
+        NodeInfo info = new NodeInfo(host.values());
         return new TlsReport(
                 host.id(),
                 tls.mode(),
-                "",
-                0,
+                info.text("tls_certificate_expiry"),
+                info.number("tls_authorities"),
                 tls.plainTextHosts(),
                 tls.plainTextClients().names(),
                 0,
-                "");
+                info.text("tls_reload_failure"));
     }
 
     private static Stream<String> list(NodeInfo info, String field) {

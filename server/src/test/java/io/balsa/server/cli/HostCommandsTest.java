@@ -2,7 +2,9 @@ package io.balsa.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.RaftClient;
 import io.balsa.RaftHost;
+import io.balsa.RaftHostClient;
 import io.balsa.RaftNode;
 import io.balsa.api.Command;
 import io.balsa.api.ResultWriter;
@@ -13,6 +15,7 @@ import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.host.KvRequests;
 import io.balsa.server.host.KvStateMachine;
 import io.balsa.server.host.RunningHost;
+import io.balsa.transport.aeron.AeronClientTransport;
 import io.balsa.transport.aeron.AeronTransport;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -102,6 +105,28 @@ class HostCommandsTest {
         Objects.requireNonNull(hosts.remove(2)).close();
         assertAllValuesOn(4, 6);
         expect(0, "group create --type kv --hosts 4,1 late", "late  kv    4,1");
+    }
+
+    @Test
+    @Tag("thorough")
+    void anIdleClientFindsItsGroupOnAHostThatJoinedLater() throws IOException {
+        startWithGroups(1);
+        host(1).createGroup("moved", "kv", List.of(3)).join();
+        try (RaftHostClient client = RaftHostClient.start(RaftClient.builder(List.of(address(1)))
+                .cluster("hosts")
+                .submitTimeout(Duration.ofSeconds(60))
+                .transport(AeronClientTransport::open))) {
+            RaftClient group = client.group("moved").join();
+            assertThat(KvRequests.wasSet(
+                            group.submit(KvRequests.put("key", VALUE)).join()))
+                    .isTrue();
+
+            start(4);
+            expect(0, "host replace 3 4=" + address(4), "host 3 is replaced and removed");
+
+            assertThat(KvRequests.value(group.query(KvRequests.get("key")).join()))
+                    .isEqualTo(VALUE);
+        }
     }
 
     @Test

@@ -118,6 +118,7 @@ class MemberCommandTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void leadershipIsHandedOverAndWhatCannotBeIsRefused() throws Exception {
         try (LocalCluster cluster = LocalCluster.create("balsa-leaders", 3, "", FLAGS)) {

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a {@link RaftClient} does besides calls. */
@@ -111,6 +112,21 @@ abstract class ClientSuite {
             assertThat(client.queryAndWait(COUNT, TIMEOUT).asLong()).isEqualTo(count);
             assertThat(client.submitAndWait(ADD, TIMEOUT).asLong()).isEqualTo(count + 1);
         });
+    }
+
+    @Test
+    @Tag("thorough")
+    void aClientThatHasBeenIdleForLongStillEndsItsSession() {
+        RaftClient idle = cluster.client(_ -> {});
+        long session = idle.session(TIMEOUT).join().id();
+        RaftClient other = cluster.client(builder -> builder.sessionTimeout(Duration.ofSeconds(2)));
+        long expiring = other.session(TIMEOUT).join().id();
+        other.closeKeepingSession();
+        awaitEnd(expiring, StateMachine.SessionEnd.EXPIRED);
+
+        idle.close();
+
+        awaitEnd(session, StateMachine.SessionEnd.CLOSED);
     }
 
     private void awaitEnd(long session, StateMachine.SessionEnd reason) {

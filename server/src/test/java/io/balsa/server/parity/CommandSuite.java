@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Outcome;
 import io.balsa.api.RoleName;
+import io.balsa.internal.security.TestCertificates;
+import io.balsa.node.Counter;
 import io.balsa.server.cli.Operator;
 import io.balsa.server.parity.EmbeddedCluster.Replica;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -80,6 +83,7 @@ abstract class CommandSuite {
             assertThat(successor.node().status().role()).isEqualTo(RoleName.LEADER);
             assertThat(expect(0, "member list" + target)).containsPattern("(?m)^" + successor.id + " .*leader");
         });
+        eventually(() -> expect(1, "leader transfer 9" + target, "nothing was changed: no member has that id"));
         eventually(() -> expect(1, "time reset" + target, "the cluster time is not ahead"));
     }
 
@@ -156,6 +160,58 @@ abstract class CommandSuite {
             eventually(() -> assertThat(empty.tally.count).isEqualTo(3));
             own.replica(2).close();
             assertThat(empty.node().submitAndWait(ADD, TIMEOUT).asLong()).isEqualTo(4);
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    @Covers({"status", "backup"})
+    void aDisputeAndTheCertificatesAreShown(@TempDir Path folder) throws IOException {
+        TestCertificates authority = new TestCertificates(folder, "parity");
+        try (EmbeddedCluster pair = new EmbeddedCluster(cluster.kind, folder, 2, "")) {
+            for (int id : pair.ids()) {
+                Files.writeString(pair.file(id), authority.member(id).hocon("require"), StandardOpenOption.APPEND);
+            }
+            pair.startAll();
+            pair.replica(2).tally.count = 100;
+
+            eventually(() -> {
+                pair.replica(1).node().submitAndWait(ADD, TIMEOUT);
+                assertThat(expect(1, "status --config " + pair.file(1), "disputes.md"))
+                        .containsPattern("2 +require +\\d{4}-\\S+ +1 +none");
+            });
+            pair.takeSnapshots(1);
+            eventually(() -> {
+                Files.deleteIfExists(folder.resolve("backup"));
+                expect(0, "backup " + pair.directory(1) + " " + folder.resolve("backup"), "warning", "disputes.md");
+            });
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    @Covers({"status", "backup"})
+    void aFencedMemberIsShownAndNotBackedUp(@TempDir Path folder) throws IOException {
+        try (EmbeddedCluster own =
+                new EmbeddedCluster(cluster.kind, folder, 3, "balsa.divergence.repair-backoff = 10m")) {
+            own.startAll();
+            own.replica(3).node().submitAndWait(ADD, TIMEOUT).asLong();
+            own.takeSnapshots(3);
+            // The first repair follows at once.
+            eventually(() -> {
+                own.replica(3).tally.count = -1;
+                own.replica(1).node().submitAndWait(ADD, TIMEOUT);
+                assertThat(own.replica(3).node().counters().get(Counter.DIVERGENCES))
+                        .isGreaterThan(1);
+            });
+
+            eventually(() -> expect(1, "status --config " + own.file(1), "diverged"));
+            Path backup = folder.resolve("backup");
+            eventually(() -> {
+                Files.deleteIfExists(backup);
+                expect(2, "backup " + own.directory(3) + " " + backup, "diverged");
+            });
+            assertThat(backup).doesNotExist();
         }
     }
 

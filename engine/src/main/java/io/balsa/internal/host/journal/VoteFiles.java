@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +39,13 @@ record VoteFiles(Header header, byte[] tombstones, SortedMap<Integer, Group> gro
 
     /** Null if either file is missing, unreadable or damaged. */
     static @Nullable VoteFiles load(Journal underlying) {
-        ByteBuffer whole = read(underlying, WHOLE);
-        ByteBuffer recent = read(underlying, RECENT);
+        return load(underlying::note);
+    }
+
+    /** A running host writes the whole file first, so it is read last. */
+    static @Nullable VoteFiles load(Function<String, byte @Nullable []> notes) {
+        ByteBuffer recent = read(notes, RECENT);
+        ByteBuffer whole = read(notes, WHOLE);
         if (whole == null || recent == null) {
             return null;
         }
@@ -62,10 +68,10 @@ record VoteFiles(Header header, byte[] tombstones, SortedMap<Integer, Group> gro
         return new VoteFiles(new Header(0, block, false), new byte[0], groups);
     }
 
-    private static @Nullable ByteBuffer read(Journal underlying, String name) {
+    private static @Nullable ByteBuffer read(Function<String, byte @Nullable []> notes, String name) {
         byte[] bytes;
         try {
-            bytes = underlying.note(name);
+            bytes = notes.apply(name);
         } catch (JournalException unreadable) {
             return null;
         }

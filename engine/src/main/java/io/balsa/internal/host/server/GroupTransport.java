@@ -11,6 +11,7 @@ import io.balsa.internal.request.Principal;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportHandler;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -186,6 +187,11 @@ final class GroupTransport implements Transport {
     @Override
     public boolean requiresTls() {
         return shared.requiresTls();
+    }
+
+    @Override
+    public Map<String, Object> statusValues() {
+        return shared.statusValues();
     }
 
     @Override

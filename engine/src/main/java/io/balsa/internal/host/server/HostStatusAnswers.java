@@ -12,8 +12,11 @@ import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.StatusFrames;
+import io.balsa.node.Counter;
 import io.balsa.spi.Transport;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
@@ -106,11 +109,36 @@ final class HostStatusAnswers {
         Map<String, String> values = new LinkedHashMap<>();
         loop.statusValues().forEach((name, value) -> values.put(name, String.valueOf(value)));
         now.storage().putInto(values);
+        nameUnhealthyGroups(values);
         // Tools would take it for balsa.cluster.group-id.
         values.remove("group_id");
         // Unlimited in length; the report names a few.
         values.remove("raft_plain_text_clients");
         HostReport.Groups.of(shard.readmission.waitingGroups()).putInto(values, HostValues.READMITTING);
         return values;
+    }
+
+    /** The catalogue's own state is among the other values. */
+    private void nameUnhealthyGroups(Map<String, String> values) {
+        List<String> fenced = new ArrayList<>();
+        List<String> disputed = new ArrayList<>();
+        List<String> timeAhead = new ArrayList<>();
+        for (Replica replica : shard.replicas()) {
+            NodeLoop loop = replica.loop();
+            if (loop == null || replica.hasEnded() || replica.isCatalogue()) {
+                continue;
+            }
+            switch (loop.divergence().state()) {
+                case FENCED -> fenced.add(replica.spec.name());
+                case DISPUTED -> disputed.add(replica.spec.name());
+                default -> {}
+            }
+            if (replica.leads() && loop.counters().get(Counter.CLUSTER_TIME_AHEAD_MS) > 0) {
+                timeAhead.add(replica.spec.name());
+            }
+        }
+        HostReport.Groups.of(fenced).putInto(values, HostReport.FENCED);
+        HostReport.Groups.of(disputed).putInto(values, HostReport.DISPUTED);
+        HostReport.Groups.of(timeAhead).putInto(values, HostReport.TIME_AHEAD);
     }
 }
