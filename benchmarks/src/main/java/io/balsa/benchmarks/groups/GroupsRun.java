@@ -309,6 +309,7 @@ public final class GroupsRun {
     }
 
     private void scaleOut(Spec spec) throws IOException, InterruptedException {
+        findings.remark("scale-out: a fourth host joins three with " + plan.groups() + " groups");
         created = cluster.ask(1, Integer.class, Request.CREATE_ANYWHERE, plan.groups());
         startOpenLoops(created);
         cluster.add(spec, created);

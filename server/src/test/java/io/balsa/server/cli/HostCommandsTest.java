@@ -255,6 +255,20 @@ class HostCommandsTest {
 
     @Test
     @Tag("thorough")
+    void aHostThatIsRemovedHandsItsReplicasToTheOthers() throws IOException {
+        startWithGroups(3);
+        expect(2, "host remove 3", "Add a host first");
+        expect(0, "host drain 3", "host 3 is drained");
+        start(4);
+        expect(0, "host add 4=" + address(4), "host 4 is a member");
+
+        eventually(() -> expect(0, "host remove 3", "host 3 is removed"));
+
+        assertAllValuesOn(4, 3);
+    }
+
+    @Test
+    @Tag("thorough")
     void aReplacementThatIsStuckSaysWhyAndGoesOnLater() throws IOException {
         startWithGroups(3);
         expect(0, "group create --type kv --hosts 3 alone", "alone");
@@ -380,6 +394,7 @@ class HostCommandsTest {
             balsa.journal.directory = "%s"
             balsa.limits.submit-timeout = 60s
             balsa.raft.priority-transfer-delay = 200ms
+            balsa.host.move-delay = 200ms
             balsa.server.port = 0
             """.formatted(
                         members, id, own, directory.resolve("data" + id)));

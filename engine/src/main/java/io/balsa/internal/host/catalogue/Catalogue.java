@@ -17,7 +17,6 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,8 +24,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.Int2IntCounterMap;
-import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,15 +53,12 @@ public final class Catalogue implements StateMachine {
     /** First byte of a result. The reason follows. */
     public static final byte REFUSED = 1;
 
-    private static final int SNAPSHOT_VERSION = 1;
-    /** The same layout. Older releases skip the part about placement, so they must refuse a snapshot that has moves. */
-    private static final int SNAPSHOT_VERSION_WITH_MOVES = 2;
     /** Groups in one answer to {@link #LIST}. */
     private static final int PAGE = 256;
     /** Group ids that a restore skips, unless few are left. */
     private static final int IDS_AFTER_BACKUP = 10_000_000;
 
-    private State state = new State();
+    private CatalogueState state = new CatalogueState();
     private @Nullable Listener listener;
     /** Of the last command. */
     private long index;
@@ -104,63 +98,6 @@ public final class Catalogue implements StateMachine {
 
         /** The whole state was replaced by a snapshot. */
         void onRestored();
-    }
-
-    private static final class State {
-        final TreeMap<Integer, Entry> byId = new TreeMap<>();
-        /** For lookups that must not allocate. */
-        final Int2ObjectHashMap<Entry> hashedById = new Int2ObjectHashMap<>();
-
-        final Map<String, Entry> byName = new HashMap<>();
-        final TreeSet<Integer> drained = new TreeSet<>();
-        final TreeMap<Integer, Integer> successors = new TreeMap<>();
-        final Moves moves = new Moves();
-        // By host; they follow from the entries.
-        final Int2IntCounterMap replicas = new Int2IntCounterMap(0);
-        final Int2IntCounterMap preferred = new Int2IntCounterMap(0);
-        int nextId = 1;
-        /** Groups with lower ids began with a backup. */
-        int firstFoundedId;
-        /** Tells the backups of different clusters apart; 0 before the first command. */
-        long origin;
-
-        Entry add(GroupSpec spec) {
-            Entry entry = new Entry(
-                    spec,
-                    successors.isEmpty() && !moves.hasMoved(spec.id())
-                            ? spec.founders()
-                            : spec.founders().stream()
-                                    .map(host -> successorIn(spec.id(), host))
-                                    .toList());
-            byId.put(spec.id(), entry);
-            hashedById.put(spec.id(), entry);
-            byName.put(spec.name(), entry);
-            count(entry, 1);
-            return entry;
-        }
-
-        void remove(Entry entry) {
-            byId.remove(entry.spec().id());
-            hashedById.remove(entry.spec().id());
-            byName.remove(entry.spec().name());
-            count(entry, -1);
-        }
-
-        private void count(Entry entry, int change) {
-            entry.hosts().forEach(host -> replicas.addAndGet(host, change));
-            preferred.addAndGet(entry.hosts().getFirst(), change);
-        }
-
-        int successorIn(int groupId, int host) {
-            int next = moves.targetOf(groupId, host);
-            next = next != 0 || successors.isEmpty() ? next : successors.getOrDefault(host, 0);
-            return next == 0 ? host : successorIn(groupId, next);
-        }
-
-        int successorOf(int host) {
-            Integer next = successors.isEmpty() ? null : successors.get(host);
-            return next == null ? host : successorOf(next);
-        }
     }
 
     /** A command that cannot be carried out. It has changed nothing. */
@@ -570,65 +507,15 @@ public final class Catalogue implements StateMachine {
 
     @Override
     public StateSnapshot snapshot() {
-        int nextId = state.nextId;
-        int firstFoundedId = state.firstFoundedId;
-        long origin = state.origin;
-        List<Integer> drained = List.copyOf(state.drained);
-        List<Integer> replaced = List.copyOf(state.successors.keySet());
-        List<Integer> successors = List.copyOf(state.successors.values());
-        List<Entry> groups = List.copyOf(state.byId.values());
-        int version = state.moves.isUsed() ? SNAPSHOT_VERSION_WITH_MOVES : SNAPSHOT_VERSION;
-        byte[] moves = state.moves.encode();
-        return stream -> {
-            DataOutputStream out = new DataOutputStream(stream);
-            out.writeInt(version);
-            out.writeInt(nextId);
-            out.writeInt(firstFoundedId);
-            out.writeLong(origin);
-            GroupSpec.writeIds(drained, out);
-            GroupSpec.writeIds(replaced, out);
-            GroupSpec.writeIds(successors, out);
-            out.writeInt(groups.size());
-            for (Entry group : groups) {
-                group.spec().writeTo(out);
-            }
-            out.write(moves);
-            out.flush();
-        };
+        return state.snapshot();
     }
 
     @Override
     public Runnable restore(InputStream stream) throws IOException {
-        DataInputStream in = new DataInputStream(stream);
-        int version = in.readInt();
-        if (version != SNAPSHOT_VERSION && version != SNAPSHOT_VERSION_WITH_MOVES) {
-            throw new IOException("a newer release wrote the catalogue's snapshot; upgrade this host");
-        }
-        State read = new State();
-        read.nextId = in.readInt();
-        read.firstFoundedId = in.readInt();
-        read.origin = in.readLong();
-        read.drained.addAll(GroupSpec.readIds(in));
-        List<Integer> replaced = GroupSpec.readIds(in);
-        List<Integer> successors = GroupSpec.readIds(in);
-        for (int i = 0; i < replaced.size(); i++) {
-            read.successors.put(replaced.get(i), successors.get(i));
-        }
-        List<GroupSpec> groups = new ArrayList<>();
-        for (int left = in.readInt(); left > 0; left--) {
-            groups.add(GroupSpec.readFrom(in));
-        }
-        boolean hasMoves = in.read() == Moves.MARK;
-        if (hasMoves) {
-            read.moves.readFrom(in);
-        }
-        groups.forEach(read::add);
-        if (!hasMoves) {
-            read.byId.values().forEach(read.moves::addUnrecorded);
-        }
+        CatalogueState read = CatalogueState.readFrom(stream);
         return () -> {
             state = read;
-            report(to -> to.onRestored());
+            report(Listener::onRestored);
         };
     }
 }

@@ -15,6 +15,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -132,6 +133,21 @@ class BalancerTest {
 
         assertThat(replicas()).containsExactly(4, 0, 0);
         assertThat(restored().moves().mayBalance(1, 2)).isFalse();
+    }
+
+    @Test
+    void theGroupsOfAReleasedSnapshotMoveOnlyToNewHosts() throws IOException {
+        // Version 1 without the part about moves: the group g of type t, on hosts 1 and 2.
+        byte[] released = HexFormat.of()
+                .parseHex("00000001" + "00000002" + "00".repeat(24) + "00000001" + "00000001000167000174"
+                        + "000000020000000100000002");
+        Catalogue old = new Catalogue();
+
+        old.restore(new ByteArrayInputStream(released)).run();
+
+        assertThat(old.groups()).extracting(Catalogue.Entry::hosts).containsExactly(List.of(1, 2));
+        assertThat(old.moves().mayBalance(1, 2)).isFalse();
+        assertThat(old.moves().mayBalance(1, 3)).isTrue();
     }
 
     @Test
