@@ -7,6 +7,7 @@ import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.LoopConfig;
 import io.balsa.config.SessionConfig;
+import io.balsa.config.WarmUpConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.CallMethods;
 import io.balsa.internal.client.SessionCalls;
@@ -158,6 +159,8 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
         private Duration closeTimeout = Duration.ofSeconds(5);
         private ClientSettings.Times times = ClientSettings.Times.DEFAULT;
         private LoopConfig.Profile profile = LoopConfig.Profile.BALANCED;
+        private Duration warmUpDuration = Duration.ZERO;
+        private WarmUp warmUp = WarmUp.DEFAULT;
         private boolean isPolled;
         private boolean readsFromFollowers;
         private @Nullable Duration sessionTimeout;
@@ -307,14 +310,42 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
             return this;
         }
 
+        /** As {@link #warmUp(Duration, WarmUp)}, with a counter as the state machine. */
+        public Builder warmUp(Duration duration) {
+            return warmUp(duration, WarmUp.DEFAULT);
+        }
+
         /**
-         * Starts the client, and returns at once. Calls wait for the first connection, until their deadline.
+         * Makes the start first call throwaway clusters in this process, until the JIT compiler is idle. That needs {@code balsa-journal}
+         * and the JVM flags of a node. The transport's factory is called once more, to see whether it uses TLS.
+         *
+         * @param duration the longest warm-up, at most an hour; zero, the default, for none
+         */
+        public Builder warmUp(Duration duration, WarmUp workload) {
+            if (duration.isNegative() || duration.compareTo(WarmUpConfig.MAX_DURATION) > 0) {
+                throw new IllegalArgumentException("warmUp is " + duration + ", and must be between zero and an hour");
+            }
+            warmUpDuration = duration;
+            warmUp = workload;
+            return this;
+        }
+
+        void runWarmUp(WarmUpParticipants.Kind kind) {
+            if (!warmUpDuration.isZero()) {
+                WarmUpParticipants.warmClient(
+                        kind, warmUpDuration, warmUp, settings().loop().profile(), transports());
+            }
+        }
+
+        /**
+         * Starts the client, and returns at once, or after its warm-up. Calls wait for the first connection, until their deadline.
          *
          * @throws IllegalArgumentException if a setting is missing or invalid; the message says which
          */
         public RaftClient start() {
             Supplier<? extends ClientTransport> opener = transports();
             ClientSettings settings = settings();
+            runWarmUp(WarmUpParticipants.Kind.NODES);
             return Interrupts.without(() -> {
                 ClientTransport made = opener.get();
                 return new RaftClient(isPolled ? Client.polled(settings, made) : Client.start(settings, made));

@@ -293,6 +293,7 @@ public final class RaftHost implements AutoCloseable {
      */
     public static final class Builder {
         private final BalsaConfig config;
+        private WarmUp warmUp = WarmUp.DEFAULT;
         private @Nullable BiFunction<NodeIdentity, BalsaConfig, ? extends Journal> journal;
         private @Nullable BiFunction<NodeIdentity, BalsaConfig, ? extends Transport> transport;
         private @Nullable Function<Group, ? extends StateMachine> stateMachines;
@@ -332,6 +333,12 @@ public final class RaftHost implements AutoCloseable {
             return this;
         }
 
+        /** What {@link #start} first runs on throwaway clusters, if {@code balsa.warm-up.duration} is set. A counter by default. */
+        public Builder warmUp(WarmUp workload) {
+            warmUp = workload;
+            return this;
+        }
+
         /**
          * Gives each replica that starts here a listener, as {@link RaftNode.Builder#listener} does, or null for none. Called as the factory of
          * {@link #stateMachines} is. A replica whose group is deleted stops without a cause.
@@ -360,6 +367,7 @@ public final class RaftHost implements AutoCloseable {
             var factory = required(stateMachines, "stateMachines");
             var openJournal = required(journal, "journal");
             var openTransport = required(transport, "transport");
+            WarmUpParticipants.warmMember(WarmUpParticipants.Kind.HOSTS, config, warmUp, null);
             var eventsOf = groupListeners;
             var messagesOf = messages;
             var application = new HostThreads.Application(

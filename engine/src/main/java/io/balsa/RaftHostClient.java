@@ -42,6 +42,7 @@ public final class RaftHostClient implements AutoCloseable {
      */
     public static RaftHostClient start(RaftClient.Builder settings) {
         settings.requireShareable();
+        settings.runWarmUp(WarmUpParticipants.Kind.HOSTS);
         return Interrupts.without(() -> new RaftHostClient(settings));
     }
 

@@ -129,6 +129,7 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
     /** Collects the parts of a node and starts it. Not thread safe. */
     public static final class Builder {
         private final BalsaConfig config;
+        private WarmUp warmUp = WarmUp.DEFAULT;
         private @Nullable BiFunction<NodeIdentity, BalsaConfig, ? extends Journal> journal;
         private @Nullable BiFunction<NodeIdentity, BalsaConfig, ? extends Transport> transport;
         private @Nullable StateMachine stateMachine;
@@ -174,6 +175,12 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
             return this;
         }
 
+        /** What {@link #start} first runs on throwaway clusters, if {@code balsa.warm-up.duration} is set. A counter by default. */
+        public Builder warmUp(WarmUp workload) {
+            warmUp = workload;
+            return this;
+        }
+
         /**
          * Opens the journal and the transport, and starts the node. Does not wait for the cluster: the node joins it in the background, and
          * calls wait until it has.
@@ -186,6 +193,7 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
             var openJournal = required(journal, "journal");
             var openTransport = required(transport, "transport");
             DirectMemory.check(config);
+            WarmUpParticipants.warmMember(WarmUpParticipants.Kind.NODES, config, warmUp, stateMachine);
             try {
                 RaftNode node = Interrupts.without(() -> open(openJournal, openTransport, service));
                 used = service;

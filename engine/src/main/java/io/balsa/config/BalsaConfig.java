@@ -94,6 +94,16 @@ public final class BalsaConfig {
     }
 
     /**
+     * A copy that no longer refers to its file, and whose substitutions keep their present values under {@link #with}.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public BalsaConfig resolved() {
+        return new BalsaConfig(
+                new ConfigFile(values, input.origin(), input.directory(), input.overrides(), List.of()), schema, null);
+    }
+
+    /**
      * Every value in force, ordered by key, and where it comes from. Passwords are hidden.
      *
      * @hidden Internal, not part of the API.

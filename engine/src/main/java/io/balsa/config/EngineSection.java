@@ -18,6 +18,7 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
             new EngineSection<>("balsa.sessions", SessionConfig.class),
             new EngineSection<>("balsa.divergence", DivergenceConfig.class),
             new EngineSection<>("balsa.security", SecurityConfig.class),
+            new EngineSection<>("balsa.warm-up", WarmUpConfig.class),
             new EngineSection<>("balsa.host", HostConfig.class));
 
     private static final long US = 1_000;
@@ -48,6 +49,7 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                     case "balsa.sessions" -> sessions(in);
                     case "balsa.divergence" -> divergence(in);
                     case "balsa.security" -> SecurityConfig.read(in);
+                    case "balsa.warm-up" -> WarmUpConfig.read(in);
                     case "balsa.host" -> host(in);
                     default -> throw new IllegalStateException(path + " is not a section of the engine");
                 });

@@ -28,6 +28,7 @@ class ArchitectureTest {
         spi, api codec
         internal.platform, config
         internal.security, api config
+        internal.warmup, api config spi internal.platform internal.security
         internal.host.journal, api codec spi
         internal.eventloop, api config spi internal.platform
         internal.membership, api codec config spi
@@ -105,7 +106,14 @@ class ArchitectureTest {
         assertThat(ENGINE.stream()
                         .filter(type -> type.getPackageName().equals("io.balsa") && type.isTopLevelClass())
                         .map(JavaClass::getSimpleName))
-                .containsExactlyInAnyOrder("RaftNode", "RaftHost", "RaftHostClient", "RaftClient", "package-info");
+                .containsExactlyInAnyOrder(
+                        "RaftNode",
+                        "RaftHost",
+                        "RaftHostClient",
+                        "RaftClient",
+                        "WarmUp",
+                        "WarmUpParticipants",
+                        "package-info");
     }
 
     private static String packages(String names) {

@@ -1,6 +1,7 @@
 package io.balsa.server.host;
 
 import io.balsa.RaftHost;
+import io.balsa.WarmUp;
 import io.balsa.api.StateMachine;
 import io.balsa.config.BalsaConfig;
 import io.balsa.journal.ChronicleJournal;
@@ -12,6 +13,7 @@ import io.balsa.transport.aeron.AeronTransport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A host of key-value groups, with its admin port. Any thread. */
@@ -42,6 +44,7 @@ public final class RunningHost implements AutoCloseable {
                 .journal(ChronicleJournal::open)
                 .transport(AeronTransport::open)
                 .stateMachines(RunningHost::stateMachineOf)
+                .warmUp(warmUp())
                 .listener(news)
                 .start();
         try {
@@ -53,6 +56,13 @@ public final class RunningHost implements AutoCloseable {
             host.close();
             throw e;
         }
+    }
+
+    private static WarmUp warmUp() {
+        byte[] value = new byte[16];
+        List<byte[]> commands = List.of(
+                KvRequests.put("a", value), KvRequests.compareAndSet("a", value, null), KvRequests.put("b", value));
+        return WarmUp.of(KvStateMachine::new, commands).withQueries(List.of(KvRequests.get("a"), KvRequests.get("b")));
     }
 
     private static StateMachine stateMachineOf(RaftHost.Group group) {

@@ -4,6 +4,7 @@ import io.balsa.RaftNode;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.Rules;
+import io.balsa.config.WarmUpConfig;
 import io.balsa.internal.platform.JvmFlags;
 import io.balsa.internal.runtime.FrameFit;
 import io.balsa.internal.security.Credentials;
@@ -49,7 +50,7 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /**
-     * Starts everything. Returns at once: the node joins its cluster by itself, and commands wait.
+     * Starts everything. Returns at once, or after the warm-up: the node joins its cluster by itself, and commands wait.
      *
      * @throws IOException           when the Redis port cannot be had
      * @throws IllegalArgumentException when the longest value does not fit in an answer
@@ -62,6 +63,11 @@ public final class RunningNode implements AutoCloseable {
         ServerConfig serverConfig = config.section(ServerConfig.class);
         requireAnswersForValues(serverConfig, config.limits());
         RedisServer.checkAddress(serverConfig);
+        if (config.section(WarmUpConfig.class).isEnabled()) {
+            check(config);
+            RedisWarmUp.run(config);
+            return start(config.with("balsa.warm-up.duration = 0s"));
+        }
         Credentials credentials = Credentials.open(config);
         try {
             return start(config, credentials);
@@ -171,6 +177,10 @@ public final class RunningNode implements AutoCloseable {
                                 + ", or lower the other",
                         "limits.max-result-length")
                 .enforce();
+    }
+
+    RaftNode node() {
+        return node;
     }
 
     /** Where it speaks the Redis protocol. */

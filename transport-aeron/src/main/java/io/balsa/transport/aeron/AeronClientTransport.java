@@ -98,7 +98,6 @@ public final class AeronClientTransport implements ClientTransport {
         return media;
     }
 
-    /** For tests. */
     LinkSecurity linkSecurity() {
         return security;
     }
