@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.api.Command;
+import io.balsa.api.CommandStream;
 import io.balsa.api.Outcome;
+import io.balsa.api.Reason;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.internal.runtime.RingNetwork;
@@ -20,6 +22,7 @@ import java.util.function.Function;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -127,6 +130,23 @@ class RaftHostTest {
         Awaitility.await().atMost(PATIENCE).until(nodes.getFirst()::isStopped);
         assertThat(nodes.getFirst().submit(ADD).join()).isInstanceOf(Outcome.NotAppended.class);
         assertThatThrownBy(() -> hosts.getLast().node("g0").join()).hasMessageContaining("create it first");
+    }
+
+    @Test
+    void aGroupHasStreams() {
+        start(3, "");
+        CommandStream stream = create("g").newStream();
+        var outcomes = IntStream.range(0, 200)
+                .mapToObj(i -> stream.submit(ADD, PATIENCE))
+                .toList();
+        stream.fail();
+
+        assertThat(stream.submit(ADD).join()).isEqualTo(new Outcome.NotAppended(Reason.STREAM_BROKEN));
+        assertThat(outcomes)
+                .extracting(outcome -> outcome.resultNow().asLong())
+                .isEqualTo(LongStream.rangeClosed(1, 200).boxed().toList());
+        stream.resume();
+        assertThat(stream.submitAndWait(ADD, PATIENCE).asLong()).isEqualTo(201);
     }
 
     @Test

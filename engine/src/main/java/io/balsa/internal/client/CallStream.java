@@ -39,7 +39,11 @@ public final class CallStream {
     private @Nullable Request firstGated;
 
     private boolean hasNewCancellations;
+
+    /** Of the latest command that is known to be applied. Indexes do not tell which that is: they fall when a cluster is restored. */
     private long appliedIndex;
+
+    private long appliedNumber;
 
     /** Of the next call. Any thread. */
     Segment segment() {
@@ -117,8 +121,11 @@ public final class CallStream {
         return request;
     }
 
-    void onCommandApplied(long index) {
-        appliedIndex = Math.max(appliedIndex, index);
+    void onCommandApplied(Request request) {
+        if (!request.isChained() || request.number >= appliedNumber) {
+            appliedNumber = request.number;
+            appliedIndex = request.nextIndex - 1;
+        }
     }
 
     /** Before the failure is delivered. */

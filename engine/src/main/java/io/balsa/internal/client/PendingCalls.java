@@ -331,7 +331,7 @@ public final class PendingCalls {
         }
         CallStream stream = request.stream();
         if (stream != null && !request.isRead()) {
-            stream.onCommandApplied(request.nextIndex - 1);
+            stream.onCommandApplied(request);
         }
         DirectBuffer results = block.buffer();
         if (count == 1) {

@@ -10,6 +10,7 @@ import io.balsa.api.Freshness;
 import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
+import io.balsa.internal.client.CallMethods;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,6 +103,19 @@ class StreamsTest extends OrderFixture {
         Outcome outcome = cluster.await(later);
         assertThat(outcome).isNotInstanceOf(Outcome.Unknown.class);
         assertThat(applied()).isEqualTo(upTo(outcome.equals(BROKEN) ? 1 : 2));
+    }
+
+    @Test
+    void aBatchThatIsTooLongForTheLeaderIsSplitWithoutAGap() {
+        CommandStream unconnected = new CallMethods(cluster.client().calls).newStream();
+        var outcomes = upTo(300).stream()
+                .map(number -> unconnected.submit(Adder.add(number), LONG))
+                .toList();
+        cluster.await(outcomes.getFirst());
+        losses.requestsToDrop = 1;
+        awaitApplied(outcomes);
+
+        assertThat(applied()).isEqualTo(upTo(300));
     }
 
     @Test

@@ -5,14 +5,14 @@ import io.balsa.api.CommandId;
 import io.balsa.api.Outcome;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.frame.SentFrame.CommandName;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.ObjLongConsumer;
 
 /** Reports the index at which an operation was applied: from its outcome or, if that is unknown, by its command id. */
 final class AppliedCommands {
-    private final Map<CommandName, Long> indexes = new HashMap<>();
-    private final Map<CommandName, Operation> unknown = new HashMap<>();
+    private final Map<CommandName, Long> indexes = new LinkedHashMap<>();
+    private final Map<CommandName, Operation> unknown = new LinkedHashMap<>();
     private final ClusterView cluster;
     private final ObjLongConsumer<Operation> listener;
     private long lastIndex;

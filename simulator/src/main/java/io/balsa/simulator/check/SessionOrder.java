@@ -1,12 +1,11 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Command;
-import io.balsa.codec.CommandOrder;
 import io.balsa.simulator.Operation;
+import io.balsa.simulator.frame.SentFrame;
 import io.balsa.spi.EntryFrame;
 import java.util.BitSet;
-import java.util.HashMap;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -18,12 +17,12 @@ final class SessionOrder extends Checker {
     private final AppliedCommands applied = new AppliedCommands(cluster, this::onApplied);
 
     /** By term: the indexes of ordered commands. */
-    private final Map<Long, BitSet> written = new HashMap<>();
+    private final Map<Long, BitSet> written = new LinkedHashMap<>();
 
     private final BitSet ordered = new BitSet();
 
     /** By source: the index of each applied command, by the id of its operation. */
-    private final IdentityHashMap<Object, TreeMap<Long, Long>> indexes = new IdentityHashMap<>();
+    private final Map<Object, TreeMap<Long, Long>> indexes = new LinkedHashMap<>();
 
     SessionOrder(ClusterView cluster) {
         super(cluster);
@@ -36,7 +35,7 @@ final class SessionOrder extends Checker {
 
     @Override
     void onAppend(NodeView node, EntryFrame entry) {
-        if (entry.orderRaw() != CommandOrder.NONE.value()) {
+        if (SentFrame.isOrdered(entry)) {
             written.computeIfAbsent(entry.term(), term -> new BitSet())
                     .set((int) entry.index(), (int) entry.lastIndex() + 1);
         }

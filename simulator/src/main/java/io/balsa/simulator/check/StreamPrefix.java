@@ -4,8 +4,7 @@ import io.balsa.api.Command;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.simulator.Operation;
-import java.util.HashMap;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -17,12 +16,12 @@ final class StreamPrefix extends Checker {
     private static final Outcome BROKEN = new Outcome.NotAppended(Reason.STREAM_BROKEN);
 
     private final AppliedCommands applied = new AppliedCommands(cluster, this::onApplied);
-    private final Map<Operation.Source, Segment> segments = new HashMap<>();
-    private final IdentityHashMap<Object, Long> lastEnded = new IdentityHashMap<>();
+    private final Map<Operation.Source, Segment> segments = new LinkedHashMap<>();
+    private final Map<Object, Long> lastEnded = new LinkedHashMap<>();
 
     // By the id of an operation.
-    private final Map<Long, Operation> previousCommands = new HashMap<>();
-    private final Map<Long, Long> indexes = new HashMap<>();
+    private final Map<Long, Operation> previousCommands = new LinkedHashMap<>();
+    private final Map<Long, Long> indexes = new LinkedHashMap<>();
 
     private static final class Segment {
         @Nullable
