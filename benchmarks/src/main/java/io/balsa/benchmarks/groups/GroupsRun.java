@@ -328,10 +328,7 @@ public final class GroupsRun {
                 "leaders by host: " + end.stream().map(HostFacts::leaders).toList());
         List<Load.Totals> totals = new ArrayList<>();
         for (int host = 1; host <= Spec.NODES; host++) {
-            Load.Totals all = cluster.ask(host, Load.Totals.class, Request.STOP_LOAD);
-            Map<String, Long> failures = new TreeMap<>(all.failures());
-            failures.remove(Load.MOVED_AWAY);
-            totals.add(new Load.Totals(all.applied(), failures, all.longestNs()));
+            totals.add(cluster.ask(host, Load.Totals.class, Request.STOP_LOAD));
         }
         findFailures("scale-out", totals);
         cluster.await("all groups sleep", facts -> sum(facts, HostFacts::asleep) == sum(facts, HostFacts::replicas));

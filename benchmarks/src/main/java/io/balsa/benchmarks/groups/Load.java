@@ -14,9 +14,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** The callers in a host's process: a closed loop on each of some groups, or an open loop over all of them in turn. */
 final class Load {
-    /** The reason for commands that were due at a replica that has left this host. */
-    static final String MOVED_AWAY = "replica has stopped";
-
     private static final long SECOND_NS = 1_000_000_000;
     private static final long OPEN_TICK_NS = 1_000_000;
     /** A closed loop submits from its outcome handler. The thread only replaces commands that failed or were refused. */
@@ -75,8 +72,9 @@ final class Load {
                 continue;
             }
             Caller caller = callers.get((int) (sent++ % callers.size()));
-            if (!caller.submit(dueNs)) {
-                failures.merge(caller.node.isStopped() ? MOVED_AWAY : "refused", 1L, Long::sum);
+            // A replica that has moved to another host has stopped here.
+            if (!caller.node.isStopped() && !caller.submit(dueNs)) {
+                failures.merge("refused", 1L, Long::sum);
             }
         }
     }
