@@ -47,7 +47,7 @@ final class Leader extends Role {
     private long journalSeenNs;
     private long journalStalledNs;
     /** Rule 64: load slows the syncs of a host, and a transfer of all its groups would add to it. */
-    boolean isHostBusy;
+    boolean toleratesSlowDisk;
 
     private boolean hasGivenWay;
     private long seenCommit;
@@ -164,7 +164,7 @@ final class Leader extends Role {
         } else if (limitNs > 0
                 && journalStalledNs > limitNs
                 && !hasGivenWay
-                && !isHostBusy
+                && !toleratesSlowDisk
                 && state.commitIndex() > state.log.durableIndex()) {
             hasGivenWay = true;
             transfer.begin(Transfer.ANYBODY);

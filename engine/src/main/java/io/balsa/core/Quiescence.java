@@ -32,6 +32,9 @@ public final class Quiescence {
 
         /** Whether this host is so busy that its leaders save heartbeats, and that host knows it. */
         boolean coversHeartbeatsTo(int id);
+
+        /** Whether recent load on this host may explain a slow sync. */
+        boolean explainsSlowSync();
     }
 
     Quiescence(RaftState state, Roles roles, Hosts hosts) {
@@ -173,8 +176,8 @@ public final class Quiescence {
      *
      * @param savesHeartbeats whether a busy host may leave most of them out
      */
-    public void excuseMembers(boolean isBusy, boolean savesHeartbeats) {
-        roles.leader.isHostBusy = isBusy;
+    public void excuseMembers(boolean savesHeartbeats) {
+        roles.leader.toleratesSlowDisk = hosts.explainsSlowSync();
         for (Progress peer : roles.leader.progress().all()) {
             peer.onHostHeard(hosts.excusedUntilNs(peer.id, peer.answeredAtNs()));
             peer.isCoveredByHost =

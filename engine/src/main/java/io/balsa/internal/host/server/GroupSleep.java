@@ -111,21 +111,28 @@ final class GroupSleep {
 
     /** @param isHeld whether it only answers in this turn: it neither campaigns nor asks silent members whether they are there */
     void beforeTurn(long nowNs, boolean isHeld, boolean isBusy) {
+        hosts.beforeTurn(nowNs);
         loop.onResumed(nowNs, hosts.leapsNs(), isQuiescent);
         core.holdCampaigns(isHeld);
         if (isQuiescent && raft.role() == RoleName.LEADER) {
             core.resumeLeader(nowNs, !isCalled);
         }
         resumeFollower();
-        if (raft.role() == RoleName.LEADER) {
-            core.excuseMembers(isBusy, !isCalled);
-        } else if (raft.leaderId() != formerLeader) {
-            core.excuseLeader();
-        }
+        excuse(nowNs);
         if (isQuiescent || isHeld || isBusy) {
             loop.onHostsHeard(hosts);
         }
         isCalled = false;
+    }
+
+    /** Rule 64, before a turn. */
+    void excuse(long nowNs) {
+        hosts.beforeTurn(nowNs);
+        if (raft.role() == RoleName.LEADER) {
+            core.excuseMembers(!isCalled);
+        } else if (raft.leaderId() != formerLeader) {
+            core.excuseLeader();
+        }
     }
 
     private void resumeFollower() {

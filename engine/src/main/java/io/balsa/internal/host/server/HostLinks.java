@@ -176,6 +176,16 @@ final class HostLinks implements Quiescence.Hosts {
         }
     }
 
+    /** Before the turn of a group, because the process may have stood still since the round began. */
+    void beforeTurn(long turnNs) {
+        if (turnNs - nowNs > config.heartbeatIntervalNs()) {
+            onTime(turnNs);
+            for (int i = 0; i < peers.size(); i++) {
+                watchLoad(peers.get(i));
+            }
+        }
+    }
+
     /** @return false when the frame is damaged, or not from a host of the catalogue */
     boolean onHeartbeat(ReceivedFrame header, DirectBuffer buffer, int length) {
         Peer peer = byId.get(header.sender());
@@ -381,6 +391,11 @@ final class HostLinks implements Quiescence.Hosts {
     @Override
     public boolean coversHeartbeatsTo(int id) {
         return load.isBusy() && isFit && isUp(id) && isUpgraded(id);
+    }
+
+    @Override
+    public boolean explainsSlowSync() {
+        return load.explainsSlowSync();
     }
 
     /** Whether a host was last heard with a release that has {@link Features#HOST_BALANCE}. */

@@ -16,6 +16,7 @@ final class HostLoad {
     /** The longest recent wait. It falls slowly, because work comes in waves. */
     private long delayNs;
 
+    private long busyAtNs;
     private long aboveLimitNs;
     private volatile boolean isOverloaded;
 
@@ -23,6 +24,7 @@ final class HostLoad {
         this.config = config;
         this.maxDelayNs = maxDelayNs;
         this.roundNs = nowNs;
+        this.busyAtNs = nowNs - 2 * config.journalStallNs();
     }
 
     /** @param waitNs of the group that is next */
@@ -30,6 +32,7 @@ final class HostLoad {
         long elapsedNs = nowNs - roundNs;
         roundNs = nowNs;
         delayNs = Math.min(Math.max(waitNs, delayNs - elapsedNs / TURNS_PER_COMMAND), config.electionTimeoutNs() / 2);
+        busyAtNs = isBusy() ? nowNs : busyAtNs;
         // One pause of the process is no overload, however long it is.
         aboveLimitNs = waitNs > maxDelayNs ? aboveLimitNs + Math.min(elapsedNs, maxDelayNs / TURNS_PER_COMMAND) : 0;
         if (isOverloaded != (aboveLimitNs > maxDelayNs)) {
@@ -39,6 +42,11 @@ final class HostLoad {
 
     boolean isBusy() {
         return TURNS_PER_COMMAND * delayNs >= config.heartbeatIntervalNs();
+    }
+
+    /** Whether load may explain a slow sync. A host soon runs out of work while it waits for one. */
+    boolean explainsSlowSync() {
+        return roundNs - busyAtNs < 2 * config.journalStallNs();
     }
 
     /** Any thread. */

@@ -271,7 +271,7 @@ public final class Replica extends RunQueue.Item {
         hasClientFrame = false;
         isWaiting = false;
         sleeping.beforeTurn(nowNs, isHeld, shard.load.isBusy() && !isCatalogue());
-        turnLoop(running);
+        turnLoop(running, sleeping);
         sleeping.watchLeadership();
         forgetStoppedPeers(running);
         Raft raft = running.raft();
@@ -299,12 +299,13 @@ public final class Replica extends RunQueue.Item {
     }
 
     /** If an outcome handler makes the next call on a busy host, a second turn takes it while the group's memory is still in the cache. */
-    private void turnLoop(NodeLoop running) {
+    private void turnLoop(NodeLoop running, GroupSleep sleeping) {
         takesOwnCalls = shard.load.isBusy();
         hasOwnCall = false;
         work = running.turn();
         takesOwnCalls = false;
         if (hasOwnCall) {
+            sleeping.excuse(shard.nowNs());
             work += running.turn();
         }
     }

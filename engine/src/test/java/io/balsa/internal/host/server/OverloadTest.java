@@ -76,6 +76,36 @@ class OverloadTest {
     }
 
     @Test
+    void aSlowSyncThatEndsTheLoadOfAllHostsMovesNoLeader() {
+        start("", 100_000);
+        load(500);
+
+        hosts.up.values().forEach(host -> host.journal.holdDurability(true));
+        load(200);
+        hosts.clockCostNs = 0;
+        load(1_000);
+        for (TurnedHosts.Host host : hosts.up.values()) {
+            host.journal.holdDurability(false);
+            load(20);
+        }
+
+        assertThat(terms()).containsOnly(1L);
+    }
+
+    @Test
+    void aPauseInTheMiddleOfARoundCausesNoElection() {
+        start("", 100_000);
+        load(500);
+
+        for (int i = 0; i < 3; i++) {
+            hosts.host(1).shard.post(() -> hosts.pause(600));
+            load(1_000);
+        }
+
+        assertThat(terms()).containsOnly(1L);
+    }
+
+    @Test
     void theFramesAheadOfAHeartbeatCountInItsPlace() {
         start("", 100_000);
         hosts.network

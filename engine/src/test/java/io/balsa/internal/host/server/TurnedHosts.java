@@ -311,6 +311,11 @@ final class TurnedHosts {
         }
     }
 
+    /** The machine stands still. */
+    void pause(int ms) {
+        nowNs += ms * 1_000_000L;
+    }
+
     long nowMs() {
         return nowNs / 1_000_000;
     }
