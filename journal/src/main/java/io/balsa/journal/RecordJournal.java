@@ -51,7 +51,6 @@ public final class RecordJournal implements Journal {
     private final Scrubber scrubber;
     private final VoteCopies votes;
     private final Repairs repairs;
-
     private final Recovered recovered;
     private final EntryFrame frame = new EntryFrame();
     private final EntriesRecordEncoder entriesRecord = new EntriesRecordEncoder();

@@ -178,6 +178,28 @@ class SharedJournalRepairTest implements SharedJournal.Events {
         assertThatThrownBy(this::start).hasMessageContaining("and so is the second copy of its votes");
     }
 
+    /** As after a power cut with durability page-cache. */
+    @Test
+    void aSecondCopyThatIsAheadOfTheLogSuppliesVotesAndNotes() throws IOException {
+        create(1);
+        SimStore earlier = store.copy();
+        groups.forEach(Group::vote);
+        groups.forEach(Group::note);
+        settle();
+        stop(false);
+        for (String name : List.of("votes", "votes-recent")) {
+            earlier.note(name, Objects.requireNonNull(store.note(name)));
+        }
+        store = earlier;
+
+        for (int rounds = 0; rounds < 6; rounds++) {
+            start();
+            groups.forEach(group -> group.verifyPromises(true));
+            rounds(rounds);
+            stop(false);
+        }
+    }
+
     private void create(int seed) {
         chance = new Chance(seed);
         store = new SimStore(chance, new DiskFaults(chance), 2 * RECORD_LENGTH);
