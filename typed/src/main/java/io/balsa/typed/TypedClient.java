@@ -1,6 +1,7 @@
 package io.balsa.typed;
 
 import io.balsa.api.CommandId;
+import io.balsa.api.CommandStream;
 import io.balsa.api.Freshness;
 import io.balsa.api.Outcome;
 import io.balsa.api.ReplicatedStateMachine;
@@ -24,13 +25,14 @@ import org.jspecify.annotations.Nullable;
  * @param <Q> queries
  * @param <R> replies
  */
-public final class TypedClient<C, Q, R> {
+public sealed class TypedClient<C, Q, R> permits TypedStream {
     /** The memory of a longer command is not kept for the next one. */
     private static final int MAX_SPARE_LENGTH = 4096;
 
     private final Protocol<C, Q, R> protocol;
     private final ReplicatedStateMachine cluster;
     private final Function<Outcome, TypedOutcome<R>> decode;
+    private final Function<Outcome, TypedOutcome<R>> decodeCommandOutcome = this::decodeCommandOutcome;
     /** Null while a thread uses it. Not a thread local, because callers may be short-lived virtual threads. */
     private final AtomicReference<BinaryCodec<C>.@Nullable Encoder> spare = new AtomicReference<>();
 
@@ -40,24 +42,29 @@ public final class TypedClient<C, Q, R> {
         this.decode = protocol::decode;
     }
 
+    /** Opens a stream on the same node or client; see {@link ReplicatedStateMachine#newStream}. */
+    public TypedStream<C, Q, R> newStream() {
+        return new TypedStream<>(protocol, cluster.newStream());
+    }
+
     /** Replicates a command and applies it. */
     public CompletableFuture<TypedOutcome<R>> submit(C command) {
-        return send(command, null).thenApply(decode);
+        return typedOutcome(send(command, null));
     }
 
     /** As {@link #submit(Object)}, with a timeout. */
     public CompletableFuture<TypedOutcome<R>> submit(C command, Duration timeout) {
-        return send(command, Objects.requireNonNull(timeout, "timeout")).thenApply(decode);
+        return typedOutcome(send(command, Objects.requireNonNull(timeout, "timeout")));
     }
 
     /** As {@link #submit(Object)}, but blocks until the outcome is known. */
     public TypedOutcome<R> submitAndWait(C command, Duration timeout) {
-        return protocol.decode(cluster.submitAndWait(protocol.encodeCommand(command), timeout));
+        return decodeCommandOutcome(cluster.submitAndWait(encode(command), timeout));
     }
 
     /** As {@link #submit(Object, Duration)}, under an id from {@link ReplicatedStateMachine#reserveId}. */
     public CompletableFuture<TypedOutcome<R>> submit(CommandId id, C command, Duration timeout) {
-        return cluster.submit(id, protocol.encodeCommand(command), timeout).thenApply(decode);
+        return typedOutcome(cluster.submit(id, encode(command), timeout));
     }
 
     /** Finds the outcome of a command by its id, on any node or client. */
@@ -95,16 +102,51 @@ public final class TypedClient<C, Q, R> {
         return protocol.decode(cluster.queryAndWait(protocol.encodeQuery(query), freshness, timeout));
     }
 
+    private CompletableFuture<TypedOutcome<R>> typedOutcome(CompletableFuture<Outcome> outcome) {
+        CompletableFuture<TypedOutcome<R>> decoded = outcome.thenApply(decodeCommandOutcome);
+        // A stage that its caller has cancelled or timed out does not run, and would miss a rejection.
+        return cluster instanceof CommandStream ? decoded.copy() : decoded;
+    }
+
+    private TypedOutcome<R> decodeCommandOutcome(Outcome outcome) {
+        TypedOutcome<R> decoded = protocol.decode(outcome);
+        if (decoded instanceof TypedOutcome.Rejected) {
+            breakStream();
+        }
+        return decoded;
+    }
+
+    private byte[] encode(C command) {
+        try {
+            return protocol.encodeCommand(command);
+        } catch (RuntimeException | Error e) {
+            breakStream();
+            throw e;
+        }
+    }
+
+    private void breakStream() {
+        if (cluster instanceof CommandStream stream) {
+            stream.fail();
+        }
+    }
+
     private CompletableFuture<Outcome> send(C command, @Nullable Duration timeout) {
         if (!protocol.commands.writesBinary) {
-            byte[] bytes = protocol.encodeCommand(command);
+            byte[] bytes = encode(command);
             return timeout == null ? cluster.submit(bytes) : cluster.submit(bytes, timeout);
         }
         BinaryCodec<C>.Encoder encoder = spare.getAndSet(null);
         if (encoder == null) {
             encoder = protocol.commands.binary().newEncoder();
         }
-        DirectBuffer bytes = encoder.encode(command);
+        DirectBuffer bytes;
+        try {
+            bytes = encoder.encode(command);
+        } catch (RuntimeException | Error e) {
+            breakStream();
+            throw e;
+        }
         int length = bytes.capacity();
         CompletableFuture<Outcome> outcome =
                 timeout == null ? cluster.submit(bytes, 0, length) : cluster.submit(bytes, 0, length, timeout);
