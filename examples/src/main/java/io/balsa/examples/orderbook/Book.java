@@ -5,6 +5,7 @@ import io.balsa.examples.orderbook.Reply.Placed;
 import io.balsa.examples.orderbook.Reply.Quote;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +60,7 @@ record Book(TreeMap<Long, Order> orders, TreeSet<Key> bids, TreeSet<Key> asks, T
     Order remove(long orderId) {
         Order order = orders.remove(orderId);
         if (order != null) {
-            sideOf(order).remove(priorityOf(order));
+            sideOf(order.side()).remove(priorityOf(order));
             bySession.remove(new Key(order.session(), orderId));
         }
         return order;
@@ -70,6 +71,15 @@ record Book(TreeMap<Long, Order> orders, TreeSet<Key> bids, TreeSet<Key> asks, T
         return bySession.subSet(new Key(session, 0), new Key(session, Long.MAX_VALUE)).stream()
                 .map(Key::orderId)
                 .toList();
+    }
+
+    /** The id of a session's newest order at a price. */
+    Optional<Long> newestOf(long session, Side side, int price) {
+        long rank = rankOf(side, price);
+        return sideOf(side).subSet(new Key(rank, 0), new Key(rank, Long.MAX_VALUE)).reversed().stream()
+                .filter(key -> orderAt(key).session() == session)
+                .map(Key::orderId)
+                .findFirst();
     }
 
     Depth best(int maxPerSide) {
@@ -87,7 +97,7 @@ record Book(TreeMap<Long, Order> orders, TreeSet<Key> bids, TreeSet<Key> asks, T
     private void addIfOpen(Order order) {
         if (order.quantity() > 0) {
             orders.put(order.id(), order);
-            sideOf(order).add(priorityOf(order));
+            sideOf(order.side()).add(priorityOf(order));
             if (order.cancelOnDisconnect()) {
                 bySession.add(new Key(order.session(), order.id()));
             }
@@ -98,11 +108,15 @@ record Book(TreeMap<Long, Order> orders, TreeSet<Key> bids, TreeSet<Key> asks, T
         return Objects.requireNonNull(orders.get(key.orderId()));
     }
 
-    private TreeSet<Key> sideOf(Order order) {
-        return order.side() == Side.BUY ? bids : asks;
+    private TreeSet<Key> sideOf(Side side) {
+        return side == Side.BUY ? bids : asks;
     }
 
     private static Key priorityOf(Order order) {
-        return new Key(order.side() == Side.BUY ? -order.price() : order.price(), order.id());
+        return new Key(rankOf(order.side(), order.price()), order.id());
+    }
+
+    private static long rankOf(Side side, long price) {
+        return side == Side.BUY ? -price : price;
     }
 }

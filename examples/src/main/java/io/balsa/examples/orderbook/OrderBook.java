@@ -4,11 +4,13 @@ import io.balsa.api.Command;
 import io.balsa.examples.orderbook.Reply.Cancelled;
 import io.balsa.examples.orderbook.Reply.Expired;
 import io.balsa.examples.orderbook.Reply.Invalid;
+import io.balsa.examples.orderbook.Reply.NoOrderAt;
 import io.balsa.examples.orderbook.Reply.NotFound;
 import io.balsa.examples.orderbook.Reply.Placed;
 import io.balsa.examples.orderbook.Reply.Traded;
 import io.balsa.examples.orderbook.Request.Cancel;
 import io.balsa.examples.orderbook.Request.Place;
+import io.balsa.examples.orderbook.Request.Withdraw;
 import io.balsa.typed.Protocol;
 import io.balsa.typed.TypedStateMachine;
 import java.time.Duration;
@@ -34,6 +36,8 @@ final class OrderBook extends TypedStateMachine<Request, OrderBook.Best, Reply, 
         return switch (request) {
             case Place place -> place(place, entry);
             case Cancel(long orderId) -> cancel(orderId);
+            case Withdraw(Side side, int price) ->
+                state.newestOf(entry.session(), side, price).map(this::cancel).orElse(new NoOrderAt(side, price));
         };
     }
 

@@ -18,6 +18,9 @@ sealed interface Reply {
     /** The order to cancel is not in the book. */
     record NotFound(long orderId) implements Reply {}
 
+    /** The session has no open order at the price to withdraw from. */
+    record NoOrderAt(Side side, int price) implements Reply {}
+
     record Invalid(String reason) implements Reply {}
 
     /** The answer to a query: the best orders of each side, in priority order. */

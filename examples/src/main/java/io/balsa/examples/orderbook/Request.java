@@ -29,4 +29,7 @@ sealed interface Request {
     }
 
     record Cancel(long orderId) implements Request {}
+
+    /** Cancels this session's newest order at a price. It needs no id, so it can follow the order without waiting for the reply. */
+    record Withdraw(Side side, int price) implements Request {}
 }

@@ -8,6 +8,7 @@ import io.balsa.RaftNode;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandId;
 import io.balsa.api.Freshness;
+import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.config.BalsaConfig;
 import io.balsa.examples.orderbook.OrderBook.Best;
 import io.balsa.examples.orderbook.Reply.Cancelled;
@@ -100,12 +101,30 @@ class OrderBookClusterTest {
     }
 
     @Test
+    void ordersAndCancellationsArePipelinedInOrder() throws IOException {
+        List<String> addresses = addresses(1);
+        RaftNode node = startNodes(addresses, "");
+        Quote ofAnotherSession = new Quote(((Placed) run(node, "sell 100 1")).orderId(), 100, 1);
+
+        try (RaftClient remote = OrderBookClient.connect(addresses, messages::add)) {
+            assertThatIllegalArgumentException().isThrownBy(() -> run(remote, "sell 100 5 then withdraw 100"));
+            String pairs = "sell 100 5 then withdraw sell 100 then buy 99 5 then withdraw buy 99 then ".repeat(50);
+            List<Reply> replies = pipeline(remote, pairs + "withdraw sell 100 then show");
+
+            assertThat(replies).hasSize(202).endsWith(new Reply.NoOrderAt(Side.SELL, 100), asks(ofAnotherSession));
+            for (int i = 0; i < 200; i += 2) {
+                assertThat(replies.get(i + 1)).isEqualTo(new Cancelled(((Placed) replies.get(i)).orderId()));
+            }
+        }
+    }
+
+    @Test
     void theReaderCrossesAGapWithASnapshot() throws IOException {
         RaftNode node = startNodes(addresses(1), """
             balsa.journal { segment-size = 1MiB, max-record-length = 256KiB }
             balsa.limits.max-command-length = 64KiB
             """);
-        long open = ((Placed) new OrderBookClient(node).run(List.of("sell", "100", "5"))).orderId();
+        long open = ((Placed) run(node, "sell 100 5")).orderId();
         for (int round = 0; round < 4; round++) {
             for (int i = 0; i < 20; i++) {
                 node.submitAndWait(new byte[60_000], TIMEOUT).asBytes();
@@ -124,8 +143,14 @@ class OrderBookClusterTest {
         assertThat(log.get(1)).startsWith("open Order[id=" + open + ", side=SELL");
     }
 
-    private static Reply run(RaftClient client, String line) {
-        return new OrderBookClient(client).run(List.of(line.split(" ")));
+    private static Reply run(ReplicatedStateMachine cluster, String line) {
+        return pipeline(cluster, line).getLast();
+    }
+
+    private static List<Reply> pipeline(ReplicatedStateMachine cluster, String line) {
+        List<Reply> replies = new ArrayList<>();
+        new OrderBookClient(cluster).run(line, replies::add);
+        return replies;
     }
 
     private static Depth asks(Quote... quotes) {
@@ -142,7 +167,7 @@ class OrderBookClusterTest {
 
     private void takeSnapshots(long index) {
         for (RaftNode node : nodes) {
-            new OrderBookClient(node).run(List.of("show")); // returns once this node has applied the orders
+            run(node, "show"); // returns once this node has applied the orders
             node.takeSnapshot();
         }
         await().until(() -> nodes.stream().allMatch(node -> node.snapshotIndex() >= index));
