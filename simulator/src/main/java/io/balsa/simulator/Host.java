@@ -109,6 +109,16 @@ abstract class Host implements Caller {
         return false;
     }
 
+    /** The replica on this machine that decides whether other machines are admitted. */
+    Host admitting() {
+        return this;
+    }
+
+    /** Whether a durable note of its journal contains that text. */
+    boolean hasNoted(String name, String text) {
+        return store.hasNoted(name, text);
+    }
+
     final void beforeStart() {
         lives++;
         failure = null;

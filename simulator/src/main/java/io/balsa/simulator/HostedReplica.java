@@ -17,6 +17,7 @@ import io.balsa.spi.Journal;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.JournalRepair;
 import io.balsa.spi.Recovered;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
@@ -63,6 +64,8 @@ public final class HostedReplica extends Host {
 
         void scrub();
 
+        HostedReplica catalogue();
+
         void giveTurn(int groupId);
 
         /** See {@link Node#rehearseRecovery}. */
@@ -102,10 +105,10 @@ public final class HostedReplica extends Host {
     public Journal onOpened(Journal view, NodeOptions options) {
         onHostStarting();
         node.options(options);
-        journal = view;
         if (mayBeErased && view.recovered().term() == 0) {
             onWiped();
         }
+        journal = view;
         return new ObservedJournal(view, simulation.observers().journalObserver(node), storesBatches);
     }
 
@@ -202,6 +205,7 @@ public final class HostedReplica extends Host {
 
     public void onWiped() {
         mayBeErased = false;
+        journal = null;
         simulation.observers().onWipe(node);
     }
 
@@ -210,6 +214,17 @@ public final class HostedReplica extends Host {
     /** The next command that the running replica applies throws. */
     public void poison() {
         Objects.requireNonNull(replica()).poison = new IllegalStateException("injected failure of a state machine");
+    }
+
+    @Override
+    Host admitting() {
+        return machine.catalogue();
+    }
+
+    @Override
+    boolean hasNoted(String name, String text) {
+        byte[] note = journal == null || !journal.hasKeptNotes() ? null : journal.note(name);
+        return note != null && new String(note, StandardCharsets.UTF_8).contains(text);
     }
 
     @Override

@@ -175,7 +175,7 @@ public final class Node {
     /** As {@link io.balsa.RaftNode#readmit}. */
     public ClusterCall readmit(int nodeId, Duration timeout) {
         simulation.note("node %d is asked to readmit node %d", id, nodeId);
-        return host.ask(cluster -> cluster.readmit(nodeId, timeout));
+        return host.admitting().ask(cluster -> cluster.readmit(nodeId, timeout));
     }
 
     /** As {@link io.balsa.RaftNode#resetClusterTime}. */

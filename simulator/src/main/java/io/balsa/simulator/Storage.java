@@ -215,7 +215,7 @@ public final class Storage {
 
     /** Whether the file {@code members} records an incarnation of that member. */
     public boolean remembers(int member) {
-        return store.hasNoted("members", "member " + member + "=");
+        return host.admitting().hasNoted("members", "member " + member + "=");
     }
 
     /** Whether a node could begin from another snapshot than the newest, with a log that is gone up to that index. */

@@ -1,8 +1,6 @@
 package io.balsa.simulator.hosts;
 
 import io.balsa.simulator.nemesis.Action;
-import io.balsa.simulator.nemesis.DiskAction;
-import io.balsa.simulator.nemesis.LifeAction;
 import io.balsa.simulator.nemesis.MemberAction;
 import io.balsa.simulator.nemesis.Parameter;
 import io.balsa.simulator.nemesis.Plan;
@@ -17,14 +15,8 @@ public final class HostPlans {
     /** Why an action does not apply to groups; null if it does. */
     static @Nullable String exemption(Action action) {
         return switch (action) {
-            case MemberAction.Transfer _ -> null;
-            case MemberAction.Readmit _, LifeAction.Wipe _, LifeAction.ReturnEmpty _ -> "hosts are not readmitted";
+            case MemberAction.Transfer _, MemberAction.Readmit _ -> null;
             case MemberAction _ -> "the catalogue decides which hosts are the members of a group";
-            case DiskAction.Corrupt _,
-                    DiskAction.DeleteSegment _,
-                    DiskAction.LoseSector _,
-                    DiskAction.MisdirectSector _ -> "the shared journal is not repaired";
-            case DiskAction.RunOutOfSpace _ -> "a host does not free its full disk";
             default -> null;
         };
     }

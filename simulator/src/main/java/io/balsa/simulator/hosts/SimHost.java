@@ -105,6 +105,11 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
         return nodes.computeIfAbsent(group.spec.id(), unused -> group.hosted.replicaOn(id));
     }
 
+    @Override
+    public HostedReplica catalogue() {
+        return node(Catalogue.GROUP_ID);
+    }
+
     private HostedReplica node(int groupId) {
         return Objects.requireNonNull(nodes.get(groupId));
     }
