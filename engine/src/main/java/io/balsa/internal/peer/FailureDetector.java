@@ -78,6 +78,11 @@ public final class FailureDetector {
         nowNs = turnNs;
     }
 
+    /** Asks a member whether it is there, although it has not been silent for long. */
+    public void probe(int member) {
+        introductions.introduceAgain(member);
+    }
+
     /** A frame of a member was admitted. */
     public void onHeard(int member) {
         for (Entry entry : entries) {

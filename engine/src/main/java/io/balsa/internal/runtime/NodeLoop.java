@@ -356,6 +356,11 @@ public final class NodeLoop implements Loop, JournalEvents {
         parts.failureDetector.onResumed(nowNs);
     }
 
+    /** The next turn asks that member whether it is there. */
+    public void probe(int member) {
+        parts.failureDetector.probe(member);
+    }
+
     /** The group has no heartbeats, and those between its hosts stand in for them. Before a turn. */
     public void onHostsHeard(Quiescence.Hosts hosts) {
         parts.failureDetector.onHostsHeard(hosts);

@@ -20,12 +20,22 @@ final class RecoveryTruth extends Checker {
     void onStart(NodeView node, Recovered recovered) {
         // RepairKeepsPromises checks a start that begins a new log.
         boolean isRebuilt = recovered.floor() != null
-                && recovered.lastIndex() < recovered.firstIndex()
+                && (recovered.lastIndex() < recovered.firstIndex() || continuesRebuild(node, recovered))
                 && node.node() != null
                 && node.node().storage().isJournalDamaged();
         if (!isRebuilt) {
             requireTrue(node, recovered, "");
         }
+    }
+
+    /** A host that is damaged again during a rebuild keeps the intact beginning of the new log, under the same floor. */
+    private boolean continuesRebuild(NodeView node, Recovered recovered) {
+        if (node.node() == null || !node.node().isHosted() || node.damagedStarts() == 0) {
+            return false;
+        }
+        Terms log = new Terms();
+        log.set(recovered, cluster.committed());
+        return log.agreesWith(node.journal().written().log(), log.last());
     }
 
     @Override

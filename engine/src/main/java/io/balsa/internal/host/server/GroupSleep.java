@@ -31,6 +31,8 @@ final class GroupSleep {
     private boolean isQuiescent;
     /** Leader: a member or a host needs to hear from it. */
     private boolean isCalled;
+    /** The same before this turn. That ends the sleep even if no heartbeat is due yet. */
+    private boolean wasCalled;
 
     private boolean wasLeading;
     /** Follower: its leader, if that has stopped or stepped down since its last append; else 0. */
@@ -58,6 +60,9 @@ final class GroupSleep {
             formerLeader = sender;
         } else if (template == AppendEntriesDecoder.TEMPLATE_ID && sender == formerLeader) {
             formerLeader = 0;
+        } else if (template == VoteRequestDecoder.TEMPLATE_ID && leader != 0) {
+            // The candidate may not reach the leader. If that slept on, this follower would time out too.
+            loop.probe(leader);
         }
         switch (template) {
             case AppendEntriesDecoder.TEMPLATE_ID, VoteRequestDecoder.TEMPLATE_ID -> {
@@ -122,6 +127,7 @@ final class GroupSleep {
         if (isQuiescent || isHeld || isBusy) {
             loop.onHostsHeard(hosts);
         }
+        wasCalled = isCalled;
         isCalled = false;
     }
 
@@ -198,7 +204,7 @@ final class GroupSleep {
 
     private boolean afterLeaderTurn(long nowNs, boolean isIdle, boolean hasSentAppend) {
         boolean isSettled = isIdle && core.isLeaderSettled();
-        if (!isSettled || (isQuiescent && hasSentAppend) || (!isQuiescent && loop.isLively())) {
+        if (!isSettled || (isQuiescent && (hasSentAppend || wasCalled)) || (!isQuiescent && loop.isLively())) {
             busyAtNs = nowNs;
             isQuiescent = false;
         } else if (!isQuiescent && nowNs - busyAtNs >= sleepAfterNs) {

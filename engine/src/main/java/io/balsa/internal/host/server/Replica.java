@@ -39,6 +39,7 @@ public final class Replica extends RunQueue.Item {
     /** A sleeping leader looks at its wall clock this often while a timer is set, because the clock may jump. */
     private static final long LONGEST_TIMER_SLEEP_MS = 60_000;
 
+    private static final int CATALOGUE_RESULT_LENGTH = 1 << 20;
     private static final long NS_PER_MS = 1_000_000;
 
     enum State {
@@ -206,7 +207,7 @@ public final class Replica extends RunQueue.Item {
                         identity(),
                         initialMembers,
                         raft,
-                        config.limits(),
+                        isCatalogue() ? catalogueLimits(config.limits()) : config.limits(),
                         journal,
                         transport,
                         service,
@@ -216,6 +217,15 @@ public final class Replica extends RunQueue.Item {
                 .sharedLatencies(shard.latencies)
                 .divergenceChecks(config.section(DivergenceConfig.class), shard.hashBudget)
                 .restoreFrom(store, config.snapshots(), shard.setup.background());
+    }
+
+    /** The limit on results is meant for the embedder's state machines. A result beyond it would stop the catalogue, and so every host. */
+    private LimitsConfig catalogueLimits(LimitsConfig limits) {
+        long room = Math.min(transport.maxFrameLength(), limits.backlogs().maxReplyBacklogBytes());
+        int length = (int) Math.min(CATALOGUE_RESULT_LENGTH, room / 2);
+        return limits.toBuilder()
+                .maxResultLength(Math.max(length, limits.maxResultLength()))
+                .build();
     }
 
     /** Making a loop takes as long as many turns, so it waits in the queue like one. */

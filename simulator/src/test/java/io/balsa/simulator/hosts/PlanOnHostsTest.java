@@ -1,0 +1,54 @@
+package io.balsa.simulator.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.simulator.nemesis.Nemesis;
+import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.run.Result;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class PlanOnHostsTest {
+    private static final String QUIET = "seed=1 clients=1 think-ms=4000 ";
+
+    @Test
+    @Tag("thorough")
+    void theFirstSeedsPass() {
+        for (long seed = 1; seed <= 50; seed++) {
+            play(HostPlans.applicable(seed % 5 == 0 ? Nemesis.drawWithIdentities(seed) : Nemesis.draw(seed)));
+        }
+    }
+
+    @Test
+    void aFaultOfAMachineHitsOnceAndOneOfAReplicaInEachGroup() {
+        Result result = play(Plan.parse("seed=1 safety-ms=6000 check-ms=250 snapshot-log-bytes=1024 remote-percent=50;"
+                + " 3s corrupt node=1; 4s diverge node=2 in=state"));
+        assertThat(result.tally().faults()).containsEntry("corrupt", 1L).containsEntry("diverge", 2L);
+    }
+
+    @Test
+    void aWipedHostIsReadmittedToEveryGroup() {
+        play(Plan.parse("seed=1 safety-ms=6000; 3s wipe node=2; 4s return-empty node=2"));
+    }
+
+    @Test
+    void aMemberThatASleepingLeaderCannotHearDoesNotDeposeIt() {
+        play(Plan.parse(
+                QUIET + "safety-ms=40000; 3s transfer successor=2; 5s one-way from=1 to=2; 5s keep-leader ms=30000"));
+    }
+
+    @Test
+    void aSmallLimitOnResultsDoesNotStopTheCatalogue() {
+        play(Plan.parse(QUIET + "safety-ms=2000 nodes=7 command-bytes=64"));
+    }
+
+    private static Result play(Plan plan) {
+        Result result = PlanOnHosts.of(plan);
+        if (result.failure() != null) {
+            throw new AssertionError(
+                    "./balsa simulate --hosts --plan '" + plan + "'",
+                    result.failure().cause());
+        }
+        return result;
+    }
+}
