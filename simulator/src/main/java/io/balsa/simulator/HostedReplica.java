@@ -147,22 +147,24 @@ public final class HostedReplica extends Host {
 
     /** @param cause of its end; null if it was closed or deleted, or has not ended */
     public void afterStep(boolean isLast, @Nullable Throwable cause) {
+        if (hasEnded) {
+            return;
+        }
         boolean hasTurned = isUp();
         if (hasTurned) {
             simulation.onTurn(node);
             afterTurn();
         }
-        if (hasTurned && isLast && cause == null) {
-            // A replica that is closed may commit in its last turn, and the checkers skip the state of one that has
-            // ended.
-            Objects.requireNonNull(simulation.group).endStep();
-        }
-        if (isLast && !hasEnded) {
-            mayBeErased |= cause == null || cause instanceof RemovedException;
-            onEnded(cause == null ? null : expected(cause));
+        // The checkers skip the state of a replica that failed within its turn. One that closes has completed it.
+        if (isLast && cause != null) {
+            onEnded(expected(cause));
         }
         if (hasTurned) {
             Objects.requireNonNull(simulation.group).endStep();
+        }
+        if (isLast) {
+            mayBeErased |= cause == null || cause instanceof RemovedException;
+            onEnded(null);
         }
     }
 
