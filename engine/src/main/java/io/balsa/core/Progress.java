@@ -201,6 +201,11 @@ final class Progress {
         sentAtNs = nowNs;
     }
 
+    /** The next heartbeat is due at once, however recently one was sent or skipped. */
+    void requireHeartbeat(long nowNs, RaftConfig config) {
+        sentAtNs = nowNs - config.electionTimeoutNs();
+    }
+
     void onSentNews(long commitIndex, long readRound) {
         sentCommit = commitIndex;
         sentRound = readRound;

@@ -158,6 +158,8 @@ public final class Quiescence {
             }
             if (skipsHeartbeats) {
                 peer.skipHeartbeat(nowNs);
+            } else {
+                peer.requireHeartbeat(nowNs, state.config);
             }
         }
     }

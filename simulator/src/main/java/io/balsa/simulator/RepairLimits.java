@@ -1,6 +1,7 @@
 package io.balsa.simulator;
 
 import io.balsa.core.Raft;
+import io.balsa.simulator.machine.SimStore;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.JournalRepair;
 import io.balsa.spi.JournalRepair.Range;
@@ -25,8 +26,14 @@ public final class RepairLimits {
         Host host = node.host();
         return node.storage().isDamaged()
                 && (!host.store.hasIntactMetadata()
+                        || (node.isHosted() && !hasVoteFiles(host.store))
                         || host.hardware.hasLostPages()
                         || node.membership().all().size() == 1);
+    }
+
+    /** A new host writes them in its first rounds. */
+    private static boolean hasVoteFiles(SimStore store) {
+        return store.hasNoted(JournalRepair.HOST_VOTES, "") && store.hasNoted(JournalRepair.HOST_VOTES + "-recent", "");
     }
 
     /** Whether a node has stopped because of a hole that it has not applied. A restart must bring it back. */

@@ -151,9 +151,9 @@ final class Standing {
         long endNs = simulation.nowNs() + STANDS_FOR * electionNs;
         while (simulation.nowNs() < endNs && simulation.step()) {
             if (stage.leading() != leader || leader.term() != term) {
-                if (leader.storage().isStalled() && leader.commitIndex() < leader.lastIndex()) {
+                if (leader.storage().isStalled() && (leader.isHosted() || leader.commitIndex() < leader.lastIndex())) {
                     // With page-cache a stalled disk takes writes, but members may have been waiting for its reads
-                    // (Rule 16).
+                    // (Rule 16). A host also notices the stall by itself, and hands over.
                     return;
                 }
                 throw new LivenessException(

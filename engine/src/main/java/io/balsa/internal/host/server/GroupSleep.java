@@ -31,8 +31,6 @@ final class GroupSleep {
     private boolean isQuiescent;
     /** Leader: a member or a host needs to hear from it. */
     private boolean isCalled;
-    /** The same before this turn. That ends the sleep even if no heartbeat is due yet. */
-    private boolean wasCalled;
 
     private boolean wasLeading;
     /** Follower: its leader, if that has stopped or stepped down since its last append; else 0. */
@@ -127,7 +125,6 @@ final class GroupSleep {
         if (isQuiescent || isHeld || isBusy) {
             loop.onHostsHeard(hosts);
         }
-        wasCalled = isCalled;
         isCalled = false;
     }
 
@@ -204,7 +201,7 @@ final class GroupSleep {
 
     private boolean afterLeaderTurn(long nowNs, boolean isIdle, boolean hasSentAppend) {
         boolean isSettled = isIdle && core.isLeaderSettled();
-        if (!isSettled || (isQuiescent && (hasSentAppend || wasCalled)) || (!isQuiescent && loop.isLively())) {
+        if (!isSettled || (isQuiescent && hasSentAppend) || (!isQuiescent && loop.isLively())) {
             busyAtNs = nowNs;
             isQuiescent = false;
         } else if (!isQuiescent && nowNs - busyAtNs >= sleepAfterNs) {

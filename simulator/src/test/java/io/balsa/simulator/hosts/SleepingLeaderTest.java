@@ -15,14 +15,14 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Rule 33 in a group that sleeps, so that its leader gets no reports of the members' clocks. */
-class SleepingClockTest {
+/** A sleeping leader sends no heartbeats, and gets no reports of the members' clocks (Rules 33 and 39). */
+class SleepingLeaderTest {
     private final HostCluster cluster = new HostCluster(
             1,
             Plan.parse("seed=1 clock-skew-ms=1000 snapshot-log-bytes=32768")
                     .parameters()
                     .options(),
-            "",
+            "balsa.host.sleep-after = 10ms",
             null);
     private final Simulation group = cluster.group(new GroupSpec(1, "g", "registers", List.of(1, 2, 3))).simulation;
     private long errorMs = Long.MAX_VALUE;
@@ -63,6 +63,20 @@ class SleepingClockTest {
         group.leader().leapClock(Duration.ofDays(1));
         group.advance(Duration.ofSeconds(1));
         assertNextCommandHasThePresentTime();
+    }
+
+    @Test
+    void aRestartedMemberFindsALeaderThatIsTurnedMoreOftenThanItsHeartbeat() {
+        Node leader = group.leader();
+        Node member = group.node(leader.id() % 3 + 1);
+        member.crash();
+        member.start();
+        for (int i = 0; i < 200; i++) {
+            cluster.hosts.get(leader.id() - 1).giveTurn(1);
+            group.advance(Duration.ofMillis(20));
+        }
+        assertThat(member.leaderId()).isEqualTo(leader.id());
+        assertThat(member.term()).isEqualTo(leader.term());
     }
 
     private void assertNextCommandHasThePresentTime() {
