@@ -119,6 +119,11 @@ abstract class Host implements Caller {
         return store.hasNoted(name, text);
     }
 
+    /** The journal of a group forgets a hole in the turn that purges it, before a checker can see it. 0 for none. */
+    long purgedHolesUpTo() {
+        return 0;
+    }
+
     final void beforeStart() {
         lives++;
         failure = null;

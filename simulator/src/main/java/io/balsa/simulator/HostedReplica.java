@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class HostedReplica extends Host {
     private final Machine machine;
     private final ReceivedFrame header = new ReceivedFrame();
-    private @Nullable Journal journal;
+    private @Nullable ObservedJournal journal;
     private @Nullable Replica stateMachine;
     private boolean hasEnded;
     /** Whether it was removed or deleted, after which its host erases its log. */
@@ -108,8 +108,8 @@ public final class HostedReplica extends Host {
         if (mayBeErased && view.recovered().term() == 0) {
             onWiped();
         }
-        journal = view;
-        return new ObservedJournal(view, simulation.observers().journalObserver(node), storesBatches);
+        journal = new ObservedJournal(view, simulation.observers().journalObserver(node), storesBatches);
+        return journal;
     }
 
     public StateMachine newStateMachine() {
@@ -227,6 +227,11 @@ public final class HostedReplica extends Host {
     boolean hasNoted(String name, String text) {
         byte[] note = journal == null || !journal.hasKeptNotes() ? null : journal.note(name);
         return note != null && new String(note, StandardCharsets.UTF_8).contains(text);
+    }
+
+    @Override
+    long purgedHolesUpTo() {
+        return journal == null ? 0 : journal.purgedHolesUpTo();
     }
 
     @Override

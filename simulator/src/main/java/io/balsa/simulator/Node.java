@@ -388,7 +388,7 @@ public final class Node {
     public long holesUpTo() {
         NodeLoop loop = loop();
         var repairer = loop == null ? null : loop.repairer();
-        return repairer == null ? 0 : repairer.holesUpTo();
+        return repairer == null ? 0 : Math.max(repairer.holesUpTo(), host.purgedHolesUpTo());
     }
 
     /** Everything at once, as an embedder sees it; null before it ever started. */

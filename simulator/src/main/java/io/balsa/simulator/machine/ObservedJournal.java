@@ -18,6 +18,7 @@ public final class ObservedJournal implements Journal {
     private final JournalObserver observer;
     private final boolean storesBatches;
     private final Reports reports = new Reports();
+    private long purgedHolesUpTo;
 
     /** {@code storesBatches}: false to act as a journal of an earlier release. */
     public ObservedJournal(Journal journal, JournalObserver observer, boolean storesBatches) {
@@ -157,7 +158,14 @@ public final class ObservedJournal implements Journal {
 
     @Override
     public void purgeBefore(long index) {
+        JournalRepair repair = journal.repair();
+        purgedHolesUpTo = Math.max(purgedHolesUpTo, repair == null ? 0 : repair.damagedUpTo());
         journal.purgeBefore(index);
+    }
+
+    /** The highest index of a hole that the log had when it was purged; 0 for none. */
+    public long purgedHolesUpTo() {
+        return purgedHolesUpTo;
     }
 
     @Override
