@@ -19,7 +19,9 @@ import io.balsa.benchmarks.peer.Session;
 import io.balsa.benchmarks.peer.Spec;
 import io.balsa.benchmarks.peer.Tape;
 import io.balsa.benchmarks.peer.Waiting;
+import io.balsa.config.BalsaConfig;
 import io.balsa.config.LoopConfig;
+import io.balsa.config.WarmUpConfig;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.transport.aeron.AeronClientTransport;
@@ -160,9 +162,16 @@ final class BalsaCluster implements Cluster {
     }
 
     static RaftClient.Builder client(Spec spec, List<String> addresses) {
-        return RaftClient.builder(addresses)
+        RaftClient.Builder builder = RaftClient.builder(addresses)
                 .cluster(ClusterSettings.CLUSTER_NAME)
                 .transport(() -> AeronClientTransport.open(AeronConfig.of(clientSecurity(spec))));
+        // An earlier build, which this class also runs on, has no warm-up.
+        if (spec.settings().contains("warm-up")) {
+            BalsaConfig ofNodes = new ClusterSettings(spec.durability(), spec.mode(), spec.settings())
+                    .at(1, addresses, spec.directory());
+            builder.warmUp(Duration.ofNanos(ofNodes.section(WarmUpConfig.class).durationNs()));
+        }
+        return builder;
     }
 
     private static String clientSecurity(Spec spec) {
