@@ -29,6 +29,7 @@ public final class WarmUpRun {
 
     private static final long FIRST_STEP_NS = 100_000_000;
     private static final long MAX_STEP_NS = 1_000_000_000;
+    private static final long MIN_LIFE_NS = 4_000_000_000L;
     /** The compiler counts as idle if it worked for less than this share of a cluster's life. */
     private static final int IDLE_PERCENT = 5;
     /** How long the last cluster may take to close, unless the embedder's code hangs. */
@@ -137,9 +138,9 @@ public final class WarmUpRun {
             long lifeNs = System.nanoTime() - startNs;
             if (stepNs > FIRST_STEP_NS && compilationTimeNs() - compiledNs < lifeNs * IDLE_PERCENT / 100) {
                 deadline.cancel();
-            } else if (deadline.remainingNs() < lifeNs) {
-                // Another cluster would not finish, so this one takes load for the rest of the time.
-                deadline.sleep(lifeNs);
+            } else if (deadline.remainingNs() < MIN_LIFE_NS) {
+                // Another cluster would not get far, so this one takes load for the rest of the time.
+                deadline.sleep(MIN_LIFE_NS);
             }
         } catch (TransportException e) {
             if (!(e.getCause() instanceof BindException)) {
