@@ -2,6 +2,7 @@ package io.balsa.transport.aeron;
 
 import io.balsa.api.Identity;
 import io.balsa.internal.security.CertificateName;
+import io.balsa.internal.security.CipherWarmUp;
 import io.balsa.internal.security.Credentials;
 import io.balsa.internal.security.TlsFailures;
 import io.balsa.internal.security.TlsFailures.Failure;
@@ -97,6 +98,7 @@ final class TlsSession {
     void handshake() {
         try {
             if (engine == null) {
+                CipherWarmUp.start();
                 engine = own.engine(isDialer);
                 engine.beginHandshake();
             }
