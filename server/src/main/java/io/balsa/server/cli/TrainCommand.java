@@ -3,6 +3,7 @@ package io.balsa.server.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -13,18 +14,20 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "train",
         description = {
-            "Runs two nodes for a moment and writes a cache for -XX:AOTCache.",
+            "Runs two nodes under load and writes a cache for -XX:AOTCache.",
             "The launcher does this by itself."
         },
         hidden = true,
         mixinStandardHelpOptions = true)
 final class TrainCommand implements Callable<Integer> {
+    private static final Duration LOAD = Duration.ofSeconds(2);
+
     @Parameters(paramLabel = "FILE", description = "The cache.")
     private Path file = Path.of("");
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Training.run(List.of("-XX:AOTCacheOutput=" + file.toAbsolutePath()));
+        Training.run(List.of("-XX:AOTCacheOutput=" + file.toAbsolutePath()), LOAD);
         if (!Files.exists(file)) {
             throw new IOException("the JVM wrote no cache to " + file + "; see that its directory exists and has room");
         }

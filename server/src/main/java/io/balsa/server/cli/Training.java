@@ -1,6 +1,7 @@
 package io.balsa.server.cli;
 
 import io.balsa.server.client.RedisClient;
+import io.balsa.server.client.SampleCommands;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
 import java.io.IOException;
@@ -17,31 +18,39 @@ import java.util.List;
 public final class Training {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int COMMANDS = 400;
+    /** Lets the load reach segment rolls and snapshots. */
+    private static final String SETTINGS = """
+        balsa.journal { segment-size = 8MiB, max-record-length = 2MiB }
+        balsa.snapshots.min-log-bytes = 2MiB
+        """;
 
     private Training() {}
 
-    /** @param flags of the node's java, which writes its archive while the process ends */
-    public static void run(List<String> flags) throws IOException, InterruptedException {
-        try (LocalCluster cluster = LocalCluster.create("balsa-train", 1, "", flags)) {
+    /**
+     * @param flags of the node's java, which writes its archive while the process ends
+     * @param load how long the node takes load in each of five phases. An AOT cache keeps the profiles of the methods that become hot
+     */
+    public static void run(List<String> flags, Duration load) throws IOException, InterruptedException {
+        try (LocalCluster cluster = LocalCluster.create("balsa-train", 1, SETTINGS, flags)) {
             String other = cluster.addNode(List.of("-XX:TieredStopAtLevel=1"));
             cluster.startAll();
             NodeProcess node = cluster.node(1);
             cluster.await("a leader", PATIENCE, () -> cluster.leader() != null);
-            use(node);
+            use(node, load);
             operate(cluster, "member", "add", "2=" + other);
-            use(node);
+            use(node, load);
             operate(cluster, "leader", "transfer", "2");
-            use(node);
+            use(node, load);
             operate(cluster, "leader", "transfer", "1");
-            use(cluster.node(2));
-            use(node);
+            use(cluster.node(2), load);
+            use(node, load);
             if (!node.terminate(PATIENCE)) {
                 throw new IOException("the node does not end:\n" + node.logTail());
             }
         }
     }
 
-    private static void use(NodeProcess node) throws IOException {
+    private static void use(NodeProcess node, Duration load) throws IOException {
         try (RedisClient client = node.connect(PATIENCE)) {
             client.call("CLIENT", "SETINFO", "LIB-NAME", "balsa");
             for (String topic : List.of("SLOTS", "NODES", "SHARDS")) {
@@ -50,6 +59,11 @@ public final class Training {
             for (int i = 0; i < COMMANDS; i++) {
                 client.call("SET", "key" + i, "value");
                 client.call("GET", "key" + i);
+            }
+            SampleCommands samples = new SampleCommands();
+            long endNs = System.nanoTime() + load.toNanos();
+            while (System.nanoTime() - endNs < 0) {
+                samples.sendPipeline(client);
             }
         }
     }

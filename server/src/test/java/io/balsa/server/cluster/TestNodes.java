@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.spi.ToolProvider;
@@ -106,7 +107,7 @@ public final class TestNodes {
     private static void archive() throws IOException, InterruptedException {
         Path fresh = FOLDER.resolve("fresh.jsa");
         List<String> flags = List.of(HEAP, "-XX:ArchiveClassesAtExit=" + fresh, "-Xlog:cds=off,aot=off");
-        Training.run(flags);
+        Training.run(flags, Duration.ZERO);
         Files.move(fresh, ARCHIVE, StandardCopyOption.REPLACE_EXISTING);
     }
 }
