@@ -2,9 +2,9 @@ package io.balsa.journal;
 
 import com.typesafe.config.ConfigUtil;
 import io.balsa.config.BalsaConfig;
+import io.balsa.internal.warmup.provider.WarmUpJournal;
 import io.balsa.spi.Journal;
 import io.balsa.spi.NodeIdentity;
-import io.balsa.spi.WarmUpJournal;
 import java.nio.file.Path;
 import org.agrona.BitUtil;
 

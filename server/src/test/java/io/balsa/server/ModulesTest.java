@@ -40,6 +40,7 @@ class ModulesTest {
                                 "io.balsa.spi..",
                                 "io.balsa.codec..",
                                 "io.balsa.config..",
+                                "io.balsa.internal.warmup.provider..",
                                 "io.balsa.internal.security..")))
                 .allowEmptyShould(true)
                 .check(ALL);

@@ -2,10 +2,10 @@ package io.balsa.transport.aeron;
 
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.SecurityConfig;
+import io.balsa.internal.warmup.provider.WarmUpTransport;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
-import io.balsa.spi.WarmUpTransport;
 
 /**
  * Provides the warm-up with transports. Found by {@code ServiceLoader}.

@@ -1,12 +1,13 @@
-package io.balsa.spi;
+package io.balsa.internal.warmup.provider;
 
 import io.balsa.config.BalsaConfig;
+import io.balsa.spi.ClientTransport;
+import io.balsa.spi.NodeIdentity;
+import io.balsa.spi.Transport;
 
 /**
  * The transport of the warm-up's throwaway members and clients, found by {@code ServiceLoader}. The warm-up does not use the embedder's
  * factory, which might ignore the configuration that it is given and open the real port.
- *
- * @hidden Internal, not part of the API.
  */
 public interface WarmUpTransport {
     /**
