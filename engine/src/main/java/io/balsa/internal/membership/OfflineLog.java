@@ -39,6 +39,8 @@ public final class OfflineLog {
 
     private final Journal journal;
     private final EpochClock wall;
+    private final boolean isShared;
+    private final byte @Nullable [] command;
 
     public OfflineLog(Journal journal) {
         this(journal, SystemEpochClock.INSTANCE);
@@ -46,6 +48,21 @@ public final class OfflineLog {
 
     /** @param wall tells which of two new beginnings from the same data is the later one */
     public OfflineLog(Journal journal, EpochClock wall) {
+        this(journal, wall, false, null);
+    }
+
+    /**
+     * For a group's view of a host's journal. That becomes durable in order, so nothing here waits, and the caller syncs.
+     *
+     * @param command appended together with the new members; null for none
+     */
+    public static OfflineLog ofGroup(Journal view, EpochClock wall, byte @Nullable [] command) {
+        return new OfflineLog(view, wall, true, command);
+    }
+
+    private OfflineLog(Journal journal, EpochClock wall, boolean isShared, byte @Nullable [] command) {
+        this.isShared = isShared;
+        this.command = command;
         this.journal = journal;
         this.wall = wall;
     }
@@ -79,12 +96,15 @@ public final class OfflineLog {
             timeMs = Math.max(timeMs, ahead.clusterTimeMs());
         }
         byte[] payload = MembershipCodec.encode(members, configurations.taken());
-        UnsafeBuffer frame = new UnsafeBuffer(new byte[EntryFrame.frameLength(payload.length)]);
-        int length = new EntryFrame.Writer()
-                .origin(0, 0, timeMs)
-                .write(frame, 0, EntryType.CONFIGURATION, index, term, new UnsafeBuffer(payload));
+        int commandLength = command == null ? 0 : EntryFrame.frameLength(command.length);
+        UnsafeBuffer frames = new UnsafeBuffer(new byte[EntryFrame.frameLength(payload.length) + commandLength]);
+        EntryFrame.Writer writer = new EntryFrame.Writer().origin(0, 0, timeMs);
+        int length = writer.write(frames, 0, EntryType.CONFIGURATION, index, term, new UnsafeBuffer(payload));
+        if (command != null) {
+            writer.write(frames, length, EntryType.COMMAND, index + 1, term, new UnsafeBuffer(command));
+        }
         journal.storeVote(ownTerm, 0);
-        awaitDurable(journal.append(frame, 0, length, index, index));
+        awaitDurable(journal.append(frames, 0, frames.capacity(), index, command == null ? index : index + 1));
         return index;
     }
 
@@ -246,6 +266,9 @@ public final class OfflineLog {
     }
 
     private void awaitDurable(long position) {
+        if (isShared) {
+            return;
+        }
         Durable durable = new Durable();
         journal.flush();
         while (durable.position < position) {

@@ -80,7 +80,15 @@ public final class SurvivingLog {
         return new Entry(termAt(held, index), index);
     }
 
+    /** A recovery writes a configuration in a term of its own, and in a host's catalogue a command after it. */
     private boolean isOfRecovery(long index) {
+        return beginsRecovery(index)
+                || (index > held.firstIndex()
+                        && termAt(held, index) == termAt(held, index - 1)
+                        && beginsRecovery(index - 1));
+    }
+
+    private boolean beginsRecovery(long index) {
         return termAt(held, index) >= RestoredTerms.termAfter(termAt(held, index - 1), 0)
                 && held.configurations().stream().anyMatch(entry -> entry.index() == index);
     }
@@ -99,17 +107,17 @@ public final class SurvivingLog {
     }
 
     /** The configuration in force at its end. */
-    Membership members() {
+    public Membership members() {
         return configurations.membership();
     }
 
     /** The generation of a member, as that configuration names it. */
-    int generationOf(int id) {
+    public int generationOf(int id) {
         return configurations.generationOf(id);
     }
 
     /** Ids of all who ever were members. */
-    Set<Integer> taken() {
+    public Set<Integer> taken() {
         return configurations.taken();
     }
 

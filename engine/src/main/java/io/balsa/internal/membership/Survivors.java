@@ -21,9 +21,23 @@ public final class Survivors {
     private static final String LEAVE_OUT = ": leave one of them out, on all machines";
 
     private final List<Survivor> ranked;
+    private final String context;
+    private final boolean areSelected;
 
     /** @throws IllegalArgumentException when there is none, an id or an address stands twice, or two have different histories */
     public Survivors(List<Survivor> all) {
+        this(all, "", false);
+    }
+
+    /**
+     * The survivors of one group of hosts.
+     *
+     * @param context what else all machines must agree on; it goes into the {@link #name}
+     * @param areSelected whether the caller has settled who is a member, and of which generation
+     */
+    public Survivors(List<Survivor> all, String context, boolean areSelected) {
+        this.context = context;
+        this.areSelected = areSelected;
         ranked = all.stream().sorted(WORST_FIRST).toList();
         long ids = all.stream().map(Survivor::id).distinct().count();
         long addresses = all.stream().map(Survivor::address).distinct().count();
@@ -53,7 +67,7 @@ public final class Survivors {
     /** The same on all machines that were given the same survivors, in whatever order. */
     public String name() {
         String words = ranked.stream().map(survivor -> survivor.word("")).collect(Collectors.joining(" "));
-        return Long.toHexString(Survivor.checksumOf(words));
+        return Long.toHexString(Survivor.checksumOf(words + context));
     }
 
     /** The new name of a member's data directory. Who is no survivor never has it. */
@@ -90,7 +104,7 @@ public final class Survivors {
         Survivor named = find(now.id());
         long term = termOf(now.id());
         boolean isAsNamed = now.address().equals(named.address())
-                && now.generation() == named.generation()
+                && (areSelected || now.generation() == named.generation())
                 && now.last().equals(named.last())
                 && now.committed().equals(named.committed());
         if (!isAsNamed || log.writtenTerm() >= term && !log.endsWith(term, membersFor(log))) {
@@ -104,7 +118,7 @@ public final class Survivors {
         boolean isBest = id == best().id();
         // A log that is behind need not know who joined later.
         boolean mayBeNew = !isBest && !log.taken().contains(other.id());
-        if (log.members().find(other.id()) == null && !mayBeNew) {
+        if (!areSelected && log.members().find(other.id()) == null && !mayBeNew) {
             throw new IllegalArgumentException(
                     "node " + other.id() + " is no member by the log of node " + id + LEAVE_OUT);
         }

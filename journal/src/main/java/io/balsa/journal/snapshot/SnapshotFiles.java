@@ -115,6 +115,23 @@ public final class SnapshotFiles implements SnapshotStore {
         return heads;
     }
 
+    /** Opens a snapshot that {@link #checkGroups} returned. Changes nothing in the directory. */
+    public static Content openOfGroup(Path directory, int groupId, SnapshotHead head) throws IOException {
+        Folder folder = new GroupFolders(directory, FileOperations.REAL, SpareRoom.NONE).folder(groupId);
+        for (Path file : folder.files(SnapshotName.WHOLE)) {
+            SnapshotInUse opened = new SnapshotInUse(file, () -> {});
+            try {
+                return new StateStream(opened, head);
+            } catch (DamagedSnapshot another) {
+                opened.close();
+            } catch (IOException failure) {
+                opened.close();
+                throw failure;
+            }
+        }
+        throw new IOException("the snapshot of group " + groupId + " at index " + head.index() + " is gone");
+    }
+
     private static @Nullable SnapshotHead newestIntact(Folder folder, Consumer<String> report) throws IOException {
         SnapshotHead newest = null;
         for (Path file : folder.files(SnapshotName.WHOLE)) {

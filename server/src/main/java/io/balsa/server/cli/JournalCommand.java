@@ -60,7 +60,7 @@ final class JournalCommand {
         }
     }
 
-    private static final class Groups implements JournalDump.GroupLogs {
+    static final class Groups implements JournalDump.GroupLogs {
         private final OfflineReplay replay = new OfflineReplay();
 
         @Override

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "recover",
         description = {
-            "Makes a stopped node a cluster of its own, after a majority was lost for good.",
+            "Makes a stopped node or host a cluster of its own, after a majority was lost for good.",
             "Without --yes it changes nothing, and shows how far the node's log reaches.",
             "Several survivors go on together: each prints its word, and each is given all the words",
             "with --survivors. What only the lost nodes had is lost. They must never run again from",
@@ -59,19 +59,28 @@ final class RecoverCommand implements Callable<Integer> {
             names = "--survivors",
             arity = "1..*",
             paramLabel = "WORD",
-            description = "The words that this command printed on all survivors, this one too.")
+            description =
+                    "The words that this command printed on all survivors, this one too. For hosts, their reports.")
     private List<String> words = new ArrayList<>();
+
+    @Option(
+            names = "--report",
+            paramLabel = "FILE",
+            description = "On a host: writes the file that --survivors takes in place of a word.")
+    private @Nullable Path reportFile;
 
     @Override
     public Integer call() throws IOException {
         StoppedNode node = StoppedNode.of(configuration);
-        if (JournalDump.isOfHost(node.directory())) {
-            throw new UserError(
-                    node.directory() + " is the directory of a host, and recover works on single nodes only;"
-                            + " run balsa backup on each surviving host, and balsa restore for a new cluster");
+        boolean isHost = JournalDump.isOfHost(node.directory());
+        if (reportFile != null && (!isHost || isMeant || !words.isEmpty())) {
+            throw new UserError("--report is for a host, and a step of its own: leave out --yes and --survivors");
         }
         PrintWriter out = spec.commandLine().getOut();
         try {
+            if (isHost) {
+                return recoverHost(node);
+            }
             if (!isWhole(node, out)) {
                 return ExitCode.SOFTWARE;
             }
@@ -93,6 +102,19 @@ final class RecoverCommand implements Callable<Integer> {
         } finally {
             out.flush();
         }
+    }
+
+    private int recoverHost(StoppedNode node) throws IOException {
+        SurvivingHost host = SurvivingHost.read(node, spec.commandLine());
+        if (host == null) {
+            return ExitCode.SOFTWARE;
+        }
+        if (reportFile != null) {
+            host.writeReport(reportFile);
+        } else {
+            host.recover(words.stream().map(Path::of).toList(), isMeant, copyTo);
+        }
+        return ExitCode.OK;
     }
 
     private boolean isWhole(StoppedNode node, PrintWriter out) {

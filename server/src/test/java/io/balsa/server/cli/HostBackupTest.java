@@ -368,12 +368,39 @@ class HostBackupTest {
     }
 
     @Test
-    void recoverRefusesAHostAndChangesNothing() throws IOException {
-        String config = config(old, 4, 1).toString();
-        Map<Path, Long> files = filesIn(old);
-        assertThat(Operator.run("recover", "--config", config, "--yes"))
-                .contains("is the directory of a host", "balsa backup");
-        assertThat(filesIn(old)).isEqualTo(files);
+    void twoSurvivorsContinueWithTheirReports() throws IOException {
+        String[] reports = {
+            folder.resolve("1.report").toString(), folder.resolve("2.report").toString()
+        };
+        for (int id = 1; id <= 2; id++) {
+            copy(data(old, id), data(folder, id));
+            Map<Path, Long> snapshots = filesIn(data(folder, id).resolve("groups"));
+            assertThat(recover(id, "--report", reports[id - 1])).contains("nothing was changed");
+            assertThat(filesIn(data(folder, id).resolve("groups"))).isEqualTo(snapshots);
+        }
+        assertThat(recover(1)).contains("3 groups continue", "\n  g1\n", "nothing was changed");
+        assertThat(recover(1, "--survivors", reports[1])).contains("that of host 1 too");
+        assertThat(recover(1, "--survivors", reports[0], backup(1))).contains("is no intact report");
+        assertThat(recover(1, "--survivors", "nowhere")).contains("nowhere is no report");
+        for (int id = 1; id <= 2; id++) {
+            assertThat(recover(id, "--yes", "--survivors", reports[id - 1], reports[2 - id]))
+                    .contains("4 groups continue", "is ready for recovery");
+        }
+
+        start(folder, 4, 1, 2);
+
+        // Each majority of these groups included a survivor.
+        for (String name : List.of("g3", "g4")) {
+            assertThat(node(1, name).submit(ADD).join().asLong()).isGreaterThan(requireNonNull(AT_THE_END.get(name)));
+        }
+        assertThat(node(2, "g1").submit(ADD).join().isApplied()).isTrue();
+    }
+
+    private String recover(int id, String... arguments) throws IOException {
+        List<String> line = new ArrayList<>(
+                List.of("recover", "--config", config(folder, 4, id).toString()));
+        line.addAll(List.of(arguments));
+        return Operator.run(line.toArray(String[]::new));
     }
 
     private static HostRestore plan() throws IOException {

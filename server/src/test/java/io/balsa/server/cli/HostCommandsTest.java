@@ -188,6 +188,22 @@ class HostCommandsTest {
     }
 
     @Test
+    @Tag("thorough")
+    void oneSurvivorGoesOnWithoutAnySnapshot() throws IOException {
+        startWithGroups(3);
+        host(1).createGroup("elsewhere", "kv", List.of(2, 3)).join();
+        assertAllValuesOn(1, 3);
+        List.of(3, 2, 1).forEach(id -> host(id).close());
+
+        expect(0, "recover", "3 groups continue", "no survivor has the data of", "elsewhere", "nothing was changed");
+        expect(0, "recover --yes", "data1.before-recovery");
+        start(1);
+        assertAllValuesOn(1, 3);
+        expect(0, "group delete elsewhere", "deleted group elsewhere");
+        eventually(() -> expect(0, "status", "3 groups on 1 host: all are healthy"));
+    }
+
+    @Test
     void statusAndTopNameABoundedNumberOfUnhealthyGroups() throws IOException {
         founders = 1;
         start(1);

@@ -48,6 +48,8 @@ public final class Catalogue implements StateMachine {
     static final byte MOVE = 9;
     static final byte MOVED = 10;
     static final byte EVACUATE = 11;
+    /** Only a command, which a recovery from a lost majority appends. */
+    public static final byte RECOVERED = 13;
     /** First byte of a result. What follows is that of the command. */
     static final byte DONE = 0;
     /** First byte of a result. The reason follows. */
@@ -237,7 +239,7 @@ public final class Catalogue implements StateMachine {
     public Catalogue forNewCluster(List<Entry> groups, List<Integer> hosts, List<Integer> oldHosts, int replicas) {
         Catalogue next = new Catalogue();
         // The old cluster may have gone on, and its hosts and clients must not take a new group for one that they know.
-        next.state.nextId = state.nextId + Math.min(IDS_AFTER_BACKUP, (GROUP_ID - state.nextId) / 16);
+        next.state.nextId = idAfterGap();
         next.state.firstFoundedId = next.state.nextId;
         boolean areSame = hosts.equals(oldHosts);
         for (Entry group : groups) {
@@ -307,6 +309,7 @@ public final class Catalogue implements StateMachine {
             case LIST -> list(in.readInt(), out);
             case DEFAULTS -> writeDefaults(out, mayChange);
             case SNAPSHOT -> requestSnapshots(in.readLong(), out, mayChange);
+            case RECOVERED -> onRecovered(mayChange);
             default -> throw new Refused("the catalogue has no command " + code);
         }
     }
@@ -462,6 +465,18 @@ public final class Catalogue implements StateMachine {
         require(isCommand, "a query cannot request snapshots");
         report(to -> to.onSnapshotsRequested(index, timeoutNs));
         out.writeLong(index);
+    }
+
+    /** The lost hosts may have created more groups, whose clients must not reach a new one by its id. No old group is founded again. */
+    private void onRecovered(boolean isCommand) throws Refused {
+        require(isCommand, "a query cannot change the catalogue");
+        state.nextId = idAfterGap();
+        state.firstFoundedId = state.nextId;
+        report(Listener::onRestored);
+    }
+
+    private int idAfterGap() {
+        return state.nextId + Math.min(IDS_AFTER_BACKUP, (GROUP_ID - state.nextId) / 16);
     }
 
     private Entry existing(String name) throws Refused {

@@ -33,7 +33,7 @@ final class CatalogueState {
     final Int2IntCounterMap replicas = new Int2IntCounterMap(0);
     final Int2IntCounterMap preferred = new Int2IntCounterMap(0);
     int nextId = 1;
-    /** Groups with lower ids began with a backup. */
+    /** Groups with lower ids began with a backup, or before a recovery. */
     int firstFoundedId;
     /** Tells the backups of different clusters apart; 0 before the first command. */
     long origin;

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a group was created with. It never changes.
@@ -23,7 +24,7 @@ public record GroupSpec(int id, String name, String type, List<Integer> founders
     /** The priority of the preferred leader. */
     public static final int PREFERRED = Member.DEFAULT_PRIORITY + 1;
     /** The note that has the definition of a group, so that it starts without the catalogue. */
-    private static final String NOTE = "group";
+    public static final String NOTE = "group";
 
     private static final byte NOTE_VERSION = 1;
 
@@ -59,7 +60,10 @@ public record GroupSpec(int id, String name, String type, List<Integer> founders
     }
 
     public static GroupSpec keptIn(Journal journal, int groupId) {
-        byte[] note = journal.note(NOTE);
+        return ofNote(journal.note(NOTE), groupId);
+    }
+
+    public static GroupSpec ofNote(byte @Nullable [] note, int groupId) {
         if (note == null || note.length == 0 || note[0] != NOTE_VERSION) {
             throw new JournalException("the journal has no definition of group " + groupId
                     + " that this release can read; start the release that wrote it");

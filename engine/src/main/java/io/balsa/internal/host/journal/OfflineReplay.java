@@ -1,13 +1,16 @@
 package io.balsa.internal.host.journal;
 
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.Recovered;
+import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ObjIntConsumer;
 
 /** Replays the journal of a stopped host as its start would, without opening it. Throws what the start would throw. One thread, once. */
 public final class OfflineReplay {
-    private final Replay replay = new Replay(new Tombstones(), new LogSize(Long.MAX_VALUE));
+    private final Tombstones tombstones = new Tombstones();
+    private final Replay replay = new Replay(tombstones, new LogSize(Long.MAX_VALUE));
     private long firstBlock;
 
     /** The next entry of the underlying journal. */
@@ -24,6 +27,17 @@ public final class OfflineReplay {
                 .forEach(
                         (groupId, state) -> indexes.put(groupId, state.extents().firstIndex()));
         return indexes;
+    }
+
+    /** What a start would find of a group; an empty log if it has no record. */
+    public Recovered recovered(int groupId) {
+        GroupState state = replay.group(groupId);
+        return (state == null ? new GroupState() : state).recovered(1);
+    }
+
+    /** The ids with a tombstone: the last of each range, by its first. */
+    public NavigableMap<Integer, Integer> deleted() {
+        return tombstones.ranges();
     }
 
     /** A note of a group, as of the last entry; empty if it has none. */

@@ -3,6 +3,8 @@ package io.balsa.internal.host.journal;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import java.util.Arrays;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -23,6 +25,15 @@ final class Tombstones {
     /** The oldest block that holds a needed tombstone; {@link Long#MAX_VALUE} for none. */
     long oldestBlock() {
         return oldestBlock;
+    }
+
+    /** The last id of each range, by its first. */
+    NavigableMap<Integer, Integer> ranges() {
+        NavigableMap<Integer, Integer> ranges = new TreeMap<>();
+        for (int i = 0; i < count; i++) {
+            ranges.put(firsts[i], lasts[i]);
+        }
+        return ranges;
     }
 
     long liveBytes() {

@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -37,17 +36,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * (Rule 34), so a restored replica never listens to an old one, or to one that was restored from something else.
  */
 public final class HostRestore {
-    private static final long SYNC_PAUSE_NS = 100_000;
     private static final Comparator<SnapshotHead> BY_AGE = Comparator.comparingLong(SnapshotHead::index)
             .thenComparingLong(SnapshotHead::term)
             .thenComparingLong(SnapshotHead::id);
-    private static final SharedJournal.Events NO_GROUP_RUNS = new SharedJournal.Events() {
-        @Override
-        public void onProgress(int groupId) {}
-
-        @Override
-        public void onSnapshotWanted(int groupId) {}
-    };
 
     /** The backup that has the newest snapshot, by group id. */
     private final SortedMap<Integer, Backup> sources = new TreeMap<>();
@@ -161,9 +152,7 @@ public final class HostRestore {
                     replicas++;
                 }
             }
-            while (sync(journal)) {
-                LockSupport.parkNanos(SYNC_PAUSE_NS);
-            }
+            OfflineSync.await(journal);
             return replicas;
         }
     }
@@ -176,14 +165,7 @@ public final class HostRestore {
             new OfflineLog(view, wall)
                     .writeBeginning(headOf(spec.id(), fingerprint), content, spec.initialMembers(self));
         }
-        sync(journal);
-    }
-
-    /** @return whether something is not durable yet */
-    private static boolean sync(SharedJournal journal) {
-        journal.flush();
-        journal.poll(NO_GROUP_RUNS);
-        return journal.isSyncing();
+        OfflineSync.step(journal);
     }
 
     private Membership oldHosts() {

@@ -1,0 +1,200 @@
+package io.balsa.internal.host.restore;
+
+import io.balsa.config.HostConfig;
+import io.balsa.internal.host.catalogue.Catalogue;
+import io.balsa.internal.host.catalogue.GroupSpec;
+import io.balsa.internal.host.journal.SharedJournal;
+import io.balsa.internal.host.restore.SurvivorReport.Log;
+import io.balsa.internal.host.server.Shard;
+import io.balsa.internal.membership.HistoryId;
+import io.balsa.internal.membership.OfflineLog;
+import io.balsa.internal.membership.Survivor;
+import io.balsa.internal.membership.Survivors;
+import io.balsa.spi.Journal;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the survivors of a lost majority a cluster of their own. The catalogue and each group recover as a cluster of nodes does
+ * ({@link Survivors}), each from its own most up-to-date log. Everything that is written follows from the reports, so hosts that are given the same
+ * ones agree.
+ */
+public final class HostRecovery {
+    private static final Survivor.Entry NO_ENTRY = new Survivor.Entry(0, 0);
+
+    private final SortedMap<Integer, SurvivorReport> reports = new TreeMap<>();
+
+    /** Of the groups of which a survivor has entries, by id. The catalogue is the last. */
+    private final SortedMap<Integer, Plan> plans = new TreeMap<>();
+
+    private final Survivors hosts;
+
+    private record Plan(GroupSpec spec, Survivors survivors) {}
+
+    /** @throws IllegalArgumentException if these hosts cannot continue together */
+    public HostRecovery(List<SurvivorReport> all) {
+        all.forEach(report -> reports.put(report.host(), report));
+        String context =
+                reports.values().stream().map(SurvivorReport::checksum).toList().toString();
+        hosts = new Survivors(all.stream().map(SurvivorReport::catalogue).toList(), context, all.size() == 1);
+        if (hosts.best().last().index() == 0) {
+            throw new IllegalArgumentException("no survivor has the catalogue's log; restore a backup instead");
+        }
+        Map<Integer, List<Log>> logs = new TreeMap<>();
+        reports.values()
+                .forEach(report -> report.logs()
+                        .forEach((groupId, log) -> logs.computeIfAbsent(groupId, _ -> new ArrayList<>())
+                                .add(log)));
+        logs.forEach((groupId, ofGroup) -> {
+            GroupSpec spec = ofGroup.getFirst().spec();
+            if (groupId == Catalogue.GROUP_ID) {
+                plans.put(groupId, new Plan(spec, hosts));
+            } else if (!ofGroup.stream().allMatch(Log::isEmpty)) {
+                inGroup(spec, () -> plans.put(groupId, new Plan(spec, select(ofGroup, context))));
+            }
+        });
+    }
+
+    /**
+     * A group may be in the middle of a move or a readmission, which must not block the recovery. It keeps every replica that the best log has not
+     * removed, and a member that has not started its replica yet gets one.
+     */
+    private Survivors select(List<Log> logs, String context) {
+        Survivor bestEnd = new Survivors(logs.stream().map(Log::end).toList()).best();
+        Log best = logs.stream()
+                .filter(log -> log.end().equals(bestEnd))
+                .findFirst()
+                .orElseThrow();
+        int groupId = best.spec().id();
+        List<Survivor> selected = new ArrayList<>();
+        reports.forEach((host, report) -> {
+            Log own = report.logs().get(groupId);
+            boolean stays = own == null
+                    ? best.hasMember(host) && !report.isDeleted(groupId)
+                    : host == bestEnd.id()
+                            || best.hasMember(host)
+                            || !best.taken().contains(host);
+            if (stays) {
+                int generation = logs.stream()
+                        .mapToInt(log -> log.generations().getOrDefault(host, 0))
+                        .max()
+                        .orElseThrow();
+                selected.add(survivor(host, own, generation));
+            }
+        });
+        return new Survivors(selected, context, true);
+    }
+
+    private static Survivor survivor(int host, @Nullable Log log, int leastGeneration) {
+        String address = GroupSpec.member(host, 0).address();
+        if (log == null) {
+            return new Survivor(host, address, NO_ENTRY, NO_ENTRY, 0, leastGeneration, HistoryId.UNKNOWN);
+        }
+        Survivor end = log.end();
+        int generation = Math.max(end.generation(), leastGeneration);
+        return new Survivor(host, address, end.last(), end.committed(), end.term(), generation, end.history());
+    }
+
+    /** The same on all hosts that were given the same reports, in any order. */
+    public String name() {
+        return hosts.name();
+    }
+
+    public List<Integer> hostIds() {
+        return hosts.ids();
+    }
+
+    /** The names of the catalogue's groups that continue. */
+    public List<String> recovered() {
+        return groups(true);
+    }
+
+    /** The names of those of which no survivor has an entry. They stay in the catalogue, without a leader. */
+    public List<String> lost() {
+        return groups(false);
+    }
+
+    private List<String> groups(boolean hasLog) {
+        return Objects.requireNonNull(reports.get(hosts.best().id())).groups().entrySet().stream()
+                .filter(group -> plans.containsKey(group.getKey()) == hasLog)
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
+    /** @throws IllegalArgumentException if that host cannot take part; the message says why */
+    public void check(StoppedHost host) {
+        String cluster = host.config.cluster().name();
+        SurvivorReport own = reports.get(host.id());
+        if (own == null
+                || !reports.values().stream()
+                        .allMatch(report -> report.cluster().equals(cluster))) {
+            throw new IllegalArgumentException("give the reports of all survivors of the cluster " + cluster
+                    + ", that of host " + host.id() + " too, and no others");
+        }
+        Set<Integer> missing = new TreeSet<>(own.logs().keySet());
+        boolean hasChanged = false;
+        for (GroupSpec spec : host.specs()) {
+            missing.remove(spec.id());
+            Log reported = own.logs().get(spec.id());
+            hasChanged |= !host.log(spec)
+                    .survivor()
+                    .last()
+                    .equals(reported == null ? NO_ENTRY : reported.end().last());
+        }
+        List<Plan> joined = plans.values().stream()
+                .filter(plan -> plan.survivors().ids().contains(host.id()))
+                .toList();
+        if (hasChanged
+                || joined.stream().anyMatch(plan -> missing.contains(plan.spec().id()))) {
+            throw new IllegalArgumentException("host " + host.id()
+                    + " has changed since its report was written: stop all survivors, write their reports"
+                    + " again, and give the new ones to all of them");
+        }
+        joined.forEach(plan -> inGroup(plan.spec(), () -> plan.survivors().check(host.log(plan.spec()))));
+    }
+
+    private static void inGroup(GroupSpec spec, Runnable step) {
+        try {
+            step.run();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("in group " + spec.name() + ", " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Recovers a host that passed {@link #check}. Returns once that is durable, and closes the journal. The catalogue comes last, so the others
+     * refuse a host whose recovery was interrupted. The same call then does the rest.
+     */
+    public void writeTo(Journal underlying, StoppedHost host, EpochClock wall) throws IOException {
+        SharedJournal.Settings settings = Shard.journalSettings(host.config.section(HostConfig.class));
+        Set<Integer> present = host.firstIndexes().keySet();
+        try (underlying;
+                SharedJournal journal = SharedJournal.open(underlying, settings)) {
+            for (Plan plan : plans.values()) {
+                int groupId = plan.spec().id();
+                if (plan.survivors().ids().contains(host.id())) {
+                    Journal view = journal.open(groupId);
+                    if (!present.contains(groupId)) {
+                        plan.spec().keepIn(view);
+                    }
+                    byte[] command = groupId == Catalogue.GROUP_ID ? new byte[] {Catalogue.RECOVERED} : null;
+                    OfflineLog.ofGroup(view, wall, command)
+                            .goOnWith(plan.survivors(), host.id(), host.initialMembers(plan.spec()));
+                } else if (present.contains(groupId)) {
+                    journal.delete(groupId);
+                }
+                OfflineSync.step(journal);
+            }
+            OfflineSync.await(journal);
+        }
+    }
+}

@@ -1,0 +1,174 @@
+package io.balsa.internal.host.server;
+
+import static io.balsa.internal.host.server.TurnedHosts.ADD;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.api.RemovedException;
+import io.balsa.internal.host.catalogue.Catalogue;
+import io.balsa.internal.host.restore.HostRecovery;
+import io.balsa.internal.host.restore.StoppedHost;
+import io.balsa.internal.host.restore.SurvivorReport;
+import io.balsa.spi.EntryFrame;
+import io.balsa.testing.MemoryJournal;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+/** Hosts continue from their journals after a majority was lost. */
+class HostRecoveryTest {
+    private final TurnedHosts hosts = new TurnedHosts(5, "");
+
+    @Test
+    void oneSurvivorKeepsItsGroupsAndNeverUsesAnIdOfTheLostHosts() throws IOException {
+        int kept = create("kept", 1, 3, 4);
+        create("lost", 3, 4, 5);
+        add(1, kept);
+        hosts.kill(1);
+        int unknown = create("unknown", 3, 4, 5);
+        killAll();
+
+        HostRecovery recovery = recover(1);
+
+        assertThat(recovery.recovered()).containsExactly("kept");
+        assertThat(recovery.lost()).containsExactly("lost");
+        assertThat(add(1, kept)).isEqualTo(2);
+        int later = create("later", 1);
+        assertThat(later).isGreaterThan(unknown);
+        assertThat(add(1, later)).isOne();
+    }
+
+    @Test
+    void eachGroupContinuesFromItsOwnBestLog() throws IOException {
+        int first = create("first", 3, 1, 2);
+        int second = create("second", 3, 1, 2);
+        hosts.network.isolate(2);
+        add(3, first);
+        int unstarted = create("unstarted", 3, 1, 2);
+        add(3, unstarted);
+        hosts.kill(1);
+        List.of(4, 5).forEach(hosts::kill);
+        // Host 2 gets nothing more of the catalogue or of the first group.
+        List.of(first, Catalogue.GROUP_ID)
+                .forEach(id ->
+                        Objects.requireNonNull(hosts.host(3).shard.find(id)).suspend(true));
+        hosts.network.heal();
+        add(3, second);
+        assertThat(hosts.host(2).shard.find(unstarted)).isNull();
+        killAll();
+
+        recover(1, 2);
+
+        for (int group : List.of(first, second, unstarted)) {
+            assertThat(add(2, group)).isEqualTo(2);
+            assertThat(hosts.host(1).read(group)).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void anAttemptThatNoLeaderFollowedMakesNoLogTheBest() throws IOException {
+        int group = create("group", 3, 1, 2);
+        hosts.kill(1);
+        add(3, group);
+        create("newer", 3, 2, 4);
+        killAll();
+        write(plan(1), 1);
+
+        assertThat(recover(1, 2).recovered()).containsExactly("group", "newer");
+
+        assertThat(add(1, group)).isEqualTo(2);
+        assertThat(hosts.await(hosts.host(1).catalogue().list())).hasSize(2);
+    }
+
+    @Test
+    void aSurvivorThatWasSkippedIsRefusedUntilItRecoversToo() throws IOException {
+        int group = create("group", 3, 1, 2);
+        add(3, group);
+        killAll();
+        HostRecovery recovery = plan(1, 2);
+        write(recovery, 1);
+        List.of(1, 2).forEach(hosts::start);
+        hosts.pass(2_000);
+        assertThat(hosts.leaders()).containsOnly(0);
+        killAll();
+
+        for (int id : List.of(1, 2)) {
+            write(recovery, id);
+            hosts.start(id);
+        }
+
+        assertThat(add(2, group)).isEqualTo(2);
+        killAll();
+        assertThatThrownBy(() -> write(recovery, 1)).hasMessageContaining("has changed since its report");
+    }
+
+    @Test
+    void aLostHostThatReturnsIsToldOfItsRemoval() throws IOException {
+        int group = create("group", 3, 1, 2);
+        killAll();
+        recover(1);
+        add(1, group);
+
+        hosts.start(2);
+        assertThatThrownBy(() -> hosts.pass(5_000)).isInstanceOf(RemovedException.class);
+        hosts.kill(2);
+
+        assertThat(add(1, group)).isEqualTo(2);
+    }
+
+    private HostRecovery recover(int... ids) throws IOException {
+        HostRecovery recovery = plan(ids);
+        for (int id : ids) {
+            write(recovery, id);
+            hosts.start(id);
+        }
+        return recovery;
+    }
+
+    private HostRecovery plan(int... ids) throws IOException {
+        List<SurvivorReport> reports = new ArrayList<>();
+        for (int id : ids) {
+            SurvivorReport report = read(id).report(_ -> {
+                throw new IOException("there are no snapshots");
+            });
+            reports.add(SurvivorReport.decode(report.encode(), "report"));
+        }
+        return new HostRecovery(reports);
+    }
+
+    private void write(HostRecovery recovery, int id) throws IOException {
+        StoppedHost host = read(id);
+        recovery.check(host);
+        recovery.writeTo(hosts.openJournal(id), host, () -> 0);
+    }
+
+    private StoppedHost read(int id) {
+        StoppedHost host = new StoppedHost(hosts.config(id), Map.of());
+        try (MemoryJournal journal = hosts.openJournal(id)) {
+            journal.disk().entries().forEach(block -> host.add(new EntryFrame().wrap(new UnsafeBuffer(block), 0)));
+        }
+        return host;
+    }
+
+    private int create(String name, Integer... on) {
+        int id = hosts.await(hosts.host(on[0]).catalogue().create(name, "count", 100, 0, List.of(on)))
+                .spec()
+                .id();
+        hosts.pass(1_000);
+        return id;
+    }
+
+    private long add(int host, int group) {
+        long count = hosts.await(hosts.host(host).submit(group, ADD)).asLong();
+        hosts.pass(10);
+        return count;
+    }
+
+    private void killAll() {
+        List.copyOf(hosts.up.keySet()).forEach(hosts::kill);
+    }
+}

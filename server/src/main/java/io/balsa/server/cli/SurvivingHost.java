@@ -1,0 +1,141 @@
+package io.balsa.server.cli;
+
+import io.balsa.internal.host.restore.HostRecovery;
+import io.balsa.internal.host.restore.StoppedHost;
+import io.balsa.internal.host.restore.SurvivorReport;
+import io.balsa.internal.host.server.Shard;
+import io.balsa.journal.ChronicleJournal;
+import io.balsa.journal.JournalConfig;
+import io.balsa.journal.JournalDump;
+import io.balsa.journal.JournalHistory;
+import io.balsa.journal.snapshot.SnapshotFiles;
+import io.balsa.server.console.StillBusy;
+import io.balsa.server.host.HostsStatus;
+import io.balsa.spi.EntryFrame;
+import io.balsa.spi.Journal;
+import io.balsa.spi.NodeIdentity;
+import io.balsa.spi.SnapshotHead;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.agrona.concurrent.SystemEpochClock;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+
+/** What {@code balsa recover} does for a host. */
+final class SurvivingHost {
+    /** A million groups fit. A longer file was named by mistake. */
+    private static final long MAX_REPORT_BYTES = 1 << 30;
+
+    private final StoppedNode files;
+    private final StoppedHost host;
+    private final SurvivorReport report;
+    private final CommandLine command;
+
+    private SurvivingHost(StoppedNode files, StoppedHost host, SurvivorReport report, CommandLine command) {
+        this.files = files;
+        this.host = host;
+        this.report = report;
+        this.command = command;
+    }
+
+    /** Checks and describes the directory. @return null if it is damaged */
+    static @Nullable SurvivingHost read(StoppedNode files, CommandLine command) throws IOException {
+        Path directory = files.directory();
+        try (StillBusy busy = new StillBusy(command.getErr(), "reading the journal")) {
+            if (!JournalDump.print(directory, false, command.getOut(), new JournalCommand.Groups())) {
+                return null;
+            }
+            Map<Integer, SnapshotHead> heads = SnapshotFiles.checkGroups(directory, line -> {});
+            StoppedHost host = new StoppedHost(files.config(), heads);
+            NodeIdentity owner = JournalDump.read(directory, new JournalHistory.Listener() {
+                @Override
+                public void onEntry(EntryFrame entry) {
+                    host.add(entry);
+                }
+            });
+            if (!owner.equals(Shard.identity(files.config()))) {
+                throw new UserError(directory + " belongs to host " + owner.nodeId() + " of " + owner.clusterName()
+                        + "; name the file of that host");
+            }
+            List<String> unrepaired = host.unrepaired();
+            if (!unrepaired.isEmpty()) {
+                command.getOut()
+                        .println("INCOMPLETE: a recovery gives up the entries that this host has still to repair in "
+                                + String.join(", ", unrepaired));
+            }
+            SurvivorReport report =
+                    host.report(id -> SnapshotFiles.openOfGroup(directory, id, Objects.requireNonNull(heads.get(id))));
+            return new SurvivingHost(files, host, report, command);
+        }
+    }
+
+    void writeReport(Path file) throws IOException {
+        if (Files.exists(file)) {
+            throw new UserError(file + " exists already; name a new file");
+        }
+        Files.write(file, report.encode());
+        command.getOut()
+                .println("nothing was changed; copy " + file
+                        + " to all survivors, and give each of them all reports with --survivors");
+    }
+
+    /** @param reports of all survivors; empty if this host is the only one */
+    void recover(List<Path> reports, boolean isMeant, @Nullable Path copyTo) throws IOException {
+        boolean isAlone = reports.isEmpty();
+        HostRecovery recovery = new HostRecovery(isAlone ? List.of(report) : readReports(reports));
+        recovery.check(host);
+        PrintWriter out = command.getOut();
+        describe(recovery, out);
+        if (!isMeant) {
+            out.println("nothing was changed; --yes does it"
+                    + (isAlone ? ". If other hosts survived too, begin with --report on each instead" : ""));
+            return;
+        }
+        // A copy with the recovery's name is of an attempt with the same reports, and so of the same logs.
+        RecoveryCopy copy = new RecoveryCopy(files.directory(), copyTo, isAlone ? "" : "-" + recovery.name());
+        try (StillBusy busy = new StillBusy(command.getErr(), "copying and recovering " + files.directory())) {
+            ChronicleJournal.check(files.config());
+            if (isAlone || !Files.exists(copy.path())) {
+                copy.make();
+            }
+            Journal journal = ChronicleJournal.open(
+                    Shard.identity(files.config()), files.config().section(JournalConfig.class));
+            recovery.writeTo(journal, host, SystemEpochClock.INSTANCE);
+        }
+        out.println("host " + files.config().cluster().nodeId()
+                + (isAlone
+                        ? " is a cluster of its own"
+                        : " is ready for recovery " + recovery.name()
+                                + "; start the survivors when each of them has said so, with this name"));
+        out.println("its data as it was is in " + copy.path());
+    }
+
+    private static List<SurvivorReport> readReports(List<Path> files) throws IOException {
+        List<SurvivorReport> reports = new ArrayList<>();
+        for (Path file : files) {
+            if (!Files.isRegularFile(file) || Files.size(file) > MAX_REPORT_BYTES) {
+                throw new UserError(file + " is no report; for hosts, --survivors takes the files that --report wrote");
+            }
+            reports.add(SurvivorReport.decode(Files.readAllBytes(file), file.toString()));
+        }
+        return reports;
+    }
+
+    private static void describe(HostRecovery recovery, PrintWriter out) {
+        out.println("the catalogue and "
+                + HostsStatus.count(recovery.recovered().size(), "group") + " continue on the hosts "
+                + recovery.hostIds() + ", each from its most up-to-date log; everything in that counts as committed");
+        out.println("entries that it lacks are lost, also if they were acknowledged");
+        List<String> lost = recovery.lost();
+        if (!lost.isEmpty()) {
+            out.println("no survivor has the data of these groups; they stay unavailable until you delete them:");
+            lost.forEach(name -> out.println("  " + name));
+        }
+    }
+}
