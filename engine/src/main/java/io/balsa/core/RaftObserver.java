@@ -20,16 +20,16 @@ public interface RaftObserver {
      * @param heard   whom it listens to: members, and those that a node with a newer configuration named
      * @param reached whom it may speak to: these, and members that were removed and may not know
      */
-    default void onContacts(Membership heard, Membership reached) {}
+    void onContacts(Membership heard, Membership reached);
 
     /** This node is no member any more: a configuration without it is committed. Told once. */
-    default void onRemoved(long configurationIndex) {}
+    void onRemoved(long configurationIndex);
 
     /** This node has no log, and a member of its file belongs to a cluster that does not list it (Rule 35). Told once. */
-    default void onNotListed(int memberId) {}
+    void onNotListed(int memberId);
 
     /** This node begins a new generation: who objected to it before does not any more. */
-    default void onReadmitted() {}
+    void onReadmitted();
 
     /** Entries from {@code fromIndex} on are removed from this node's log, and may be looked at once more. Also told while the core is made. */
     void onTruncated(long fromIndex);

@@ -256,5 +256,17 @@ class AllocationTest {
         public void onDropped(String why) {
             throw new AssertionError(why);
         }
+
+        @Override
+        public void onContacts(Membership heard, Membership reached) {}
+
+        @Override
+        public void onRemoved(long configurationIndex) {}
+
+        @Override
+        public void onNotListed(int memberId) {}
+
+        @Override
+        public void onReadmitted() {}
     }
 }

@@ -224,4 +224,16 @@ final class FaultyNode implements Transport, JournalEvents, RaftObserver {
 
     @Override
     public void close() {}
+
+    @Override
+    public void onContacts(Membership heard, Membership reached) {}
+
+    @Override
+    public void onRemoved(long configurationIndex) {}
+
+    @Override
+    public void onNotListed(int memberId) {}
+
+    @Override
+    public void onReadmitted() {}
 }

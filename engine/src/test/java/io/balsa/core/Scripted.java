@@ -318,4 +318,13 @@ public final class Scripted implements JournalEvents, RaftObserver {
     public void onDropped(String why) {
         dropped.add(why);
     }
+
+    @Override
+    public void onContacts(Membership heard, Membership reached) {}
+
+    @Override
+    public void onNotListed(int memberId) {}
+
+    @Override
+    public void onReadmitted() {}
 }

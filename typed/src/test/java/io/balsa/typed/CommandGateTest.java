@@ -102,7 +102,7 @@ class CommandGateTest {
         var other = Bank.protocol(Two.class, true);
         Service service = Service.of(new Bank<>(first));
         CommandGate<Two> gate = other.newGate(Long.class);
-        gate.attach(service);
+        gate.attach(service.effects());
 
         assertThat(gate.decode(entry(other.encodeCommand(Two.A)))).isEqualTo(Two.A);
         assertThat(Objects.requireNonNull(service.schemas().own()).text()).isEqualTo(textOf(first));

@@ -57,5 +57,17 @@ final class CoreSetup {
         public void onDropped(String why) {
             throw new IllegalStateException("the core dropped a frame of the benchmark: " + why);
         }
+
+        @Override
+        public void onContacts(Membership heard, Membership reached) {}
+
+        @Override
+        public void onRemoved(long configurationIndex) {}
+
+        @Override
+        public void onNotListed(int memberId) {}
+
+        @Override
+        public void onReadmitted() {}
     }
 }

@@ -25,10 +25,10 @@ public interface Loop {
     void refuseCalls();
 
     /** The loop was told to stop: it turns until it {@link #isQuiet}, for a limited time. */
-    default void onStopping() {}
+    void onStopping();
 
     /** Code on the loop was blocked for so long. On its shard, before the turn goes on. */
-    default void onBlocked(long ns) {}
+    void onBlocked(long ns);
 
     /** Of a shard: whether the calling thread runs a turn that the shard waits for. Any thread. */
     default boolean isCurrent() {

@@ -60,7 +60,7 @@ public final class LoopThread {
         void onRunnable();
 
         /** The loop has finished, by this failure or none. On its thread. */
-        default void onEnded(@Nullable Throwable failure) {}
+        void onEnded(@Nullable Throwable failure);
     }
 
     /** @param isVirtual false for plain calls, as in the simulator */

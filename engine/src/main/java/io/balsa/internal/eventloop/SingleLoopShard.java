@@ -142,5 +142,11 @@ public final class SingleLoopShard implements Loop {
             isRunnable = true;
             LockSupport.unpark(waiting);
         }
+
+        @Override
+        public void onEnded(@Nullable Throwable failure) {}
     }
+
+    @Override
+    public void onBlocked(long ns) {}
 }

@@ -208,7 +208,8 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         } else if (order == CommandOrder.NEXT && CommandNumber.number(sequence) > seen.expectedNumber(raft.term())) {
             // This only saves space in the log: every replica checks the order when it applies.
             answers.outOfOrder(from, seen.expectedNumber(raft.term()));
-        } else if (isOverloaded.getAsBoolean() || (isOnce(kind) && !service.takes(session, sequence, count))) {
+        } else if (isOverloaded.getAsBoolean()
+                || (isOnce(kind) && !service.limits().takes(session, sequence, count))) {
             answers.notAppended(from, Reason.BUSY);
         } else if (isBatch(kind) && length > raft.maxBatchLength()) {
             // The sender splits it.

@@ -116,15 +116,15 @@ final class SessionRequests {
 
     private @Nullable Reason refusal(SessionChange change, SessionEntryDecoder request) {
         return switch (change) {
-            case BEGIN -> service.mayOpen() ? null : Reason.FAILED;
+            case BEGIN -> service.limits().mayOpen() ? null : Reason.FAILED;
             case OPEN -> {
                 if (mayOpen()) {
                     yield null;
                 }
-                yield service.mayOpen() && mayHearSoon(Features.SESSIONS) ? Reason.BUSY : Reason.FAILED;
+                yield service.limits().mayOpen() && mayHearSoon(Features.SESSIONS) ? Reason.BUSY : Reason.FAILED;
             }
             case SETTLE, RESOLVE ->
-                service.maySettle(request.session(), request.command(), change == SessionChange.RESOLVE)
+                service.limits().maySettle(request.session(), request.command(), change == SessionChange.RESOLVE)
                         ? null
                         : Reason.BUSY;
             default -> null;
@@ -133,7 +133,7 @@ final class SessionRequests {
 
     /** The limits go into the entry, because those of other replicas may differ. */
     private void encode(SessionChange change, boolean hasEvents) {
-        long timeoutMs = service.sessionTimeoutMs();
+        long timeoutMs = service.limits().sessionTimeoutMs();
         new SessionEntryEncoder().wrap(entry, 0).timeoutMs(timeoutMs).change(change);
 
         entryLength = hasEvents ? WITH_TERMS : TERMS_AT;
@@ -187,7 +187,7 @@ final class SessionRequests {
      * log began with a leader that knew them.
      */
     private boolean mayOpen() {
-        return service.mayOpen()
+        return service.limits().mayOpen()
                 && (service.sessions() > 0
                         || service.begunWith() >= Features.SESSIONS
                         || versions.areAllFrom(Features.SESSIONS, raft));

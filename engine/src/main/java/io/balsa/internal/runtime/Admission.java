@@ -39,19 +39,19 @@ public final class Admission {
         void onMistaken(int nodeId);
 
         /** A node reports a history that is not this node's, and does not conflict with it: one of the two has none yet. */
-        default void onHistory(int nodeId, long history) {}
+        void onHistory(int nodeId, long history);
 
         /** A frame was dropped because its sender's log began with another bootstrap or backup. */
-        default void onOtherHistory(int nodeId) {}
+        void onOtherHistory(int nodeId);
 
         /** A frame of that member was admitted. */
-        default void onHeard(int nodeId) {}
+        void onHeard(int nodeId);
 
         /** A frame was dropped for who its sender is; frames on the way from an earlier life are, too. */
-        default void onRefused(int nodeId, Refusal why) {}
+        void onRefused(int nodeId, Refusal why);
 
         /** A member knows a later life of this node, or another directory, and drops what this one says. */
-        default void onRefusedBy(int nodeId, Refusal why) {}
+        void onRefusedBy(int nodeId, Refusal why);
     }
 
     /** In place of a template: a client says hello to another cluster. */

@@ -230,7 +230,9 @@ public final class GuardedStateMachine {
 
     /** Covers what was produced since {@link #resetDigest}, and the timers that wait now. */
     public long digest() {
-        return service.digest == null ? 0 : Digest.mix(service.digest.value(), service.timersHash());
+        return service.digest == null
+                ? 0
+                : Digest.mix(service.digest.value(), service.timers().hash());
     }
 
     /** Whether a command was applied since {@link #resetDigest}. */

@@ -8,14 +8,23 @@ public interface Outbox {
     long ENDED = SessionMessage.ENDED;
 
     /** Forgets what is sent. */
-    Outbox NOWHERE = message -> {};
+    Outbox NOWHERE = new Outbox() {
+        @Override
+        public void send(SessionMessage message) {}
+
+        @Override
+        public void keep(long session, SessionMessage message) {}
+
+        @Override
+        public void onSessionsChanged() {}
+    };
 
     /** To whoever is here of that session. */
     void send(SessionMessage message);
 
     /** After {@link #send}: the client may ask for this message later. {@code session}: its id for the state machine. */
-    default void keep(long session, SessionMessage message) {}
+    void keep(long session, SessionMessage message);
 
     /** Sessions ended, or are those of a snapshot: what was sent to them may have passed by. */
-    default void onSessionsChanged() {}
+    void onSessionsChanged();
 }

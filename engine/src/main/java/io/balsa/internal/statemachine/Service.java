@@ -6,21 +6,17 @@ import io.balsa.api.Identity;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateMachine.SessionEnd;
-import io.balsa.api.StateMachineSchema;
 import io.balsa.api.StateSnapshot;
 import io.balsa.api.TimeReset;
 import io.balsa.codec.EntryType;
 import io.balsa.config.SessionConfig;
-import io.balsa.internal.client.SessionMessage;
 import io.balsa.internal.wire.CallerCodec;
 import io.balsa.spi.BackupSessions;
-import io.balsa.spi.CommandNumber;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotStore;
 import io.balsa.spi.TimeStamps;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -29,16 +25,14 @@ import org.jspecify.annotations.Nullable;
  * The embedder's state machine with its timers and the sessions of its clients: one state, one snapshot. Loop thread, where nothing else is
  * said.
  */
-public final class Service implements Effects {
-    private static final long NS_PER_MS = 1_000_000;
-    /** Calls that a client may have open by default. It may be in doubt about all of them, also about those that no leader took. */
-    private static final int USUAL_CALLS = 1 << 20;
+public final class Service {
 
     private final StateMachine stateMachine;
     private final SessionConfig config;
+    private final ServiceEffects effects;
+    private final SessionLimits limits;
     private final Consumer<Session> onExpired = session -> reportEnded(session, SessionEnd.EXPIRED);
     private final boolean wantsSessionEvents;
-    private final SessionMessage message = new SessionMessage();
     private final StoredSchemas schemas = new StoredSchemas();
     private Timers timers = new Timers();
     private Sessions sessions = new Sessions();
@@ -55,12 +49,9 @@ public final class Service implements Effects {
     private int remaining;
     private long nowMs;
     private long era;
-    private boolean isApplying;
     private boolean isDiscarded;
-    private boolean isOpeningSession;
     private boolean isFenced;
     private long begunWith;
-    private Outbox outbox = Outbox.NOWHERE;
 
     /** Null while replicas are not compared. */
     @Nullable
@@ -69,6 +60,8 @@ public final class Service implements Effects {
     private Service(StateMachine stateMachine, SessionConfig config) {
         this.stateMachine = stateMachine;
         this.config = config;
+        this.effects = new ServiceEffects(this, config);
+        this.limits = new SessionLimits(this, config);
         this.wantsSessionEvents = Arrays.stream(stateMachine.getClass().getMethods())
                 .anyMatch(method -> method.getDeclaringClass() != StateMachine.class
                         && (method.getName().equals("onSessionOpened")
@@ -83,19 +76,19 @@ public final class Service implements Effects {
     /** Attaches a state machine to what it may do. Once for each state machine. */
     public static Service of(StateMachine stateMachine, SessionConfig config) {
         Service service = new Service(stateMachine, config);
-        stateMachine.attach(service);
+        stateMachine.attach(service.effects);
         service.schemas.onAttached();
         return service;
     }
 
     /** Whether this one's state machine was given commands or timers by another node before. @param used what that node had; null for none */
     public boolean isUsed(@Nullable Service used) {
-        return used != null && used.stateMachine == stateMachine && used.message.index() > 0;
+        return used != null && used.stateMachine == stateMachine && used.effects.hasEverBegun();
     }
 
     /** Where messages to sessions go; nowhere unless told. Before the first entry. */
     public void sendTo(Outbox where) {
-        outbox = where;
+        effects.outbox = where;
     }
 
     /** The state is that of a snapshot, whose head has this {@linkplain TimeStamps time stamp}. */
@@ -169,15 +162,14 @@ public final class Service implements Effects {
     }
 
     private void fire(long timer, long index) {
-        message.at(index);
         if (digest != null) {
             digest.addTimer(timer, index);
         }
-        isApplying = true;
+        effects.begin(index);
         try {
             stateMachine.onTimer(timer, index, nowMs);
         } finally {
-            isApplying = false;
+            effects.end();
         }
     }
 
@@ -214,18 +206,13 @@ public final class Service implements Effects {
         return reachedTerm;
     }
 
+    /** What the state machine was attached to. */
+    public Effects effects() {
+        return effects;
+    }
+
     public StoredSchemas schemas() {
         return schemas;
-    }
-
-    @Override
-    public boolean declareSchema(StateMachineSchema schema) {
-        return schemas.declare(schema);
-    }
-
-    @Override
-    public @Nullable String schemaInForce() {
-        return schemas.inForce();
     }
 
     /** The cursors, and the record of what was applied. A restore replaces it. */
@@ -234,13 +221,13 @@ public final class Service implements Effects {
     }
 
     void reportOpened(Session session) {
-        isOpeningSession = true;
+        effects.isOpeningSession = true;
         report(() -> stateMachine.onSessionOpened(session.publicId, session.owner, reachedIndex, nowMs));
-        isOpeningSession = false;
+        effects.isOpeningSession = false;
     }
 
     void reportEnded(Session session, SessionEnd reason) {
-        outbox.onSessionsChanged();
+        effects.outbox.onSessionsChanged();
         report(() -> stateMachine.onSessionEnded(session.publicId, reason, reachedIndex, nowMs));
     }
 
@@ -248,17 +235,16 @@ public final class Service implements Effects {
         if (!sessions.hasEvents()) {
             return;
         }
-        message.at(reachedIndex);
-        isApplying = true;
+        effects.begin(reachedIndex);
         try {
             event.run();
         } finally {
-            isApplying = false;
+            effects.end();
         }
     }
 
     void onResumed() {
-        outbox.onSessionsChanged();
+        effects.outbox.onSessionsChanged();
     }
 
     /** Whether an entry has switched session events on (Rule 44). */
@@ -330,12 +316,11 @@ public final class Service implements Effects {
         TimeReset reset = new TimeReset(index, nowMs, TimeStamps.millis(stamp), TimeStamps.keepsDeadlines(stamp));
         nowMs = reset.toMs();
         timers.onReset(reset);
-        message.at(index);
-        isApplying = true;
+        effects.begin(index);
         try {
             stateMachine.onTimeReset(reset);
         } finally {
-            isApplying = false;
+            effects.end();
         }
     }
 
@@ -347,12 +332,11 @@ public final class Service implements Effects {
     /** Gives one command to the state machine. */
     public void apply(Command command, ResultWriter result) {
         nowMs = Math.max(nowMs, command.clusterTimeMs());
-        message.at(command.index());
-        isApplying = true;
+        effects.begin(command.index());
         try {
             stateMachine.apply(command, result);
         } finally {
-            isApplying = false;
+            effects.end();
         }
     }
 
@@ -399,45 +383,18 @@ public final class Service implements Effects {
         return config;
     }
 
-    /** Leader: whether another session may be opened. */
-    public boolean mayOpen() {
-        return sessions.size() < config.maxOpen();
+    public SessionLimits limits() {
+        return limits;
     }
 
-    /** Leader: after which time without a command a new session ends. */
-    public long sessionTimeoutMs() {
-        return config.timeoutNs() / NS_PER_MS;
+    @Nullable
+    Session findSession(long id) {
+        return sessions.find(id);
     }
 
-    /**
-     * Leader: whether so many commands of a session may be appended, as far as the limits of sessions say. The batch with the oldest open
-     * command may be longer than the limit, or it would never get in.
-     */
-    public boolean takes(long session, long sequence, int count) {
-        long number = CommandNumber.number(sequence);
-        long lowest = CommandNumber.lowest(sequence);
-        Session known = sessions.find(session);
-        return (number == lowest || number + count - 1 - lowest <= config.maxCommands())
-                && (known == null
-                        || known.results.resultBytes() <= config.maxResultBytes()
-                        || makesRoom(known.results, number, lowest));
-    }
-
-    /** Only a command releases earlier results. So a full session takes its oldest open command, one sent again, and one that releases enough. */
-    private boolean makesRoom(RetainedResults full, long number, long lowest) {
-        return number == lowest || !full.areNew(number, 1) || full.fitsAfterRelease(lowest, config.maxResultBytes());
-    }
-
-    /**
-     * Leader: whether it can be asked what became of that command. Every replica remembers the answer, so there is none for one that nobody can
-     * have sent.
-     */
-    public boolean maySettle(long session, long number, boolean isCheckedByReplicas) {
-        Session known = sessions.find(session);
-        // One that is not there has ended, or its first entry is still to be applied.
-        return known == null
-                ? isCheckedByReplicas || session <= reachedIndex
-                : known.results.isAmong(Math.max(config.maxCommands(), USUAL_CALLS), number);
+    @Nullable
+    Session findPublicSession(long publicId) {
+        return sessions.findPublic(publicId);
     }
 
     /** Answers a read. */
@@ -472,57 +429,16 @@ public final class Service implements Effects {
         return wantsSessionEvents && sessions.hasEvents() && sessions.size() > 0;
     }
 
-    @Override
-    public void schedule(long timer, long atMs) {
-        requireApplying();
-        timers.schedule(timer, Math.max(atMs, nowMs + 1));
-    }
-
-    @Override
-    public boolean cancel(long timer) {
-        requireApplying();
-        return timers.cancel(timer);
-    }
-
-    @Override
-    public boolean send(long session, DirectBuffer buffer, int offset, int length) {
-        requireApplying();
-        Objects.checkFromIndexSize(offset, length, buffer.capacity());
-        if (length > config.messages().maxLength()) {
-            throw new IllegalArgumentException("a message of " + length
-                    + " bytes is longer than balsa.sessions.max-message-length = "
-                    + config.messages().maxLength());
-        }
-        Session to = sessions.findPublic(session);
-        if (to == null) {
-            return false;
-        }
-        to.messages(to.messages() + 1);
-        if (digest != null) {
-            digest.addMessage(session, buffer, offset, length);
-        }
-        outbox.send(message.to(to.id, to.messages()).payload(buffer, offset, length));
-        if (to.isKeptAlive() || isOpeningSession) {
-            outbox.keep(session, message);
-        }
-        return true;
-    }
-
-    /** At any other time the replicas would not do the same. */
-    private void requireApplying() {
-        if (!isApplying) {
-            throw new IllegalStateException(
-                    "timers are set and messages sent only while a command is applied or a timer fires,"
-                            + " or a session opens or ends");
-        }
-    }
-
     StateMachine stateMachine() {
         return stateMachine;
     }
 
-    long timersHash() {
-        return timers.hash();
+    Timers timers() {
+        return timers;
+    }
+
+    long nowMs() {
+        return nowMs;
     }
 
     /** All of it as it is now; null when the state machine has no snapshots. */
@@ -572,7 +488,7 @@ public final class Service implements Effects {
             sessions = restoredSessions;
             feed = restoredFeed;
             timers = restoredTimers;
-            outbox.onSessionsChanged();
+            effects.outbox.onSessionsChanged();
         };
     }
 }

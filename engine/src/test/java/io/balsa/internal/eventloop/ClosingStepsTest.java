@@ -76,6 +76,12 @@ class ClosingStepsTest {
             public void finish(boolean inGoodOrder) {
                 throw new AssertionError("at the end");
             }
+
+            @Override
+            public void onStopping() {}
+
+            @Override
+            public void onBlocked(long ns) {}
         };
         CountDownLatch ended = new CountDownLatch(1);
         LoopRunner runner = new LoopRunner(

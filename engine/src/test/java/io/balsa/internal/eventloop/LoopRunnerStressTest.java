@@ -103,5 +103,11 @@ class LoopRunnerStressTest {
 
         @Override
         public void finish(boolean inGoodOrder) {}
+
+        @Override
+        public void onStopping() {}
+
+        @Override
+        public void onBlocked(long ns) {}
     }
 }

@@ -233,5 +233,8 @@ class SingleLoopShardTest {
             inGoodOrder = isOrderly;
             finishedOn = Thread.currentThread();
         }
+
+        @Override
+        public void onStopping() {}
     }
 }

@@ -44,6 +44,18 @@ class AdmissionTest {
         public void onRefusedBy(int nodeId, Refusal why) {
             events.add("refused by " + nodeId + " for " + why);
         }
+
+        @Override
+        public void onHistory(int nodeId, long history) {}
+
+        @Override
+        public void onOtherHistory(int nodeId) {}
+
+        @Override
+        public void onHeard(int nodeId) {}
+
+        @Override
+        public void onRefused(int nodeId, Refusal why) {}
     });
     private final UnsafeBuffer frame = new UnsafeBuffer(new byte[256]);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();

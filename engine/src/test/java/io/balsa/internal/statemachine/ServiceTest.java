@@ -136,9 +136,9 @@ class ServiceTest {
         SessionConfig few = new SessionConfig(1_000_000_000L, 1, 1024, 1 << 16);
         Service strict = Service.of(new Alarms(), few);
         long session = new LogFixture(strict).openSession();
-        assertThat(strict.maySettle(session, 100_000, false)).isTrue();
-        assertThat(strict.maySettle(session, 1L << 40, false)).isFalse();
-        assertThat(strict.maySettle(session - 1, 1L << 40, false)).isTrue();
+        assertThat(strict.limits().maySettle(session, 100_000, false)).isTrue();
+        assertThat(strict.limits().maySettle(session, 1L << 40, false)).isFalse();
+        assertThat(strict.limits().maySettle(session - 1, 1L << 40, false)).isTrue();
     }
 
     /** Were it split and sent again instead, a later batch could overtake it. */
@@ -146,16 +146,19 @@ class ServiceTest {
     void aBatchThatEndsBeyondTheLimitIsRefusedWholeUnlessItIsTheOldest() {
         Service strict = Service.of(new Alarms(), new SessionConfig(1_000_000_000L, 1, 1024, 1 << 16));
         long session = new LogFixture(strict).openSession();
-        assertThat(strict.takes(session, CommandNumber.pack(101, 1), 925)).isTrue();
-        assertThat(strict.takes(session, CommandNumber.pack(101, 1), 926)).isFalse();
-        assertThat(strict.takes(session, CommandNumber.pack(101, 101), 4096)).isTrue();
+        assertThat(strict.limits().takes(session, CommandNumber.pack(101, 1), 925))
+                .isTrue();
+        assertThat(strict.limits().takes(session, CommandNumber.pack(101, 1), 926))
+                .isFalse();
+        assertThat(strict.limits().takes(session, CommandNumber.pack(101, 101), 4096))
+                .isTrue();
     }
 
     /** A leader appends the question behind the entry that opens the session, and every replica would remember the answer. */
     @Test
     void nobodyCanAskAboutASessionThatIsStillToBeOpened() {
         log.openSession();
-        assertThat(service.maySettle(3, 1L << 40, false)).isFalse();
+        assertThat(service.limits().maySettle(3, 1L << 40, false)).isFalse();
     }
 
     /** Only a command releases results: one that is refused for them would be refused for ever. */
@@ -167,13 +170,13 @@ class ServiceTest {
         LogFixture entries = new LogFixture(strict);
         long session = entries.openSession();
         entries.applyOnce(session, 2, 1, "");
-        assertThat(strict.takes(session, CommandNumber.pack(4, 1), 1)).isTrue();
+        assertThat(strict.limits().takes(session, CommandNumber.pack(4, 1), 1)).isTrue();
         entries.applyOnce(session, 3, 1, "");
 
-        assertThat(strict.takes(session, CommandNumber.pack(4, 1), 1)).isFalse();
-        assertThat(strict.takes(session, CommandNumber.pack(4, 3), 1)).isTrue();
-        assertThat(strict.takes(session, CommandNumber.pack(3, 1), 1)).isTrue();
-        assertThat(strict.takes(session, CommandNumber.pack(1, 1), 1)).isTrue();
+        assertThat(strict.limits().takes(session, CommandNumber.pack(4, 1), 1)).isFalse();
+        assertThat(strict.limits().takes(session, CommandNumber.pack(4, 3), 1)).isTrue();
+        assertThat(strict.limits().takes(session, CommandNumber.pack(3, 1), 1)).isTrue();
+        assertThat(strict.limits().takes(session, CommandNumber.pack(1, 1), 1)).isTrue();
     }
 
     private static final class Sent implements Outbox {
@@ -184,6 +187,12 @@ class ServiceTest {
             messages.add(message.number() + " to " + message.session() + " at " + message.index() + " of "
                     + message.length() + " bytes");
         }
+
+        @Override
+        public void keep(long session, SessionMessage message) {}
+
+        @Override
+        public void onSessionsChanged() {}
     }
 
     @Test

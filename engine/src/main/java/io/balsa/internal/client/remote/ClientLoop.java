@@ -305,4 +305,10 @@ public final class ClientLoop implements Loop {
             return transport.hasRoom();
         }
     }
+
+    @Override
+    public void onStopping() {}
+
+    @Override
+    public void onBlocked(long ns) {}
 }

@@ -341,4 +341,7 @@ public final class ClientShard implements Loop {
                     settings.clusterName());
         }
     }
+
+    @Override
+    public void onBlocked(long ns) {}
 }

@@ -388,4 +388,7 @@ public final class Shard implements Loop {
         ending.step("answer the last questions", this::runPosted);
         ending.done();
     }
+
+    @Override
+    public void onBlocked(long ns) {}
 }

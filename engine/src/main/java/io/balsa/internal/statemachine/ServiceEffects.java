@@ -1,0 +1,96 @@
+package io.balsa.internal.statemachine;
+
+import io.balsa.api.Effects;
+import io.balsa.api.StateMachineSchema;
+import io.balsa.config.SessionConfig;
+import io.balsa.internal.client.SessionMessage;
+import java.util.Objects;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** The calls that a state machine makes to the engine: timers, messages and its schema. Loop thread. */
+final class ServiceEffects implements Effects {
+    Outbox outbox = Outbox.NOWHERE;
+
+    /** The client cannot receive messages yet, so they are kept for it. */
+    boolean isOpeningSession;
+
+    private final Service service;
+    private final SessionConfig config;
+    private final SessionMessage message = new SessionMessage();
+    private boolean isApplying;
+
+    ServiceEffects(Service service, SessionConfig config) {
+        this.service = service;
+        this.config = config;
+    }
+
+    /** The state machine is called for that index, and may have effects until {@link #end}. */
+    void begin(long index) {
+        message.at(index);
+        isApplying = true;
+    }
+
+    void end() {
+        isApplying = false;
+    }
+
+    boolean hasEverBegun() {
+        return message.index() > 0;
+    }
+
+    @Override
+    public boolean declareSchema(StateMachineSchema schema) {
+        return service.schemas().declare(schema);
+    }
+
+    @Override
+    public @Nullable String schemaInForce() {
+        return service.schemas().inForce();
+    }
+
+    @Override
+    public void schedule(long timer, long atMs) {
+        requireApplying();
+        service.timers().schedule(timer, Math.max(atMs, service.nowMs() + 1));
+    }
+
+    @Override
+    public boolean cancel(long timer) {
+        requireApplying();
+        return service.timers().cancel(timer);
+    }
+
+    @Override
+    public boolean send(long session, DirectBuffer buffer, int offset, int length) {
+        requireApplying();
+        Objects.checkFromIndexSize(offset, length, buffer.capacity());
+        if (length > config.messages().maxLength()) {
+            throw new IllegalArgumentException("a message of " + length
+                    + " bytes is longer than balsa.sessions.max-message-length = "
+                    + config.messages().maxLength());
+        }
+        Session to = service.findPublicSession(session);
+        if (to == null) {
+            return false;
+        }
+        to.messages(to.messages() + 1);
+        if (service.digest != null) {
+            service.digest.addMessage(session, buffer, offset, length);
+        }
+        outbox.send(message.to(to.id, to.messages()).payload(buffer, offset, length));
+        if (to.isKeptAlive() || isOpeningSession) {
+            outbox.keep(session, message);
+        }
+        return true;
+    }
+
+    /** At any other time the replicas would not do the same. */
+    private void requireApplying() {
+        if (!isApplying) {
+            throw new IllegalStateException(
+                    "timers are set and messages sent only while a command is applied or a timer fires,"
+                            + " or a session opens or ends");
+        }
+    }
+}

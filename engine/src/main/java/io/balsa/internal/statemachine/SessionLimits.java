@@ -1,0 +1,60 @@
+package io.balsa.internal.statemachine;
+
+import io.balsa.config.SessionConfig;
+import io.balsa.spi.CommandNumber;
+
+/** What a leader checks before it appends a request of a session. Nothing replicated depends on it. Loop thread. */
+public final class SessionLimits {
+    private static final long NS_PER_MS = 1_000_000;
+    /** Calls that a client may have open by default. It may be in doubt about all of them, also about those that no leader took. */
+    private static final int USUAL_CALLS = 1 << 20;
+
+    private final Service service;
+    private final SessionConfig config;
+
+    SessionLimits(Service service, SessionConfig config) {
+        this.service = service;
+        this.config = config;
+    }
+
+    /** Whether another session may be opened. */
+    public boolean mayOpen() {
+        return service.sessions() < config.maxOpen();
+    }
+
+    /** After which time without a command a new session ends. */
+    public long sessionTimeoutMs() {
+        return config.timeoutNs() / NS_PER_MS;
+    }
+
+    /**
+     * Whether so many commands of a session may be appended, as far as the limits of sessions say. The batch with the oldest open
+     * command may be longer than the limit, or it would never get in.
+     */
+    public boolean takes(long session, long sequence, int count) {
+        long number = CommandNumber.number(sequence);
+        long lowest = CommandNumber.lowest(sequence);
+        Session known = service.findSession(session);
+        return (number == lowest || number + count - 1 - lowest <= config.maxCommands())
+                && (known == null
+                        || known.results.resultBytes() <= config.maxResultBytes()
+                        || makesRoom(known.results, number, lowest));
+    }
+
+    /** Only a command releases earlier results. So a full session takes its oldest open command, one sent again, and one that releases enough. */
+    private boolean makesRoom(RetainedResults full, long number, long lowest) {
+        return number == lowest || !full.areNew(number, 1) || full.fitsAfterRelease(lowest, config.maxResultBytes());
+    }
+
+    /**
+     * Whether it can be asked what became of that command. Every replica remembers the answer, so there is none for one that nobody can
+     * have sent.
+     */
+    public boolean maySettle(long session, long number, boolean isCheckedByReplicas) {
+        Session known = service.findSession(session);
+        // One that is not there has ended, or its first entry is still to be applied.
+        return known == null
+                ? isCheckedByReplicas || session <= service.reachedIndex()
+                : known.results.isAmong(Math.max(config.maxCommands(), USUAL_CALLS), number);
+    }
+}
