@@ -4,14 +4,20 @@ import static io.balsa.internal.host.server.TurnedHosts.ADD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.api.ClusterOutcome;
+import io.balsa.api.Member;
+import io.balsa.api.MembershipChange;
 import io.balsa.api.RemovedException;
+import io.balsa.internal.client.ClusterCalls;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.restore.HostRecovery;
 import io.balsa.internal.host.restore.StoppedHost;
 import io.balsa.internal.host.restore.SurvivorReport;
 import io.balsa.spi.EntryFrame;
 import io.balsa.testing.MemoryJournal;
+import io.balsa.testing.MemoryNetwork;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +27,9 @@ import org.junit.jupiter.api.Test;
 
 /** Hosts continue from their journals after a majority was lost. */
 class HostRecoveryTest {
-    private final TurnedHosts hosts = new TurnedHosts(5, "");
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final TurnedHosts hosts = new TurnedHosts(5, "balsa.host.move-delay = 1s");
 
     @Test
     void oneSurvivorKeepsItsGroupsAndNeverUsesAnIdOfTheLostHosts() throws IOException {
@@ -118,6 +126,31 @@ class HostRecoveryTest {
         hosts.kill(2);
 
         assertThat(add(1, group)).isEqualTo(2);
+    }
+
+    @Test
+    void groupsGetTheirReplicasBackOnAddedHostsAlsoFromAReadmittedSurvivor() throws IOException {
+        int group = create("group", 3, 1, 2);
+        add(3, group);
+        hosts.wipe(1);
+        hosts.start(1);
+        hosts.pass(1_000);
+        hosts.await(hosts.host(3).hosts().readmit(1, TIMEOUT));
+        hosts.pass(2_000);
+        killAll();
+        recover(1);
+
+        for (int id : List.of(6, 7)) {
+            hosts.start(id);
+            ClusterCalls calls = hosts.host(1).hosts();
+            var now = (ClusterOutcome.Done) hosts.await(calls.members(TIMEOUT));
+            var change = MembershipChange.from(now.index()).put(new Member(id, MemoryNetwork.address(id), 1));
+            assertThat(hosts.await(calls.change(change, TIMEOUT)).isDone()).isTrue();
+        }
+        hosts.pass(6_000);
+        hosts.kill(1);
+
+        assertThat(add(7, group)).isEqualTo(2);
     }
 
     private HostRecovery recover(int... ids) throws IOException {

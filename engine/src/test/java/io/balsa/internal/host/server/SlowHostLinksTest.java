@@ -37,7 +37,13 @@ class SlowHostLinksTest {
         byte[] command = new byte[900_000];
         command[0] = ADD;
         CompletableFuture<Outcome> outcome = hosts.host(caller).submit(1, command);
+        hosts.pass(100);
+        // These wake their groups. Groups 5 and 6 stay asleep.
+        List<CompletableFuture<Outcome>> others = IntStream.rangeClosed(2, 4)
+                .mapToObj(group -> hosts.host(caller).submit(group, ADD))
+                .toList();
         assertThat(hosts.await(outcome).isApplied()).isTrue();
+        assertThat(others).allMatch(other -> hosts.await(other).isApplied());
         assertThat(terms()).isEqualTo(terms);
     }
 
