@@ -28,6 +28,7 @@ class OfflineCommandsTest {
     @TempDir
     private Path folder;
 
+    @Tag("thorough")
     @Test
     void aSurvivorOfALostMajorityServesWhatItHas() throws Exception {
         try (LocalCluster cluster = LocalCluster.create("balsa-survivor", 3, "", FLAGS)) {

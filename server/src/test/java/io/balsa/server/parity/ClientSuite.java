@@ -58,13 +58,16 @@ abstract class ClientSuite {
 
     @Test
     void closingEndsTheSessionAndRefusesLaterCalls() {
-        RaftClient client = cluster.client(_ -> {});
-        long session = client.session(TIMEOUT).join().id();
+        // A client that closes during an election leaves its session to expire, so each attempt has a new one.
+        eventually(() -> {
+            RaftClient client = cluster.client(_ -> {});
+            long session = client.session(TIMEOUT).join().id();
 
-        client.close();
+            client.close();
 
-        assertThat(client.submit(ADD).join()).isEqualTo(new Outcome.NotAppended(Reason.CLOSED));
-        awaitEnd(session, StateMachine.SessionEnd.CLOSED);
+            assertThat(client.submit(ADD).join()).isEqualTo(new Outcome.NotAppended(Reason.CLOSED));
+            assertThat(cluster.leader().tally.endedSessions).containsEntry(session, StateMachine.SessionEnd.CLOSED);
+        });
     }
 
     @Test

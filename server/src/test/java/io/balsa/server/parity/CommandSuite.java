@@ -215,6 +215,24 @@ abstract class CommandSuite {
         }
     }
 
+    @Test
+    @Covers({"recover", "journal verify"})
+    void theSurvivorOfALostMajorityContinuesFromItsJournal(@TempDir Path folder) throws IOException {
+        try (EmbeddedCluster pair = new EmbeddedCluster(cluster.kind, folder, 2, "")) {
+            pair.startAll();
+            assertThat(pair.replica(2).node().submitAndWait(ADD, TIMEOUT).asLong())
+                    .isOne();
+            pair.replicas().forEach(Replica::close);
+
+            expect(0, "recover --config " + pair.file(2), "nothing was changed");
+            expect(0, "recover --yes --config " + pair.file(2), "data2.before-recovery");
+
+            assertThat(pair.start(2).node().submitAndWait(ADD, TIMEOUT).asLong())
+                    .isEqualTo(2);
+            expect(0, "journal verify " + folder.resolve("data2.before-recovery"), "sound: ");
+        }
+    }
+
     private int execute(String command, StringWriter out) {
         executed.add(command);
         return Operator.execute(out, command.split(" ", -1));
