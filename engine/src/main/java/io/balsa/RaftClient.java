@@ -387,13 +387,14 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
             Builder own = copy();
             changes.accept(own);
             if (own.isPolled
+                    || !own.warmUpDuration.isZero()
                     || own.profile != profile
                     || own.groupId != groupId
                     || own.transport != transport
                     || !Objects.equals(own.clusterName, clusterName)) {
                 throw new IllegalArgumentException(
-                        "all groups share one thread and its links; leave out .cluster, .group, .transport, .profile"
-                                + " and .polled for a single group");
+                        "all groups share one thread and its links; leave out .cluster, .group, .transport, .profile,"
+                                + " .polled and .warmUp for a single group");
             }
             return own.settings();
         }
