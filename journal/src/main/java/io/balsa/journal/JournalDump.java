@@ -395,7 +395,8 @@ public final class JournalDump {
         }
         if (Opening.isOfHost(note.identity())) {
             return "DAMAGED: " + Refusal.causeOf(damage)
-                    + ". Start the host: it repairs its groups from their intact entries and from other hosts";
+                    + ". Start the host: it repairs its groups from their intact entries and from other hosts."
+                    + " If those are lost, run balsa recover --salvage";
         }
         return "DAMAGED: " + Refusal.causeOf(damage) + ". The node is in term " + survey.term() + " with vote "
                 + survey.votedFor() + ", and its log had reached "

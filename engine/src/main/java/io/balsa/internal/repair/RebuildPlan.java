@@ -6,6 +6,7 @@ import io.balsa.spi.JournalRepair.TermStart;
 import io.balsa.spi.LogEnd;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,13 +23,14 @@ final class RebuildPlan {
 
     private long termBefore;
 
-    RebuildPlan(LogEnd floor, LogRepair log, Inventories known) {
+    /** @param lastIndexOf as {@link LogRepair#lastIndexOf} */
+    RebuildPlan(LogEnd floor, LongUnaryOperator lastIndexOf, Inventories known) {
         LogEnd end = floor;
         if (floor.index() == LogEnd.UNKNOWN) {
             openTerms.add(floor.term() + 1);
             end = known.endBefore(floor.term() + 1);
         }
-        while (log.lastIndexOf(end.term()) < 0) {
+        while (lastIndexOf.applyAsLong(end.term()) < 0) {
             if (end.term() == 0) {
                 // The floor conflicts with the snapshot. It was never committed, and a leader will replace it.
                 next = null;
@@ -36,7 +38,7 @@ final class RebuildPlan {
             }
             end = stepBack(end, known);
         }
-        long own = log.lastIndexOf(end.term());
+        long own = lastIndexOf.applyAsLong(end.term());
         if (own < end.index()) {
             add(new Range(own + 1, end.index(), end.term()));
         }

@@ -161,7 +161,7 @@ final class Repair {
     }
 
     private void rebuild(LogEnd floor) {
-        RebuildPlan plan = new RebuildPlan(floor, log, known);
+        RebuildPlan plan = new RebuildPlan(floor, log::lastIndexOf, known);
         Range next = log.mayRestore() ? plan.next(raft.lastIndex()) : null;
         boolean isFetching = next != null && start(next, plan.termBefore(), false);
         Map<Long, Long> questions = firstIndexes(isFetching ? List.of() : plan.runs());

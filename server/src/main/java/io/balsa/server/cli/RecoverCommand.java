@@ -69,12 +69,23 @@ final class RecoverCommand implements Callable<Integer> {
             description = "On a host: writes the file that --survivors takes in place of a word.")
     private @Nullable Path reportFile;
 
+    @Option(
+            names = "--salvage",
+            description =
+                    "On a host with a damaged journal: copies the data directory, and keeps each group's log up to its"
+                            + " first lost entry.")
+    private boolean salvages;
+
     @Override
     public Integer call() throws IOException {
         StoppedNode node = StoppedNode.of(configuration);
         boolean isHost = JournalDump.isOfHost(node.directory());
         if (reportFile != null && (!isHost || isMeant || !words.isEmpty())) {
             throw new UserError("--report is for a host, and a step of its own: leave out --yes and --survivors");
+        }
+        if (salvages && (!isHost || isMeant || !words.isEmpty() || reportFile != null)) {
+            throw new UserError(
+                    "--salvage is for a host, and a step of its own: leave out --yes, --report and --survivors");
         }
         PrintWriter out = spec.commandLine().getOut();
         try {
@@ -105,6 +116,10 @@ final class RecoverCommand implements Callable<Integer> {
     }
 
     private int recoverHost(StoppedNode node) throws IOException {
+        if (salvages) {
+            SurvivingHost.salvage(node, copyTo, spec.commandLine());
+            return ExitCode.OK;
+        }
         SurvivingHost host = SurvivingHost.read(node, spec.commandLine());
         if (host == null) {
             return ExitCode.SOFTWARE;

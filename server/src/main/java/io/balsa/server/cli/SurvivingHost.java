@@ -1,6 +1,7 @@
 package io.balsa.server.cli;
 
 import io.balsa.internal.host.restore.HostRecovery;
+import io.balsa.internal.host.restore.HostSalvage;
 import io.balsa.internal.host.restore.StoppedHost;
 import io.balsa.internal.host.restore.SurvivorReport;
 import io.balsa.internal.host.server.Shard;
@@ -73,6 +74,23 @@ final class SurvivingHost {
                     host.report(id -> SnapshotFiles.openOfGroup(directory, id, Objects.requireNonNull(heads.get(id))));
             return new SurvivingHost(files, host, report, command);
         }
+    }
+
+    /** Removes the damage from the journal, after copying the directory. */
+    static void salvage(StoppedNode files, @Nullable Path copyTo, CommandLine command) throws IOException {
+        Path directory = files.directory();
+        RecoveryCopy copy = new RecoveryCopy(directory, copyTo, "-damaged");
+        try (StillBusy busy = new StillBusy(command.getErr(), "copying and salvaging " + directory)) {
+            if (JournalDump.print(directory, false, command.getOut())) {
+                throw new UserError("the journal in " + directory + " is not damaged; leave out --salvage");
+            }
+            copy.make();
+            Map<Integer, SnapshotHead> heads = SnapshotFiles.checkGroups(directory, line -> {});
+            HostSalvage.run(
+                    ChronicleJournal.open(Shard.identity(files.config()), files.config()), files.config(), heads);
+        }
+        command.getOut().println("the journal is salvaged; now run balsa recover without --salvage");
+        command.getOut().println("its data as it was is in " + copy.path());
     }
 
     void writeReport(Path file) throws IOException {

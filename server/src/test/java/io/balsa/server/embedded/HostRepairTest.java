@@ -14,6 +14,7 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.journal.JournalDump;
 import io.balsa.node.Counter;
+import io.balsa.server.cli.Operator;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.transport.aeron.AeronTransport;
 import java.io.IOException;
@@ -128,6 +129,27 @@ class HostRepairTest {
         GROUPS.forEach(this::assertAllServeEveryWrite);
     }
 
+    @Test
+    @Tag("thorough")
+    void aDamagedSurvivorIsSalvagedAndRecovered() throws IOException {
+        write(3, "");
+        stopAll();
+        damage(1, name("group-b", 4));
+        String file =
+                Files.writeString(directory.resolve("host.conf"), config(1)).toString();
+        assertThat(Operator.run("recover", "--config", file, "--yes")).contains("DAMAGED", "--salvage");
+
+        assertThat(Operator.run("recover", "--config", file, "--salvage")).contains("the journal is salvaged");
+        assertThat(Operator.run("recover", "--config", file, "--salvage")).contains("is not damaged");
+        assertThat(Operator.run("recover", "--config", file, "--yes"))
+                .contains("still to repair in group-b\n", "is a cluster of its own");
+        start(config(1));
+
+        assertAllServeEveryWrite("group-a");
+        assertAllServe("group-b", 4);
+        assertAllServeEveryWrite("group-c");
+    }
+
     private static String name(String group, int command) {
         return "<" + group + " " + command + ">";
     }
@@ -137,22 +159,27 @@ class HostRepairTest {
     }
 
     private void startAll(String settings) {
+        IntStream.rangeClosed(1, ports.size()).forEach(id -> start(config(id) + settings));
+    }
+
+    private String config(int host) {
         String members = IntStream.rangeClosed(1, ports.size())
                 .mapToObj(id -> "{ id = %d, address = \"127.0.0.1:%d\" }".formatted(id, ports.get(id - 1)))
                 .collect(Collectors.joining(", "));
-        for (int id = 1; id <= ports.size(); id++) {
-            String config = """
-                balsa.cluster { name = repair, members = [ %s ] }
-                balsa.node.id = %d
-                balsa.journal { directory = "%s", segment-size = 1MiB, max-record-length = 256KiB }
-                balsa.limits { max-command-length = 200KiB, submit-timeout = 60s }
-                """.formatted(members, id, data(id));
-            hosts.add(RaftHost.builder(BalsaConfig.parse(config + settings, "repair"))
-                    .journal(ChronicleJournal::open)
-                    .transport(AeronTransport::open)
-                    .stateMachines(group -> new Names())
-                    .start());
-        }
+        return """
+            balsa.cluster { name = repair, members = [ %s ] }
+            balsa.node.id = %d
+            balsa.journal { directory = "%s", segment-size = 1MiB, max-record-length = 256KiB }
+            balsa.limits { max-command-length = 200KiB, submit-timeout = 60s }
+            """.formatted(members, host, data(host));
+    }
+
+    private void start(String config) {
+        hosts.add(RaftHost.builder(BalsaConfig.parse(config, "repair"))
+                .journal(ChronicleJournal::open)
+                .transport(AeronTransport::open)
+                .stateMachines(group -> new Names())
+                .start());
     }
 
     @AfterEach
@@ -180,7 +207,11 @@ class HostRepairTest {
     }
 
     private void assertAllServeEveryWrite(String group) {
-        String all = IntStream.range(0, COMMANDS)
+        assertAllServe(group, COMMANDS);
+    }
+
+    private void assertAllServe(String group, int commands) {
+        String all = IntStream.range(0, commands)
                 .mapToObj(command -> name(group, command))
                 .collect(Collectors.joining());
         for (RaftHost host : hosts) {

@@ -342,6 +342,12 @@ public final class SharedJournal implements AutoCloseable {
         return writer.isDiskFull();
     }
 
+    /** Gives up the entries that only the damaged segments hold, so that those are purged. Floors stay. No read may be in flight. */
+    public void abandonDamagedLogs() {
+        groups.values().forEach(group -> group.repair().rebuildFrom(null));
+        compactor.onReleased();
+    }
+
     /** Damaged places found in the underlying journal since it was opened. */
     public long damageFound() {
         return damage == null ? 0 : damage.found();

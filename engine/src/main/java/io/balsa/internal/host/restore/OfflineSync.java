@@ -21,6 +21,11 @@ final class OfflineSync {
         journal.poll(NO_GROUP_RUNS);
     }
 
+    static void pauseAndStep(SharedJournal journal) {
+        LockSupport.parkNanos(SYNC_PAUSE_NS);
+        step(journal);
+    }
+
     /** Returns once everything is durable. */
     static void await(SharedJournal journal) {
         for (step(journal); journal.isSyncing(); step(journal)) {
