@@ -1,5 +1,6 @@
 package io.balsa.internal.host.client;
 
+import io.balsa.codec.HostHeartbeatDecoder;
 import io.balsa.codec.HostReportDecoder;
 import io.balsa.codec.StatusReplyDecoder;
 import io.balsa.internal.client.remote.ClientHandle;
@@ -239,6 +240,9 @@ public final class ClientShard implements Loop {
         }
         if (header.template() == StatusReplyDecoder.TEMPLATE_ID) {
             reports.onStatus(link, header, frame, offset, length);
+        } else if (header.template() == HostHeartbeatDecoder.TEMPLATE_ID) {
+            // The host is still receiving a long frame of this client (Rule 31).
+            link.progress++;
         } else if (header.template() == HostReportDecoder.TEMPLATE_ID) {
             reports.onFrame(link, header, frame, length);
         } else {

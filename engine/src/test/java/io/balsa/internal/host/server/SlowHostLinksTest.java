@@ -4,10 +4,18 @@ import static io.balsa.internal.host.server.TurnedHosts.ADD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Outcome;
+import io.balsa.codec.ClientHelloEncoder;
+import io.balsa.codec.HostHeartbeatDecoder;
 import io.balsa.internal.runtime.SlowTransport;
+import io.balsa.internal.wire.Envelope;
+import io.balsa.spi.ClientTransport;
+import io.balsa.spi.NodeIdentity;
+import io.balsa.testing.MemoryNetwork;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +62,26 @@ class SlowHostLinksTest {
         hosts.kill(1);
         hosts.until("host 1 is down", () -> hosts.host(2).summary().hostsDown().equals(List.of(1)));
         assertThat(hosts.await(hosts.host(2).submit(1, ADD)).isApplied()).isTrue();
+    }
+
+    @Test
+    void aClientHearsItsHostWhileItsLongFrameArrives() {
+        ClientTransport client = hosts.network.client();
+        client.connect(MemoryNetwork.address(1));
+        client.poll((_, _, _) -> {}, 1);
+        UnsafeBuffer frame = new UnsafeBuffer(new byte[900_000]);
+        new Envelope(new NodeIdentity("hosts", 1, 0), 0)
+                .write(frame, 0, ClientHelloEncoder.TEMPLATE_ID, ClientHelloEncoder.BLOCK_LENGTH);
+        client.send(frame, 0, Envelope.LENGTH + ClientHelloEncoder.BLOCK_LENGTH);
+        client.send(frame, 0, frame.capacity());
+        client.flush();
+        hosts.pass(1_000);
+
+        List<Integer> templates = new ArrayList<>();
+        client.poll((reply, offset, _) -> templates.add(GroupTransport.templateOf(reply, offset)), 1_000);
+        assertThat(templates)
+                .filteredOn(template -> template == HostHeartbeatDecoder.TEMPLATE_ID)
+                .hasSizeBetween(5, 50);
     }
 
     private List<Long> terms() {
