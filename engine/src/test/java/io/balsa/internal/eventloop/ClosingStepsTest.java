@@ -53,36 +53,7 @@ class ClosingStepsTest {
     @Test
     void anErrorAtTheEndIsTheFailureOfALoopThatHadNone() throws Exception {
         LoopConfig balanced = LoopConfig.builder().build();
-        Loop loop = new Loop() {
-            @Override
-            public int turn() {
-                return 0;
-            }
-
-            @Override
-            public boolean isQuiet() {
-                return true;
-            }
-
-            @Override
-            public Arrivals arrivals() {
-                return new Arrivals() {};
-            }
-
-            @Override
-            public void refuseCalls() {}
-
-            @Override
-            public void finish(boolean inGoodOrder) {
-                throw new AssertionError("at the end");
-            }
-
-            @Override
-            public void onStopping() {}
-
-            @Override
-            public void onBlocked(long ns) {}
-        };
+        Loop loop = new FailsAtTheEnd();
         CountDownLatch ended = new CountDownLatch(1);
         LoopRunner runner = new LoopRunner(
                 "loop", loop, balanced, SystemNanoClock.INSTANCE, 1_000_000, Long.MAX_VALUE, ended::countDown);
@@ -92,5 +63,36 @@ class ClosingStepsTest {
         ended.await();
 
         assertThat(runner.failure()).hasMessage("at the end");
+    }
+
+    private static final class FailsAtTheEnd implements Loop {
+        @Override
+        public int turn() {
+            return 0;
+        }
+
+        @Override
+        public boolean isQuiet() {
+            return true;
+        }
+
+        @Override
+        public Arrivals arrivals() {
+            return new Arrivals() {};
+        }
+
+        @Override
+        public void refuseCalls() {}
+
+        @Override
+        public void finish(boolean inGoodOrder) {
+            throw new AssertionError("at the end");
+        }
+
+        @Override
+        public void onStopping() {}
+
+        @Override
+        public void onBlocked(long ns) {}
     }
 }
