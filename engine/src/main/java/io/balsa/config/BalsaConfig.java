@@ -85,6 +85,15 @@ public final class BalsaConfig {
     }
 
     /**
+     * As {@link #parse}, but reads only the engine's sections and those at these paths.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public static BalsaConfig parseSections(String hocon, String originName, List<String> sectionPaths) {
+        return new BalsaConfig(ConfigFile.text(hocon, originName), Schema.CLASS_PATH.readingOnly(sectionPaths), null);
+    }
+
+    /**
      * A copy in which these values override all others.
      *
      * @throws ConfigException with every error; the location of an error in the new values is {@code override}

@@ -42,6 +42,14 @@ record Schema(
                 new KnownKeys(KnownKeys.of(resolved.root(), "")));
     }
 
+    /** A copy that reads only the engine's sections and those at these paths. All keys stay known. */
+    Schema readingOnly(List<String> sectionPaths) {
+        List<ConfigSection<?>> kept = sections.stream()
+                .filter(section -> EngineSection.ALL.contains(section) || sectionPaths.contains(section.path()))
+                .toList();
+        return new Schema(kept, paths, unresolved, resolved, known);
+    }
+
     /** The values that belong to a section. */
     Config keysOf(Config values) {
         return only(paths, values);

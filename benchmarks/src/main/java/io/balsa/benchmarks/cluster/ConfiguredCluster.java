@@ -49,6 +49,7 @@ record ConfiguredCluster(BalsaConfig config) {
                   journal.directory = "%s"
                   transport.udp.bind-address = ""
                   loop.cpu = -1 # all loops would share one processor
+                  warm-up.duration = 0s # JMH warms the shared JVM up
                 }
                 """.formatted(ClusterSettings.CLUSTER_NAME, members, id, directory.resolve("node-" + id));
             String driver = isExternal ? "balsa.transport.driver { mode = dedicated, directory = \"\" }\n" : "";

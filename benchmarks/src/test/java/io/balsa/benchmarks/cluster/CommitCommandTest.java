@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.Member;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.SecurityConfig;
+import io.balsa.config.WarmUpConfig;
 import io.balsa.journal.JournalConfig;
 import io.balsa.transport.aeron.AeronConfig;
 import java.io.IOException;
@@ -50,6 +51,7 @@ class CommitCommandTest {
               cluster { name = app, members = [ { id = 4, address = "127.0.0.4:1" }, { id = 5, address = "127.0.0.5:1" } ] }
               node.id = 5
               raft.election-timeout = 3s
+              warm-up { duration = 20s, directory = real }
               loop { profile = low-latency, cpu = 1 }
               transport { udp.bind-address = "127.0.0.5", driver { mode = external, directory = aeron } }
               security { mode = require, key-store = real.p12, password = secret, authorities = real.pem }
@@ -68,6 +70,7 @@ class CommitCommandTest {
             assertThat(node.section(AeronConfig.class).driver().mode()).isEqualTo(AeronConfig.DriverMode.DEDICATED);
             assertThat(node.section(SecurityConfig.class).certificate()).startsWith(temporary);
             assertThat(node.section(SecurityConfig.class).keyStore()).isNull();
+            assertThat(node.section(WarmUpConfig.class).isEnabled()).isFalse();
             assertThat(node.loop().cpu()).isEqualTo(-1);
             assertThat(node.raft().electionTimeoutNs()).isEqualTo(3_000_000_000L);
         });

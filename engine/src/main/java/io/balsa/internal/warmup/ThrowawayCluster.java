@@ -67,6 +67,9 @@ final class ThrowawayCluster implements AutoCloseable {
     private void start() throws IOException, InterruptedException {
         for (int member = 0; member < configs.size(); member++) {
             running.put(member, factory.member(configs.get(member)));
+            if (deadline.hasPassed()) {
+                return;
+            }
         }
         Participant client = factory.client(configs.getFirst());
         if (client != null) {

@@ -75,9 +75,9 @@ public final class ThrowawayConfigs {
                         + module + " on the class path; add it, or turn the warm-up off"));
     }
 
-    /** Stands in for the real configuration in a client's process, which has none. */
+    /** Stands in for the real configuration in a client's process, which has none. It omits the application's sections, which may require keys. */
     public static BalsaConfig ofClient(Duration duration, LoopConfig.Profile profile) {
-        return BalsaConfig.parse(
+        return BalsaConfig.parseSections(
                 """
                 balsa {
                   cluster { name = %s, members = [{ id = 1, address = "%s:1" }] }
@@ -91,7 +91,8 @@ public final class ThrowawayConfigs {
                                 LOOPBACK,
                                 profile == LoopConfig.Profile.LOW_LATENCY ? "low-latency" : "balanced",
                                 duration.toNanos()),
-                CLUSTER);
+                CLUSTER,
+                List.of("balsa.journal", "balsa.scrub", "balsa.transport"));
     }
 
     /** Turns TLS on, with new certificates in this directory. */

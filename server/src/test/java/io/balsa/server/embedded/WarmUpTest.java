@@ -16,6 +16,7 @@ import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.api.StateMachine;
 import io.balsa.config.Address;
 import io.balsa.config.BalsaConfig;
+import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.security.CertificateName;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.server.cert.CertificateFiles;
@@ -34,6 +35,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -100,6 +102,13 @@ class WarmUpTest {
         protected Long query(Get get) {
             calls.incrementAndGet();
             return state;
+        }
+    }
+
+    private static final class Failing extends Sum {
+        @Override
+        protected Long apply(Add add, Command entry) {
+            throw new ArithmeticException("a bug");
         }
     }
 
@@ -206,6 +215,42 @@ class WarmUpTest {
     }
 
     @Test
+    void noFurtherMemberStartsAfterTheEnd() {
+        Supplier<Sum> machines = () -> {
+            throwaways.add(new Sum());
+            if (throwaways.size() == 1) {
+                starter.interrupt();
+                // The starter waits there for the cleanup, after it has ended the warm-up.
+                Awaitility.await()
+                        .pollInSameThread()
+                        .atMost(PATIENCE)
+                        .until(() -> Arrays.stream(starter.getStackTrace())
+                                .anyMatch(frame -> frame.getClassName().equals(Interrupts.class.getName())));
+            }
+            return throwaways.getLast();
+        };
+        try (RaftNode _ = node(config(""), new Sum())
+                .warmUp(WarmUp.of(machines, COMMANDS))
+                .start()) {
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(throwaways).hasSize(1);
+            assertThat(scratch).isEmptyDirectory();
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void aFailingStateMachineFailsTheStartOfAHost() {
+        RaftHost.Builder builder = RaftHost.builder(config(""))
+                .journal(ChronicleJournal::open)
+                .transport(AeronTransport::open)
+                .stateMachines(_ -> new Sum())
+                .warmUp(WarmUp.of(Failing::new, COMMANDS));
+        assertThatThrownBy(() -> builder.start().close()).hasRootCauseMessage("a bug");
+        assertThat(scratch).isEmptyDirectory();
+    }
+
+    @Test
     void aFailingCallerFailsTheStart() {
         RuntimeException bug = new ArithmeticException("a bug");
         WarmUp warmUp = WarmUp.of(Sum::new, COMMANDS).withCaller(_ -> {
@@ -219,13 +264,7 @@ class WarmUpTest {
     @Test
     @Tag("thorough")
     void aFailingStateMachineFailsTheStart() {
-        Supplier<Sum> failing = () -> new Sum() {
-            @Override
-            protected Long apply(Add add, Command entry) {
-                throw new ArithmeticException("a bug");
-            }
-        };
-        assertThatThrownBy(node(config(""), new Sum()).warmUp(WarmUp.of(failing, COMMANDS))::start)
+        assertThatThrownBy(node(config(""), new Sum()).warmUp(WarmUp.of(Failing::new, COMMANDS))::start)
                 .hasRootCauseMessage("a bug");
         assertThat(scratch).isEmptyDirectory();
     }
