@@ -48,7 +48,7 @@ public final class Catalogue implements StateMachine {
     static final byte MOVE = 9;
     static final byte MOVED = 10;
     static final byte EVACUATE = 11;
-    /** Only a command, which a recovery from a lost majority appends. */
+    /** Only a command, which a recovery from a lost majority appends. It lists the groups whose creation the log has lost. */
     public static final byte RECOVERED = 13;
     /** First byte of a result. What follows is that of the command. */
     static final byte DONE = 0;
@@ -309,7 +309,7 @@ public final class Catalogue implements StateMachine {
             case LIST -> list(in.readInt(), out);
             case DEFAULTS -> writeDefaults(out, mayChange);
             case SNAPSHOT -> requestSnapshots(in.readLong(), out, mayChange);
-            case RECOVERED -> onRecovered(mayChange);
+            case RECOVERED -> onRecovered(in);
             default -> throw new Refused("the catalogue has no command " + code);
         }
     }
@@ -468,8 +468,21 @@ public final class Catalogue implements StateMachine {
     }
 
     /** The lost hosts may have created more groups, whose clients must not reach a new one by its id. No old group is founded again. */
-    private void onRecovered(boolean isCommand) throws Refused {
-        require(isCommand, "a query cannot change the catalogue");
+    private void onRecovered(DataInput in) throws IOException {
+        List<GroupSpec> unlisted = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            unlisted.add(GroupSpec.readFrom(in));
+        }
+        for (GroupSpec spec : unlisted) {
+            if (spec.id() >= state.nextId
+                    && spec.id() < GROUP_ID
+                    && !spec.founders().isEmpty()) {
+                // The name was free when this group was created.
+                delete(spec.name());
+                state.add(spec);
+                state.nextId = spec.id() + 1;
+            }
+        }
         state.nextId = idAfterGap();
         state.firstFoundedId = state.nextId;
         report(Listener::onRestored);

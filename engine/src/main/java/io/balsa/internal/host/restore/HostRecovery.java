@@ -2,6 +2,7 @@ package io.balsa.internal.host.restore;
 
 import io.balsa.config.HostConfig;
 import io.balsa.internal.host.catalogue.Catalogue;
+import io.balsa.internal.host.catalogue.CatalogueCalls;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.journal.SharedJournal;
 import io.balsa.internal.host.restore.SurvivorReport.Log;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
@@ -124,10 +126,46 @@ public final class HostRecovery {
     }
 
     private List<String> groups(boolean hasLog) {
-        return Objects.requireNonNull(reports.get(hosts.best().id())).groups().entrySet().stream()
-                .filter(group -> plans.containsKey(group.getKey()) == hasLog)
-                .map(Map.Entry::getValue)
+        Map<String, Integer> ids = new TreeMap<>();
+        bestReport().groups().forEach((groupId, name) -> ids.put(name, groupId));
+        unlisted().forEach(spec -> ids.put(spec.name(), spec.id()));
+        return ids.entrySet().stream()
+                .filter(group -> plans.containsKey(group.getValue()) == hasLog)
+                .sorted(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    private SurvivorReport bestReport() {
+        return Objects.requireNonNull(reports.get(hosts.best().id()));
+    }
+
+    /** The groups whose creation a damaged catalogue has lost. It must learn of them, or it would count them as deleted. */
+    private List<GroupSpec> unlisted() {
+        return plans.subMap(bestReport().nextGroupId(), Catalogue.GROUP_ID).values().stream()
+                .map(this::placeOnSurvivors)
+                .toList();
+    }
+
+    /** Lost founders keep the remaining places, so that added hosts take them over. */
+    private GroupSpec placeOnSurvivors(Plan plan) {
+        GroupSpec spec = plan.spec();
+        List<Integer> survivors = plan.survivors().ids();
+        Stream<Integer> lost = spec.founders().stream().filter(host -> !reports.containsKey(host));
+        List<Integer> places = Stream.concat(survivors.stream(), lost)
+                .limit(Math.max(survivors.size(), spec.founders().size()))
+                .toList();
+        return new GroupSpec(spec.id(), spec.name(), spec.type(), places);
+    }
+
+    private byte[] catalogueCommand() {
+        List<GroupSpec> unlisted = unlisted();
+        return CatalogueCalls.encode(Catalogue.RECOVERED, out -> {
+            out.writeInt(unlisted.size());
+            for (GroupSpec spec : unlisted) {
+                spec.writeTo(out);
+            }
+        });
     }
 
     /** @throws IllegalArgumentException if that host cannot take part; the message says why */
@@ -139,6 +177,11 @@ public final class HostRecovery {
                         .allMatch(report -> report.cluster().equals(cluster))) {
             throw new IllegalArgumentException("give the reports of all survivors of the cluster " + cluster
                     + ", that of host " + host.id() + " too, and no others");
+        }
+        int commandLength = catalogueCommand().length;
+        if (commandLength > host.config.limits().maxCommandLength()) {
+            throw new IllegalArgumentException("the list of the groups that the catalogue has lost takes "
+                    + commandLength + " bytes; raise balsa.limits.max-command-length to that on all survivors");
         }
         Set<Integer> missing = new TreeSet<>(own.logs().keySet());
         boolean hasChanged = false;
@@ -186,7 +229,7 @@ public final class HostRecovery {
                     if (!present.contains(groupId)) {
                         plan.spec().keepIn(view);
                     }
-                    byte[] command = groupId == Catalogue.GROUP_ID ? new byte[] {Catalogue.RECOVERED} : null;
+                    byte[] command = groupId == Catalogue.GROUP_ID ? catalogueCommand() : null;
                     OfflineLog.ofGroup(view, wall, command)
                             .goOnWith(plan.survivors(), host.id(), host.initialMembers(plan.spec()));
                 } else if (present.contains(groupId)) {

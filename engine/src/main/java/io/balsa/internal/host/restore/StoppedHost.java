@@ -80,10 +80,11 @@ public final class StoppedHost {
             logs.put(spec.id(), new SurvivorReport.Log(spec, log.survivor(), generations, List.copyOf(log.taken())));
         }
         SortedMap<Integer, String> names = new TreeMap<>();
-        replayCatalogue(contents)
+        Catalogue catalogue = replayCatalogue(contents);
+        catalogue
                 .groups()
                 .forEach(group -> names.put(group.spec().id(), group.spec().name()));
-        return new SurvivorReport(config.cluster().name(), logs, replay.deleted(), names);
+        return new SurvivorReport(config.cluster().name(), logs, replay.deleted(), names, catalogue.nextId());
     }
 
     int id() {

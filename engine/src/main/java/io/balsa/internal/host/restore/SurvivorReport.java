@@ -22,12 +22,14 @@ import java.util.zip.CRC32C;
  * @param logs of its replicas, the catalogue's too, by group id
  * @param deleted the ids of which it can never have a replica again: the last of each range, by its first
  * @param groups the names of the groups at the end of its catalogue's log, by id
+ * @param nextGroupId the first id that this log has not used
  */
 public record SurvivorReport(
         String cluster,
         SortedMap<Integer, Log> logs,
         NavigableMap<Integer, Integer> deleted,
-        SortedMap<Integer, String> groups) {
+        SortedMap<Integer, String> groups,
+        int nextGroupId) {
     private static final byte VERSION = 1;
 
     /**
@@ -105,6 +107,7 @@ public record SurvivorReport(
             out.writeInt(group.getKey());
             out.writeUTF(group.getValue());
         }
+        out.writeInt(nextGroupId);
     }
 
     private static SurvivorReport readFrom(DataInput in) throws IOException {
@@ -121,7 +124,7 @@ public record SurvivorReport(
         for (int left = in.readInt(); left > 0; left--) {
             groups.put(in.readInt(), in.readUTF());
         }
-        return new SurvivorReport(cluster, logs, deleted, groups);
+        return new SurvivorReport(cluster, logs, deleted, groups, in.readInt());
     }
 
     private static void writePairs(SortedMap<Integer, Integer> pairs, DataOutput out) throws IOException {

@@ -10,6 +10,7 @@ import io.balsa.api.MembershipChange;
 import io.balsa.api.RemovedException;
 import io.balsa.internal.client.ClusterCalls;
 import io.balsa.internal.host.catalogue.Catalogue;
+import io.balsa.internal.host.journal.SharedJournal;
 import io.balsa.internal.host.restore.HostRecovery;
 import io.balsa.internal.host.restore.StoppedHost;
 import io.balsa.internal.host.restore.SurvivorReport;
@@ -151,6 +152,34 @@ class HostRecoveryTest {
         hosts.kill(1);
 
         assertThat(add(7, group)).isEqualTo(2);
+    }
+
+    /** A salvage ends the catalogue's log at its first lost entry, however intact the groups are. */
+    @Test
+    void groupsWhoseCreationTheCatalogueHasLostKeepTheirData() throws IOException {
+        create("reused", 1, 2, 3);
+        long lastKept = hosts.host(1).shard.catalogue.index();
+        int newer = create("newer", 1, 2, 3);
+        hosts.await(hosts.host(1).catalogue().delete("reused"));
+        int reused = create("reused", 1, 2, 3);
+        add(1, newer);
+        add(1, reused);
+        killAll();
+        try (SharedJournal journal = SharedJournal.open(hosts.openJournal(1), SharedJournal.Settings.DEFAULT)) {
+            journal.open(Catalogue.GROUP_ID).truncateFrom(lastKept + 1);
+        }
+
+        HostRecovery recovery = recover(1);
+        hosts.pass(2_000);
+
+        assertThat(hosts.host(1).shard.find(newer)).isNotNull();
+        assertThat(add(1, newer)).isEqualTo(2);
+        assertThat(add(1, reused)).isEqualTo(2);
+        assertThat(hosts.host(1).shard.catalogue.groups())
+                .extracting(group -> group.spec().id())
+                .containsExactly(newer, reused);
+        assertThat(recovery.recovered()).containsExactly("newer", "reused");
+        assertThat(recovery.lost()).isEmpty();
     }
 
     private HostRecovery recover(int... ids) throws IOException {
