@@ -34,6 +34,9 @@ public final class Catalogue implements StateMachine {
     /** The group id of the catalogue, and of frames between hosts. */
     public static final int GROUP_ID = Integer.MAX_VALUE;
 
+    /** In the catalogue's journal after a recovery: the first group id that the recovered log had not used. */
+    public static final String RECOVERY_NOTE = "recovery";
+
     static final byte CREATE = 1;
     static final byte DELETE = 2;
     static final byte DRAIN = 3;

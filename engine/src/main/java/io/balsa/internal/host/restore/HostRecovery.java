@@ -13,6 +13,7 @@ import io.balsa.internal.membership.Survivor;
 import io.balsa.internal.membership.Survivors;
 import io.balsa.spi.Journal;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -228,6 +229,11 @@ public final class HostRecovery {
                     Journal view = journal.open(groupId);
                     if (!present.contains(groupId)) {
                         plan.spec().keepIn(view);
+                    }
+                    if (groupId == Catalogue.GROUP_ID) {
+                        ByteBuffer note = ByteBuffer.allocate(Integer.BYTES)
+                                .putInt(bestReport().nextGroupId());
+                        view.keepNote(Catalogue.RECOVERY_NOTE, note.array());
                     }
                     byte[] command = groupId == Catalogue.GROUP_ID ? catalogueCommand() : null;
                     OfflineLog.ofGroup(view, wall, command)

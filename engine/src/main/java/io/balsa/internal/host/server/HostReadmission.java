@@ -44,6 +44,9 @@ final class HostReadmission {
     private final Shard shard;
     private final Replicas replicas;
 
+    /** A wiped host that took part in a recovery applies the creation of the older groups before it applies that recovery. */
+    private final int firstGroupAfterRecovery;
+
     /** The index of the last readmission that the catalogue here has caught up with. */
     private long handledIndex;
 
@@ -56,6 +59,10 @@ final class HostReadmission {
         this.shard = shard;
         this.replicas = replicas;
         askAtNs = shard.nowNs();
+        byte[] recovery = replicas.catalogueReplica.journal.note(Catalogue.RECOVERY_NOTE);
+        firstGroupAfterRecovery = recovery == null || recovery.length == 0
+                ? 0
+                : ByteBuffer.wrap(recovery).getInt();
         byte[] note = replicas.catalogueReplica.journal.note(NOTE);
         if (note != null && note.length > 0) {
             ByteBuffer fields = ByteBuffer.wrap(note);
@@ -83,7 +90,7 @@ final class HostReadmission {
     GroupSpec specOfEmptyReplica(Catalogue.Entry group) {
         int self = shard.hosts.self();
         GroupSpec spec = isAdmitted() ? shard.catalogue.specOfEmptyReplica(group, self) : null;
-        if (spec == null || spec.id() >= firstNewGroup) {
+        if (spec == null || spec.id() >= Math.max(firstNewGroup, firstGroupAfterRecovery)) {
             return spec;
         }
         List<Integer> others = Stream.concat(group.hosts().stream(), spec.founders().stream())

@@ -182,6 +182,25 @@ class HostRecoveryTest {
         assertThat(recovery.lost()).isEmpty();
     }
 
+    @Test
+    void aWipedSurvivorDoesNotStartItsLostGroupEmpty() throws IOException {
+        int lost = create("lost", 2);
+        int kept = create("kept", 1, 2, 3);
+        add(2, lost);
+        add(1, kept);
+        hosts.wipe(2);
+        hosts.start(2);
+        hosts.pass(1_000);
+        killAll();
+
+        assertThat(recover(1, 2).lost()).containsExactly("lost");
+        hosts.pass(2_000);
+
+        assertThat(add(2, kept)).isEqualTo(2);
+        assertThat(hosts.host(2).shard.find(lost)).isNull();
+        assertThat(add(2, create("later", 2))).isOne();
+    }
+
     private HostRecovery recover(int... ids) throws IOException {
         HostRecovery recovery = plan(ids);
         for (int id : ids) {
