@@ -3,6 +3,9 @@ package io.balsa.server.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.balsa.RaftClient;
 import io.balsa.RaftHost;
 import io.balsa.RaftHostClient;
@@ -26,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
@@ -34,6 +38,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** One client and many groups, over real UDP and real journals. */
 @Timeout(180)
@@ -241,19 +246,30 @@ class HostClientTest {
     }
 
     @Test
-    void typedGroupsShareNeitherAnInstanceNorAMutableState() throws IOException {
+    void aSharedInstanceIsRefusedAndASharedCollectionIsLogged() throws IOException {
         addresses = List.of("127.0.0.1:" + FreePorts.udp(1).getFirst());
         RaftHost host = start(1);
         hosts.add(host);
-        for (String type : List.of("shared-instance", "shared-list", "immutable")) {
-            host.createGroup(type + "-1", type)
-                    .thenCompose(group -> host.node(group.name()))
-                    .join();
-            host.createGroup(type + "-2", type).join();
-        }
+        Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.host");
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        logged.list = new CopyOnWriteArrayList<>();
+        logged.start();
+        logger.addAppender(logged);
+        try {
+            for (String type : List.of("shared-instance", "shared-list", "immutable")) {
+                host.createGroup(type + "-1", type)
+                        .thenCompose(group -> host.node(group.name()))
+                        .join();
+                host.createGroup(type + "-2", type).join();
+            }
 
-        assertThatThrownBy(host.node("shared-instance-2")::join).hasMessageContaining("a new instance");
-        assertThatThrownBy(host.node("shared-list-2")::join).hasMessageContaining("shares a mutable ArrayList");
-        assertThat(host.node("immutable-2").join().isStopped()).isFalse();
+            assertThatThrownBy(host.node("shared-instance-2")::join).hasMessageContaining("a new instance");
+            assertThat(host.node("shared-list-2").join().isStopped()).isFalse();
+            assertThat(host.node("immutable-2").join().isStopped()).isFalse();
+        } finally {
+            logger.detachAppender(logged);
+        }
+        assertThat(logged.list)
+                .anyMatch(event -> event.getFormattedMessage().contains("shared-list-2 shares a mutable ArrayList"));
     }
 }

@@ -44,9 +44,9 @@ public final class Moves {
         return targetOf(groupId, host) != 0 && !inProgress.contains(groupId);
     }
 
-    /** Whether a group may move to a host just for balance. One that may be pinned moves only to new hosts, so an upgrade moves nothing. */
-    public boolean mayBalance(int groupId, int target) {
-        return !pinned.contains(groupId) && (groupId > lastUnrecordedId || !unrecordedHosts.contains(target));
+    /** Whether a group may move just for balance. One from an older snapshot may be pinned, so it stays. */
+    public boolean mayBalance(int groupId) {
+        return !pinned.contains(groupId) && groupId > lastUnrecordedId;
     }
 
     /** Whether the state has anything that an older release would miss. */

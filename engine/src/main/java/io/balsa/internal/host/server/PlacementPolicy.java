@@ -82,7 +82,7 @@ final class PlacementPolicy {
         List<Move> moves = new ArrayList<>();
         for (int target : targets) {
             if (catalogue.mayMove(group, target)
-                    && catalogue.moves().mayBalance(group.spec().id(), target)) {
+                    && catalogue.moves().mayBalance(group.spec().id())) {
                 group.hosts().stream()
                         .filter(source -> improves(group, source, target))
                         .forEach(source -> moves.add(new Move(group.spec().id(), source, target)));

@@ -104,6 +104,27 @@ class BalancerTest {
         assertNothingLost();
     }
 
+    @Test
+    void aMoveWhoseTargetWasWipedEndsOnItsReplacement() {
+        createAndWrite(4);
+        add(4);
+        hosts.until("the target has a replica", () -> replicas().getLast() > 0);
+        hosts.pass(9);
+        hosts.wipe(4);
+        hosts.start(4);
+        hosts.pass(1_000);
+        assertThat(hosts.await(hosts.host(1).hosts().readmit(4, TIMEOUT))).isInstanceOf(ClusterOutcome.Done.class);
+
+        hosts.await(hosts.host(1).catalogue().drain(4, true));
+        add(5);
+        hosts.await(hosts.host(1).catalogue().replace(4, 5));
+
+        hosts.pass(15_000);
+        hosts.until("all have arrived", () -> catalogue().moves().inProgress().isEmpty());
+        hosts.kill(4);
+        assertNothingLost();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anEvacuatedHostLosesAllItsReplicas(boolean isDown) {
@@ -132,11 +153,11 @@ class BalancerTest {
         hosts.pass(3_000);
 
         assertThat(replicas()).containsExactly(4, 0, 0);
-        assertThat(restored().moves().mayBalance(1, 2)).isFalse();
+        assertThat(restored().moves().mayBalance(1)).isFalse();
     }
 
     @Test
-    void theGroupsOfAReleasedSnapshotMoveOnlyToNewHosts() throws IOException {
+    void theGroupsOfAReleasedSnapshotStayBecauseTheirHostsMayHaveBeenNamed() throws IOException {
         // Version 1 without the part about moves: the group g of type t, on hosts 1 and 2.
         byte[] released = HexFormat.of()
                 .parseHex("00000001" + "00000002" + "00".repeat(24) + "00000001" + "00000001000167000174"
@@ -146,8 +167,8 @@ class BalancerTest {
         old.restore(new ByteArrayInputStream(released)).run();
 
         assertThat(old.groups()).extracting(Catalogue.Entry::hosts).containsExactly(List.of(1, 2));
-        assertThat(old.moves().mayBalance(1, 2)).isFalse();
-        assertThat(old.moves().mayBalance(1, 3)).isTrue();
+        assertThat(old.moves().mayBalance(1)).isFalse();
+        assertThat(old.moves().mayBalance(2)).isTrue();
     }
 
     @Test
