@@ -51,7 +51,7 @@ public final class Catalogue implements StateMachine {
     static final byte MOVE = 9;
     static final byte MOVED = 10;
     static final byte EVACUATE = 11;
-    /** Only a command, which a recovery from a lost majority appends. It lists the groups whose creation the log has lost. */
+    /** Only a command, which a recovery from a lost majority appends. It lists the groups whose creation the log has lost, and the moves to reopen. */
     public static final byte RECOVERED = 13;
     /** First byte of a result. What follows is that of the command. */
     static final byte DONE = 0;
@@ -476,6 +476,8 @@ public final class Catalogue implements StateMachine {
         for (int left = in.readInt(); left > 0; left--) {
             unlisted.add(GroupSpec.readFrom(in));
         }
+        List<Integer> survivors = GroupSpec.readIds(in);
+        GroupSpec.readIdsByGroup(in).forEach((groupId, sources) -> state.reopenMoves(groupId, sources, survivors));
         for (GroupSpec spec : unlisted) {
             if (spec.id() >= state.nextId
                     && spec.id() < GROUP_ID

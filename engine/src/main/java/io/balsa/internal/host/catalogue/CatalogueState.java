@@ -65,6 +65,29 @@ final class CatalogueState {
         preferred.addAndGet(entry.hosts().getFirst(), change);
     }
 
+    /**
+     * After a recovery, a group continues with replicas that were moved off these hosts. Each stays if its target is lost, and otherwise moves
+     * again.
+     *
+     * @param sources in the order of the moves
+     */
+    void reopenMoves(int groupId, List<Integer> sources, List<Integer> survivors) {
+        Entry entry = byId.get(groupId);
+        if (entry == null) {
+            return;
+        }
+        remove(entry);
+        for (int source : sources.reversed()) {
+            if (moves.targetOf(groupId, source) != 0
+                    && successorOf(source) == source
+                    && !survivors.contains(successorIn(groupId, source))) {
+                moves.cancel(groupId, source);
+            }
+        }
+        moves.inProgress.add(groupId);
+        add(entry.spec());
+    }
+
     int successorIn(int groupId, int host) {
         int next = moves.targetOf(groupId, host);
         next = next != 0 || successors.isEmpty() ? next : successors.getOrDefault(host, 0);

@@ -9,6 +9,9 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +83,22 @@ public record GroupSpec(int id, String name, String type, List<Integer> founders
 
     public static GroupSpec readFrom(DataInput in) throws IOException {
         return new GroupSpec(in.readInt(), in.readUTF(), in.readUTF(), readIds(in));
+    }
+
+    public static void writeIdsByGroup(SortedMap<Integer, List<Integer>> ids, DataOutput out) throws IOException {
+        out.writeInt(ids.size());
+        for (Map.Entry<Integer, List<Integer>> group : ids.entrySet()) {
+            out.writeInt(group.getKey());
+            writeIds(group.getValue(), out);
+        }
+    }
+
+    public static SortedMap<Integer, List<Integer>> readIdsByGroup(DataInput in) throws IOException {
+        SortedMap<Integer, List<Integer>> ids = new TreeMap<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            ids.put(in.readInt(), readIds(in));
+        }
+        return ids;
     }
 
     public static void writeIds(List<Integer> ids, DataOutput out) throws IOException {

@@ -2,6 +2,7 @@ package io.balsa.internal.host.catalogue;
 
 import java.io.DataInput;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -9,7 +10,7 @@ import java.util.TreeSet;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.IntArrayList;
 
-/** The part of the catalogue's state that is about moving single replicas. A move is never taken back, so a stale view only delays it. */
+/** The part of the catalogue's state that is about moving single replicas. Only a recovery takes a move back, if its target is lost. */
 public final class Moves {
     /** The first byte of this part in a snapshot. That of an older release ends before it. */
     static final byte MARK = 1;
@@ -72,6 +73,23 @@ public final class Moves {
     void begin(int groupId, int source, int target) {
         pairsOf(groupId).addAll(List.of(source, target));
         inProgress.add(groupId);
+    }
+
+    /** The hosts that replicas of a group were moved off, in the order of the moves. */
+    public List<Integer> sourcesOf(int groupId) {
+        IntArrayList pairs = byGroup.get(groupId);
+        List<Integer> sources = new ArrayList<>();
+        for (int i = 0; pairs != null && i < pairs.size(); i += 2) {
+            sources.add(pairs.getInt(i));
+        }
+        return sources;
+    }
+
+    /** Takes back the move off that host. */
+    void cancel(int groupId, int source) {
+        int at = 2 * sourcesOf(groupId).indexOf(source);
+        pairsOf(groupId).removeAt(at + 1);
+        pairsOf(groupId).removeAt(at);
     }
 
     private IntArrayList pairsOf(int groupId) {

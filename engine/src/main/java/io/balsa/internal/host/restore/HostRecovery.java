@@ -159,6 +159,19 @@ public final class HostRecovery {
         return new GroupSpec(spec.id(), spec.name(), spec.type(), places);
     }
 
+    /** By group id, the hosts whose replicas continue although the catalogue has moved them. They would otherwise be erased. */
+    private SortedMap<Integer, List<Integer>> continuingSources() {
+        SortedMap<Integer, List<Integer>> sources = new TreeMap<>();
+        plans.forEach((groupId, plan) -> {
+            List<Integer> moved = new ArrayList<>(bestReport().movedOff().getOrDefault(groupId, List.of()));
+            moved.retainAll(plan.survivors().ids());
+            if (!moved.isEmpty()) {
+                sources.put(groupId, moved);
+            }
+        });
+        return sources;
+    }
+
     private byte[] catalogueCommand() {
         List<GroupSpec> unlisted = unlisted();
         return CatalogueCalls.encode(Catalogue.RECOVERED, out -> {
@@ -166,6 +179,8 @@ public final class HostRecovery {
             for (GroupSpec spec : unlisted) {
                 spec.writeTo(out);
             }
+            GroupSpec.writeIds(hostIds(), out);
+            GroupSpec.writeIdsByGroup(continuingSources(), out);
         });
     }
 
@@ -181,7 +196,7 @@ public final class HostRecovery {
         }
         int commandLength = catalogueCommand().length;
         if (commandLength > host.config.limits().maxCommandLength()) {
-            throw new IllegalArgumentException("the list of the groups that the catalogue has lost takes "
+            throw new IllegalArgumentException("the list of the groups that the catalogue has lost or moved takes "
                     + commandLength + " bytes; raise balsa.limits.max-command-length to that on all survivors");
         }
         Set<Integer> missing = new TreeSet<>(own.logs().keySet());

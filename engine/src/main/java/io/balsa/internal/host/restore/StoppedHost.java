@@ -84,7 +84,10 @@ public final class StoppedHost {
         catalogue
                 .groups()
                 .forEach(group -> names.put(group.spec().id(), group.spec().name()));
-        return new SurvivorReport(config.cluster().name(), logs, replay.deleted(), names, catalogue.nextId());
+        SortedMap<Integer, List<Integer>> movedOff = new TreeMap<>();
+        names.keySet()
+                .forEach(groupId -> movedOff.put(groupId, catalogue.moves().sourcesOf(groupId)));
+        return new SurvivorReport(config.cluster().name(), logs, replay.deleted(), names, movedOff, catalogue.nextId());
     }
 
     int id() {

@@ -22,6 +22,7 @@ import java.util.zip.CRC32C;
  * @param logs of its replicas, the catalogue's too, by group id
  * @param deleted the ids of which it can never have a replica again: the last of each range, by its first
  * @param groups the names of the groups at the end of its catalogue's log, by id
+ * @param movedOff the sources of the moves in this log, by group id
  * @param nextGroupId the first id that this log has not used
  */
 public record SurvivorReport(
@@ -29,6 +30,7 @@ public record SurvivorReport(
         SortedMap<Integer, Log> logs,
         NavigableMap<Integer, Integer> deleted,
         SortedMap<Integer, String> groups,
+        SortedMap<Integer, List<Integer>> movedOff,
         int nextGroupId) {
     private static final byte VERSION = 1;
 
@@ -107,6 +109,7 @@ public record SurvivorReport(
             out.writeInt(group.getKey());
             out.writeUTF(group.getValue());
         }
+        GroupSpec.writeIdsByGroup(movedOff, out);
         out.writeInt(nextGroupId);
     }
 
@@ -124,7 +127,7 @@ public record SurvivorReport(
         for (int left = in.readInt(); left > 0; left--) {
             groups.put(in.readInt(), in.readUTF());
         }
-        return new SurvivorReport(cluster, logs, deleted, groups, in.readInt());
+        return new SurvivorReport(cluster, logs, deleted, groups, GroupSpec.readIdsByGroup(in), in.readInt());
     }
 
     private static void writePairs(SortedMap<Integer, Integer> pairs, DataOutput out) throws IOException {

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the leader of a group does for its hosts: it moves replicas to the hosts that the catalogue names, and leadership off a host that should not lead or
- * back to the preferred one. Each leader acts on its own host's view of the catalogue. Moves are never taken back, so a stale view
- * only delays them.
+ * back to the preferred one. Each leader acts on its own host's view of the catalogue. Only a move to a lost host is ever taken back, so a
+ * stale view only delays a move.
  */
 final class Placement {
     private final Catalogue catalogue;

@@ -1,11 +1,13 @@
 package io.balsa.internal.host.server;
 
 import io.balsa.api.RemovedException;
+import io.balsa.core.Raft;
 import io.balsa.internal.host.RunQueue;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.journal.SharedJournal;
 import io.balsa.internal.platform.FailureLog;
+import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.Journal;
 import java.util.ArrayList;
@@ -13,6 +15,8 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.agrona.LangUtil;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +29,9 @@ final class Replicas implements Catalogue.Listener {
 
     private final Int2ObjectHashMap<Replica> replicas = new Int2ObjectHashMap<>();
     private final Map<String, Integer> idsByName = new HashMap<>();
+    /** The groups whose replica is to leave this host, and stays until {@link #isCatalogueCurrent}. */
+    private final Set<Integer> deferred = new TreeSet<>();
+
     private final FailureLog log = new FailureLog(Shard.LOGGER);
     private final Shard shard;
     private final SharedJournal journal;
@@ -100,7 +107,9 @@ final class Replicas implements Catalogue.Listener {
         } else if (failure instanceof RemovedException
                 || catalogue.isDeleted(groupId)
                 || catalogue.moves().hasLeft(groupId, hosts.self())) {
-            if (replicas.remove(groupId) != null) {
+            if (!catalogue.isDeleted(groupId) && !isCatalogueCurrent()) {
+                deferred.add(groupId);
+            } else if (replicas.remove(groupId) != null) {
                 erase(replica);
             }
         } else if (hosts.giveUp(groupId) && failure != null) {
@@ -110,6 +119,43 @@ final class Replicas implements Catalogue.Listener {
                             + " has stopped, and stays so until this host restarts: " + failure,
                     failure);
         }
+    }
+
+    /**
+     * Whether the catalogue here has applied an entry of its present leader, and so any recovery. Until then a replica that was moved or
+     * removed may have the last copy of some entries. A host that a recovery has left out never gets that far.
+     */
+    private boolean isCatalogueCurrent() {
+        NodeLoop loop = catalogueReplica.loop();
+        if (loop == null) {
+            return false;
+        }
+        Raft raft = loop.raft();
+        long applied = loop.appliedIndex();
+        return raft.leaderId() != 0
+                && applied >= raft.firstIndex() - 1
+                && applied <= raft.lastIndex()
+                && raft.termAt(applied) == raft.term();
+    }
+
+    /** Once a round. */
+    void poll() {
+        if (deferred.isEmpty() || !isCatalogueCurrent()) {
+            return;
+        }
+        for (int groupId : deferred) {
+            Replica replica = find(groupId);
+            if (replica != null && (replica.hasEnded() || catalogue.moves().hasLeft(groupId, hosts.self()))) {
+                dismiss(replica);
+            }
+        }
+        deferred.clear();
+    }
+
+    /** Leads to {@link #onEnded}, whether the replica has missed its removal or has stopped before. */
+    private void dismiss(Replica replica) {
+        replica.stop();
+        queue.add(replica);
     }
 
     private void erase(Replica replica) {
@@ -134,9 +180,11 @@ final class Replicas implements Catalogue.Listener {
     public void onPlaced(Catalogue.Entry group) {
         Replica replica = find(group.spec().id());
         if (replica != null && catalogue.moves().hasLeft(group.spec().id(), hosts.self())) {
-            // It may have missed its removal, or have stopped before.
-            replica.stop();
-            queue.add(replica);
+            if (isCatalogueCurrent()) {
+                dismiss(replica);
+            } else {
+                deferred.add(group.spec().id());
+            }
         } else if (replica != null && replica.leads()) {
             queue.addPaced(replica);
         }

@@ -165,6 +165,7 @@ public final class Shard implements Loop {
         int work = receive() + journal.poll(wakeups) + tasks.poll() + runPosted();
         hosts.poll(disk.poll(nowNs) && !isStopping && readmission.isAdmitted());
         readmission.poll(nowNs);
+        replicas.poll();
         queue.collect(nowNs);
         load.onRound(nowNs, queue.waitNs());
         // Its calls and its heartbeats must not wait for thousands of other groups.

@@ -8,6 +8,7 @@ import io.balsa.api.ClusterOutcome;
 import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.RemovedException;
+import io.balsa.core.Raft;
 import io.balsa.internal.client.ClusterCalls;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.journal.SharedJournal;
@@ -199,6 +200,131 @@ class HostRecoveryTest {
         assertThat(add(2, kept)).isEqualTo(2);
         assertThat(hosts.host(2).shard.find(lost)).isNull();
         assertThat(add(2, create("later", 2))).isOne();
+    }
+
+    @Test
+    void aReplicaThatMissedItsMoveToALostHostStays() throws IOException {
+        int group = create("group", 3, 1, 4);
+        add(3, group);
+        hosts.kill(1);
+        move(group, 1, 5);
+        hosts.until("the move ends", () -> hosts.host(2).shard.catalogue.moves().hasLeft(group, 1));
+        killAll();
+
+        assertThat(recover(1, 2).recovered()).containsExactly("group");
+
+        assertContinuesOn(1, group);
+        killAll();
+        List.of(1, 2).forEach(hosts::start);
+        hosts.pass(2_000);
+        assertThat(add(1, group)).isEqualTo(3);
+    }
+
+    @Test
+    void aReplicaThatMissedItsMoveToAWipedSurvivorMovesAgain() throws IOException {
+        int group = create("group", 3, 1, 4);
+        add(3, group);
+        hosts.kill(1);
+        move(group, 1, 5);
+        hosts.until("the move ends", () -> hosts.host(2).shard.catalogue.moves().hasLeft(group, 1));
+        hosts.wipe(5);
+        hosts.start(5);
+        hosts.pass(1_000);
+        killAll();
+
+        recover(1, 2, 5);
+
+        assertContinuesOn(5, group);
+        assertThat(hosts.host(1).shard.find(group)).isNull();
+    }
+
+    @Test
+    void theSourceOfAnUnfinishedMoveToALostHostStays() throws IOException {
+        int group = create("group", 3, 1, 4);
+        add(3, group);
+        hosts.kill(5);
+        move(group, 1, 5);
+        hosts.pass(100);
+        killAll();
+
+        recover(1);
+
+        assertContinuesOn(1, group);
+    }
+
+    @Test
+    void aSourceWhoseLogEndsInTheJointConfigurationStays() throws IOException {
+        int group = create("group", 3, 1, 4);
+        add(3, group);
+        Raft source = Objects.requireNonNull(
+                        Objects.requireNonNull(hosts.host(1).shard.find(group)).loop())
+                .raft();
+        move(group, 1, 5);
+        hosts.until(
+                "the joint configuration is durable",
+                () -> source.membership().isJoint() && source.durableIndex() == source.lastIndex());
+        killAll();
+
+        recover(1);
+
+        assertContinuesOn(1, group);
+    }
+
+    @Test
+    void theTargetOfAnUnfinishedMoveStays() throws IOException {
+        int group = create("group", 3, 1, 4);
+        add(3, group);
+        move(group, 1, 5);
+        Map<String, TurnedHosts.Count> counts = hosts.host(5).counts;
+        hosts.until("the target has the data", () -> counts.values().stream().anyMatch(count -> count.value == 1));
+        hosts.pass(2);
+        assertThat(hosts.host(5).shard.catalogue.moves().inProgress()).contains(group);
+        killAll();
+
+        recover(5);
+
+        assertContinuesOn(5, group);
+    }
+
+    @Test
+    void aLostHostThatReturnsKeepsItsReplicas() throws IOException {
+        int kept = create("kept", 3, 1, 2);
+        int lost = create("lost", 3, 2, 4);
+        hosts.kill(1);
+        int unknown = create("unknown", 3, 2, 4);
+        List.of(kept, lost, unknown).forEach(group -> add(3, group));
+        killAll();
+        assertThat(recover(1).lost()).containsExactly("lost");
+        hosts.await(hosts.host(1).catalogue().delete("lost"));
+
+        // Its groups learn of their removal before its catalogue does.
+        hosts.network.isolate(2);
+        Replica catalogue = Objects.requireNonNull(hosts.start(2).shard.find(Catalogue.GROUP_ID));
+        hosts.await(catalogue.started);
+        catalogue.suspend(true);
+        hosts.network.heal();
+        Replica removed = Objects.requireNonNull(hosts.host(2).shard.find(kept));
+        hosts.until("the replica is removed", removed::hasEnded);
+        catalogue.suspend(false);
+        assertThatThrownBy(() -> hosts.pass(5_000)).isInstanceOf(RemovedException.class);
+        killAll();
+
+        assertThat(plan(2).recovered()).containsExactly("kept", "lost", "unknown");
+        hosts.network.isolate(2);
+        recover(2);
+        List.of(kept, lost, unknown).forEach(group -> assertThat(add(2, group)).isEqualTo(2));
+    }
+
+    private void move(int group, int source, int target) {
+        hosts.await(hosts.host(3).catalogue().move(group, source, target));
+    }
+
+    private void assertContinuesOn(int host, int group) {
+        hosts.pass(5_000);
+        assertThat(add(host, group)).isEqualTo(2);
+        Catalogue catalogue = hosts.host(host).shard.catalogue;
+        assertThat(Objects.requireNonNull(catalogue.find(group)).hosts()).contains(host);
+        assertThat(catalogue.moves().inProgress()).isEmpty();
     }
 
     private HostRecovery recover(int... ids) throws IOException {
