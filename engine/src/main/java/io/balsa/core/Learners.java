@@ -54,6 +54,11 @@ final class Learners {
         progress.follow(state.membership(), state.log.lastIndex(), state.nowNs());
     }
 
+    /** Whether this member catches up, and no other. */
+    boolean isOnly(int id) {
+        return learners.size() == 1 && learners.getFirst().id == id;
+    }
+
     private boolean isNew(Member member) {
         return state.configurations.membership().find(member.id()) == null;
     }

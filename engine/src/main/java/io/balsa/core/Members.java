@@ -56,6 +56,15 @@ public final class Members {
         return roles.leader.reconfiguration().readmit(id);
     }
 
+    /**
+     * As {@link #readmit}, also for a member that is catching up for a change. That change is abandoned and the member becomes a permanent
+     * learner, which the caller must promote or remove.
+     */
+    public @Nullable ClusterRefusal readmitEvenIfJoining(int id) {
+        checkLeads();
+        return roles.leader.reconfiguration().readmitEvenIfJoining(id);
+    }
+
     /** A whole {@code Readmission} or {@code ReadmissionReply}, from whatever life of whatever other node. */
     public void onReadmission(ReceivedFrame received, DirectBuffer frame) {
         int from = received.sender();

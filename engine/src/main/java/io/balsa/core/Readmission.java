@@ -41,7 +41,7 @@ final class Readmission {
     /** @return why it does not begin, or null */
     @Nullable
     ClusterRefusal begin(int id) {
-        if (state.configurations.membership().find(id) == null) {
+        if (state.membership().find(id) == null) {
             return ClusterRefusal.UNKNOWN_MEMBER;
         }
         if (!isMajorityWithout(id)) {

@@ -94,6 +94,12 @@ final class Reconfiguration {
         return why;
     }
 
+    /** As {@link #readmit}, but replaces a change that only waits for this member to catch up. That change has appended nothing yet. */
+    @Nullable
+    ClusterRefusal readmitEvenIfJoining(int id) {
+        return learners.isOnly(id) && !readmission.isUnderWay() ? readmission.begin(id) : readmit(id);
+    }
+
     Readmission readmission() {
         return readmission;
     }
@@ -207,6 +213,9 @@ final class Reconfiguration {
         }
         if (readmission.end() != null) {
             wanted = null;
+            if (learners.isOnly(readmission.member())) {
+                learners.begin(List.of(), false);
+            }
         }
     }
 
@@ -218,10 +227,12 @@ final class Reconfiguration {
         }
         Map<Integer, Integer> generations = new TreeMap<>(state.configurations.generations());
         generations.put(readmission.member(), readmission.generation());
-        byte[] configuration = encode(state.configurations.membership(), generations);
+        // A joining member is recorded as a learner, because only a member has a generation.
+        byte[] configuration = encode(state.membership(), generations);
         if (!hasRoomFor(configuration)) {
             quorumCheck.reset();
         } else if (readmission.isConfirmed()) {
+            learners.promote();
             readmission.onAppended(append(configuration));
         }
     }

@@ -25,8 +25,7 @@ public final class Moves {
     /** By group: the source and the target of each move. */
     private final Int2ObjectHashMap<IntArrayList> byGroup = new Int2ObjectHashMap<>();
 
-    // The groups of such an older snapshot, and all their hosts.
-    private final Set<Integer> unrecordedHosts = new TreeSet<>();
+    /** The last group of such an older snapshot. */
     private int lastUnrecordedId;
 
     Moves() {}
@@ -113,7 +112,6 @@ public final class Moves {
 
     void addUnrecorded(Catalogue.Entry group) {
         lastUnrecordedId = Math.max(lastUnrecordedId, group.spec().id());
-        unrecordedHosts.addAll(group.hosts());
     }
 
     byte[] encode() {
@@ -142,6 +140,6 @@ public final class Moves {
     }
 
     private List<Set<Integer>> sets() {
-        return List.of(evacuated, inProgress, pinned, unrecordedHosts);
+        return List.of(evacuated, inProgress, pinned);
     }
 }

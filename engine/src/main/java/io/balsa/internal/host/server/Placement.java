@@ -28,26 +28,46 @@ final class Placement {
             // Its members are the hosts themselves, and it may be idle for so long that it never notices a hung disk.
             return !hosts.isFit(hosts.self()) && nextLeader(raft) != 0;
         }
-        return replaced(raft) != null || missing(raft) != null || nextLeader(raft) != 0;
+        return replaced(raft) != null || missing(raft) != null || abandoned(raft) != 0 || nextLeader(raft) != 0;
     }
 
     /** Begins that step. The core refuses while the group is not ready for it, so the caller tries again. */
     void step(Raft raft) {
         Member missing = missing(raft);
         Member old = replaced(raft);
+        int abandoned = abandoned(raft);
         int next = nextLeader(raft);
         if (next != 0) {
             raft.members().transfer(next);
+        } else if (abandoned != 0) {
+            raft.members()
+                    .change(MembershipChange.from(raft.members().configurationIndex())
+                            .remove(abandoned));
         } else if (old != null) {
-            raft.members()
-                    .change(MembershipChange.from(raft.members().configurationIndex())
-                            .put(GroupSpec.member(successorOf(raft, old.id()), old.priority()))
-                            .remove(old.id()));
+            Member successor = GroupSpec.member(successorOf(raft, old.id()), old.priority());
+            raft.members().change(addVoter(raft, successor).remove(old.id()));
         } else if (missing != null) {
-            raft.members()
-                    .change(MembershipChange.from(raft.members().configurationIndex())
-                            .put(missing));
+            raft.members().change(addVoter(raft, missing));
         }
+    }
+
+    /** A replica that was readmitted while it caught up is a learner already. */
+    private static MembershipChange addVoter(Raft raft, Member voter) {
+        MembershipChange change = MembershipChange.from(raft.members().configurationIndex());
+        boolean isLearner = raft.membership().learners().stream().anyMatch(learner -> learner.id() == voter.id());
+        return isLearner ? change.promote(voter.id()) : change.put(voter);
+    }
+
+    /** A learner whose move has another target by now; 0 for none. */
+    private int abandoned(Raft raft) {
+        List<Member> learners = raft.membership().learners();
+        for (int i = 0; i < learners.size(); i++) {
+            int host = learners.get(i).id();
+            if (successorOf(raft, host) != host) {
+                return host;
+            }
+        }
+        return 0;
     }
 
     /** A voter that a group lacks since its recovery, on a host that is up. */

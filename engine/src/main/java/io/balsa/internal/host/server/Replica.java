@@ -400,7 +400,7 @@ public final class Replica extends RunQueue.Item {
 
     /** The core may refuse for now; the host asks again. */
     private void beginReadmission(Raft raft) {
-        if (hostToReadmit != 0 && raft.takesCommands() && raft.members().readmit(hostToReadmit) == null) {
+        if (hostToReadmit != 0 && raft.takesCommands() && raft.members().readmitEvenIfJoining(hostToReadmit) == null) {
             work++;
         }
         hostToReadmit = 0;

@@ -9,6 +9,7 @@ import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.StateSnapshot;
 import io.balsa.codec.MessageHeaderDecoder;
+import io.balsa.core.Raft;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.testing.MemoryNetwork;
 import java.io.ByteArrayInputStream;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -125,6 +127,54 @@ class BalancerTest {
         assertNothingLost();
     }
 
+    @Test
+    void movesEndAfterTheirTargetWasWiped() {
+        wipeTheTargetOfAMove();
+
+        assertMovesEnd();
+        assertThat(replicas()).containsExactly(3, 3, 3, 3);
+    }
+
+    @Test
+    void movesEndAfterTheirTargetWasWipedAgainAsALearner() {
+        wipeTheTargetOfAMove();
+        hosts.until(
+                "it has a new generation",
+                () -> cores(4).anyMatch(raft -> raft.members().ownGeneration() == 1));
+
+        wipeAndReadmit(4);
+
+        assertMovesEnd();
+        assertThat(cores(4)).anyMatch(raft -> raft.members().ownGeneration() == 2);
+    }
+
+    @Test
+    void movesEndAfterARestartDuringTheReadmissionOfTheirTarget() {
+        wipeTheTargetOfAMove();
+        untilTheTargetIsALearner();
+
+        List.of(1, 2, 3).forEach(hosts::kill);
+        List.of(1, 2, 3).forEach(hosts::start);
+        hosts.pass(3_000);
+
+        assertMovesEnd();
+        assertThat(replicas()).containsExactly(3, 3, 3, 3);
+    }
+
+    @Test
+    void aReadmittedTargetThatIsLostDoesNotStayALearner() {
+        wipeTheTargetOfAMove();
+        untilTheTargetIsALearner();
+
+        hosts.kill(4);
+        add(5);
+        evacuate(4);
+        hosts.pass(15_000);
+
+        assertMovesEnd();
+        assertThat(evacuate(4)).isZero();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anEvacuatedHostLosesAllItsReplicas(boolean isDown) {
@@ -141,6 +191,20 @@ class BalancerTest {
         }
 
         hosts.until("its data is deleted", () -> replicas().equals(List.of(8, 8, 8, 0)));
+        assertNothingLost();
+    }
+
+    @Test
+    void aHostCanLeaveAfterGrowthIfItIsDrainedBeforeAnotherIsAdded() {
+        createAndWrite(8);
+        add(4);
+        assertMovesEnd();
+
+        hosts.await(hosts.host(1).catalogue().drain(4, true));
+        add(5);
+        hosts.pass(3_000);
+
+        hosts.until("all have moved", () -> evacuate(4) == 0);
         assertNothingLost();
     }
 
@@ -180,6 +244,42 @@ class BalancerTest {
         hosts.pass(3_000);
 
         assertThat(replicas()).containsExactly(8, 8, 8, 0);
+    }
+
+    private void wipeTheTargetOfAMove() {
+        createAndWrite(4);
+        add(4);
+        hosts.until("the target knows a leader", () -> cores(4).anyMatch(raft -> raft.leaderId() != 0));
+        wipeAndReadmit(4);
+    }
+
+    private void wipeAndReadmit(int id) {
+        hosts.wipe(id);
+        hosts.start(id);
+        hosts.pass(1_000);
+        assertThat(hosts.await(hosts.host(1).hosts().readmit(id, TIMEOUT))).isInstanceOf(ClusterOutcome.Done.class);
+    }
+
+    private void untilTheTargetIsALearner() {
+        hosts.until(
+                "the target is a learner",
+                () -> cores(1).anyMatch(raft -> raft.members().generationOf(4) == 1
+                        && !raft.membership().learners().isEmpty()));
+    }
+
+    private void assertMovesEnd() {
+        hosts.pass(3_000);
+        hosts.until("all have arrived", () -> catalogue().moves().inProgress().isEmpty());
+        assertNothingLost();
+        assertThat(hosts.up.keySet().stream().flatMap(this::cores))
+                .allMatch(raft -> raft.membership().learners().isEmpty());
+    }
+
+    private Stream<Raft> cores(int host) {
+        return hosts.host(host).shard.replicas().stream()
+                .filter(replica -> !replica.isCatalogue())
+                .flatMap(replica -> Stream.ofNullable(replica.loop()))
+                .map(loop -> loop.raft());
     }
 
     private void startInZones(String... zones) {
