@@ -273,7 +273,7 @@ class HostCommandsTest {
     @Tag("thorough")
     void aHostThatIsRemovedHandsItsReplicasToTheOthers() throws IOException {
         startWithGroups(3);
-        expect(2, "host remove 3", "Add a host first");
+        expect(2, "host remove 3", "Drain it, then add a host");
         expect(0, "host drain 3", "host 3 is drained");
         start(4);
         expect(0, "host add 4=" + address(4), "host 4 is a member");

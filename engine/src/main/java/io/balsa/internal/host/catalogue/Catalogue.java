@@ -399,9 +399,9 @@ public final class Catalogue implements StateMachine {
                 "host " + host + " is being replaced by host " + successorOf(host) + "; finish that");
         for (Entry entry : groups()) {
             if (entry.hosts().contains(host) && hosts.stream().noneMatch(target -> mayMove(entry, target))) {
-                throw new Refused(
-                        "host " + host + " has replicas that no other host can take: each has or once had one of group "
-                                + entry.spec().name() + ". Add a host first, or use balsa host replace");
+                throw new Refused("host " + host
+                        + " has replicas that no other host can take: each has or once had one of group "
+                        + entry.spec().name() + ". Drain it, then add a host and try again, or use balsa host replace");
             }
         }
         state.moves.evacuated.add(host);

@@ -80,7 +80,7 @@ class BalancerTest {
 
         assertNothingLost();
         assertThat(restored().groups()).containsExactlyElementsOf(catalogue().groups());
-        assertThatThrownBy(() -> evacuate(4)).hasMessageContaining("Add a host first");
+        assertThatThrownBy(() -> evacuate(4)).hasMessageContaining("Drain it, then add a host");
     }
 
     @Test
