@@ -71,7 +71,8 @@ final class Sequencer {
 
     private boolean mayAdmit(Request request, OwnSession session) {
         if (!session.isOrdered()) {
-            return true;
+            // Waits for the chain of an ended session: a rewind would send a command without a session twice.
+            return request.isChained() || !Objects.requireNonNull(oldest).isChained();
         }
         if (request.isReserved) {
             // Its number is out of sequence, so it is sent alone.

@@ -79,11 +79,7 @@ final class SessionRequests {
         if (raw == SessionChange.ORDER.value() && !mayUseOrder()) {
             return Reason.FAILED;
         }
-        if (opens
-                && !mayUseOrder()
-                && isFirstLeader()
-                && mayHearWithin(Features.ORDER, context.raftConfig().heartbeatIntervalNs())) {
-            // The last member of a new cluster is about to reply, and the first commands need their order too.
+        if (opens && !mayUseOrder() && isFirstLeader() && isOrderImminent()) {
             return Reason.BUSY;
         }
         return prepare(request, opens && !service.hasOrder() && mayUseOrder());
@@ -157,6 +153,17 @@ final class SessionRequests {
     /** Rule 60: a member of an earlier release would apply batches that the others skip, so it stops at the entry that switches the order on. */
     private boolean mayUseOrder() {
         return service.hasOrder() || isSupportedByAll(Features.ORDER);
+    }
+
+    /**
+     * The first commands of a new cluster need their order too. So a session waits for the first commit, which its own entry could not
+     * overtake, and then briefly for the last member's reply.
+     */
+    private boolean isOrderImminent() {
+        if (raft.commitIndex() == 0) {
+            return !versions.isAnyBefore(Features.ORDER, raft);
+        }
+        return mayHearWithin(Features.ORDER, context.raftConfig().heartbeatIntervalNs());
     }
 
     private boolean isSupportedByAll(int version) {

@@ -8,17 +8,21 @@ import io.balsa.spi.TransportHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** For {@link TurnedCluster#aroundTransports}: drops frames of requests or replies, and can deliver the requests late. */
+/** For {@link TurnedCluster#aroundTransports}: drops frames of requests or replies, and can deliver them late. */
 final class LossyRequests implements UnaryOperator<Transport> {
     /** So many of the next frames are dropped. */
     int requestsToDrop;
 
     int repliesToDrop;
     boolean deliversDropped;
+
+    /** Sends the last frame of replies that was dropped. */
+    Callable<?> lateReply = () -> false;
 
     @Override
     public Transport apply(Transport transport) {
@@ -35,6 +39,9 @@ final class LossyRequests implements UnaryOperator<Transport> {
                             && templateOf((DirectBuffer) arguments[1], (Integer) arguments[2])
                                     == RepliesDecoder.TEMPLATE_ID) {
                         repliesToDrop--;
+                        DirectBuffer copy = Receiver.copyOf(
+                                (DirectBuffer) arguments[1], (Integer) arguments[2], (Integer) arguments[3]);
+                        lateReply = () -> method.invoke(transport, arguments[0], copy, 0, copy.capacity());
                         return true;
                     }
                     return method.invoke(transport, arguments);

@@ -2,11 +2,15 @@ package io.balsa.internal.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.api.ClusterOutcome;
+import io.balsa.api.ClusterRefusal;
 import io.balsa.api.CommandId;
+import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.internal.client.CallMethods;
 import io.balsa.internal.runtime.TurnedCluster.Node;
+import io.balsa.internal.wire.Features;
 import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -107,6 +111,29 @@ class SessionOrderTest extends OrderFixture {
 
         assertThat(applied()).isEqualTo(upTo(100));
         assertThat(leader.adder.session).isNotEqualTo(expired);
+    }
+
+    @Test
+    void anOlderMemberIsNotAddedEvenAfterARestartFromSnapshots() {
+        cluster.nodes.aroundTransports = EarlierRelease.speaking(Features.ORDER - 1);
+        cluster.nodes.join(4);
+        cluster.nodes.aroundTransports = losses;
+        assertOlderMemberIsRefused();
+
+        cluster.snapshotAll();
+        for (int id = 1; id <= 3; id++) {
+            cluster.nodes.kill(Objects.requireNonNull(cluster.nodes.nodes.get(id)));
+            cluster.nodes.start(id);
+        }
+        assertOlderMemberIsRefused();
+    }
+
+    private void assertOlderMemberIsRefused() {
+        Node leading = cluster.nodes.leader();
+        var members = (ClusterOutcome.Done) cluster.await(leading.cluster.members(LONG));
+        MembershipChange change = MembershipChange.from(members.index()).put(TurnedCluster.member(4));
+        assertThat(cluster.await(leading.cluster.change(change, LONG)))
+                .isEqualTo(new ClusterOutcome.Refused(ClusterRefusal.EARLIER_RELEASE));
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.balsa.api.RoleName;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.LoopConfig;
 import io.balsa.config.RaftConfig;
+import io.balsa.config.SessionConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.ClusterCalls;
@@ -69,6 +70,9 @@ final class TurnedCluster {
     /** Whether the state machines of nodes that start from now on hear session events. */
     boolean hearsSessions;
 
+    /** Of the nodes that start from now on. */
+    SessionConfig sessionConfig = SessionConfig.DEFAULT;
+
     /** By how much the wall clocks of single nodes are ahead, by id. */
     final Map<Integer, Long> skewMs = new TreeMap<>();
 
@@ -104,7 +108,7 @@ final class TurnedCluster {
             this.id = id;
             this.journal = new MemoryJournal(disks.computeIfAbsent(id, unused -> new MemoryDisk()));
             this.transport = aroundTransports.apply(network.transport(id));
-            Service service = Service.of(hearsSessions ? sessions : adder);
+            Service service = Service.of(hearsSessions ? sessions : adder, sessionConfig);
             ReplicaAssembly assembly = new ReplicaAssembly(
                     new NodeIdentity("test", 0, id),
                     initial,
