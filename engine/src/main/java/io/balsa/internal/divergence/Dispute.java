@@ -1,6 +1,5 @@
 package io.balsa.internal.divergence;
 
-import io.balsa.spi.JournalException;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -37,8 +36,11 @@ final class Dispute {
 
     /** The dispute of an earlier run; null for none. A damaged note counts as a dispute with all {@code others}. */
     static @Nullable Dispute read(Note note, long appliedIndex, IntStream others) {
+        Map<String, String> lines = note.read();
+        if (lines == null) {
+            return withAll(note, appliedIndex, others);
+        }
         try {
-            Map<String, String> lines = note.read();
             if (lines.isEmpty()) {
                 return null;
             }
@@ -48,12 +50,16 @@ final class Dispute {
                     note,
                     range,
                     Arrays.stream(members).mapToInt(Integer::parseInt).toArray());
-        } catch (JournalException | NumberFormatException damaged) {
-            return new Dispute(
-                    note,
-                    new Fence.Range(1, Math.max(1, appliedIndex)),
-                    others.sorted().toArray());
+        } catch (NumberFormatException damaged) {
+            return withAll(note, appliedIndex, others);
         }
+    }
+
+    private static Dispute withAll(Note note, long appliedIndex, IntStream others) {
+        return new Dispute(
+                note,
+                new Fence.Range(1, Math.max(1, appliedIndex)),
+                others.sorted().toArray());
     }
 
     boolean isOpen() {

@@ -1,7 +1,6 @@
 package io.balsa.internal.divergence;
 
 import io.balsa.spi.Journal;
-import io.balsa.spi.JournalException;
 import io.balsa.spi.SnapshotHead;
 import java.util.Map;
 
@@ -84,10 +83,7 @@ final class Lineage {
     }
 
     private boolean wasConfirmed() {
-        try {
-            return note.read().containsValue(Long.toHexString(restoredId));
-        } catch (JournalException damaged) {
-            return false;
-        }
+        Map<String, String> lines = note.read();
+        return lines != null && lines.containsValue(Long.toHexString(restoredId));
     }
 }

@@ -5,6 +5,7 @@ import io.balsa.spi.Journal;
 import io.balsa.spi.JournalException;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** One note of a journal that may not store notes. It is read once, at the start, before it is written. */
 final class Note {
@@ -18,14 +19,19 @@ final class Note {
     }
 
     /**
-     * Its lines; none if it was never written.
+     * Its lines; none if it was never written, and null if it is damaged.
      *
-     * @throws JournalException when it is damaged
+     * @throws JournalException when it cannot be read, which says nothing about its contents
      */
+    @Nullable
     Map<String, String> read() {
         byte[] note = journal.note(name);
         isStored = note != null;
-        return note == null || note.length == 0 ? Map.of() : Notes.read(name, note);
+        try {
+            return note == null || note.length == 0 ? Map.of() : Notes.read(name, note);
+        } catch (JournalException damaged) {
+            return null;
+        }
     }
 
     void write(Map<String, String> lines) {

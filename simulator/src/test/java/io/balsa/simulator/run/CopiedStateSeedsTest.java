@@ -60,4 +60,15 @@ class CopiedStateSeedsTest {
         }
         return Plan.parse(plan.toString());
     }
+
+    /** In the last start, the read of the note "disputed" fails. */
+    @Test
+    void aFailedReadAtTheStartIsNoDispute() {
+        Plan plan = Plan.parse(
+                "seed=866000340 nodes=2 safety-ms=27870 snapshot-log-bytes=2048 check-ms=1000; 21.022s power-cut"
+                    + " node=1 fate=lost; 21.145s start node=1; 24.412s stop node=1; 24.417s start node=1; 25.116s"
+                    + " stop node=1; 26.501s start node=1; 26.767s fail-often node=1 operation=read percent=4; 27.693s"
+                    + " corrupt node=1; 27.859s crash node=1; 27.860s start node=1");
+        assertThat(Run.of(plan).failure()).isNull();
+    }
 }
