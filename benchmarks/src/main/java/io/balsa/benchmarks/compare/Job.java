@@ -54,8 +54,11 @@ record Job(Row row, Peer peer, String mode, int repetition, Build build) {
     List<String> arguments(Path directory, int warmupS, int seconds) {
         List<String> arguments = new ArrayList<>(row.arguments());
         arguments.addAll(List.of("--peer", row.peerName(peer), "--mode", mode));
-        arguments.addAll(
-                List.of("--warmup", Integer.toString(warmupS), "--seconds", Integer.toString(row.seconds(seconds))));
+        arguments.addAll(List.of(
+                "--warmup",
+                Integer.toString(row.warmupS(warmupS)),
+                "--seconds",
+                Integer.toString(row.seconds(seconds))));
         String settings = (row.settings() + "\n" + build.settings()).strip();
         if (!settings.isEmpty()) {
             arguments.addAll(List.of("--set", settings));

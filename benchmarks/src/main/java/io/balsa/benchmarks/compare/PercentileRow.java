@@ -5,7 +5,6 @@ import io.balsa.benchmarks.peer.Peer;
 import io.balsa.benchmarks.process.ProcessCluster;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /** The rows that report latency percentiles: one path each, at two windows and then at rising rates until it is overloaded. */
 enum PercentileRow implements Row {
@@ -26,6 +25,7 @@ enum PercentileRow implements Row {
     private static final String COLLECTOR_PACES = "--state-kb 262144 --window 4096 --rate 200000";
 
     private static final int COLLECTOR_TIME_FACTOR = 3;
+    private static final int PROCESSES_WARMUP_FACTOR = 6;
     private static final int USUAL_PACES = 7;
     private static final int USUAL_WARMUPS = 6;
     private static final int START_AND_END_S = 8;
@@ -74,16 +74,13 @@ enum PercentileRow implements Row {
         return hasRivals() ? peer instanceof DistributedPeer : peer.name().equals(Results.OURS);
     }
 
-    /** Balsa runs with its default profile only. The others also run in their fastest mode. */
+    /** Balsa runs with its default profile, and the others in their fastest mode. */
     @Override
     public List<String> modes(Peer peer, List<String> some) {
-        String usual = ProcessCluster.distributed(peer).usualMode();
-        return peer.name().equals(Results.OURS)
-                ? List.of(usual)
-                : Stream.of(usual, some.getFirst())
-                        .distinct()
-                        .limit(some.size())
-                        .toList();
+        return List.of(
+                peer.name().equals(Results.OURS)
+                        ? ProcessCluster.distributed(peer).usualMode()
+                        : some.getFirst());
     }
 
     @Override
@@ -108,11 +105,17 @@ enum PercentileRow implements Row {
 
     @Override
     public int repetitions(int asked) {
-        return asked;
+        return hasRivals() ? asked : Math.max(1, asked / 2);
+    }
+
+    /** Four JVMs compile at once, and Balsa's take about a minute for that on two processors. */
+    @Override
+    public int warmupS(int asked) {
+        return isDistributable() ? PROCESSES_WARMUP_FACTOR * asked : asked;
     }
 
     @Override
     public int expectedS(Peer peer, int warmupS, int seconds) {
-        return START_AND_END_S + USUAL_WARMUPS * warmupS + USUAL_PACES * seconds;
+        return START_AND_END_S + USUAL_WARMUPS * warmupS(warmupS) + USUAL_PACES * seconds;
     }
 }

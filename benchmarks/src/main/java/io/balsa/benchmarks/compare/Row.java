@@ -45,6 +45,11 @@ sealed interface Row permits LoadRow, PercentileRow, FindingsRow, TimelineRow {
         return asked;
     }
 
+    /** The same for {@code --warmup}. */
+    default int warmupS(int asked) {
+        return asked;
+    }
+
     /** How often each is measured where so many repetitions are asked for. */
     int repetitions(int asked);
 

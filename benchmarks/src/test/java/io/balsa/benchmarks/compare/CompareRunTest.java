@@ -144,7 +144,7 @@ class CompareRunTest {
                 .allSatisfy(
                         job -> assertThat(job.arguments(directory, 1, 1)).contains("--processes", "fsync", "--rate"))
                 .extracting(job -> job.peer().name() + " " + job.mode())
-                .containsExactly("balsa balanced", "aeron shared-backoff", "aeron shared-yield", "floor mapped");
+                .containsExactly("balsa balanced", "aeron shared-yield", "floor mapped");
     }
 
     @Test
