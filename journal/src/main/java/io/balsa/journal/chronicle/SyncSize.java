@@ -8,6 +8,9 @@ final class SyncSize {
     /** About so many of the last syncs make the average. */
     private static final int SYNCS_THAT_COUNT = 16;
 
+    /** Consecutive syncs both write the folio that they share, so it should be a small part of a sync. */
+    private static final int FOLIOS_PER_SYNC = 3;
+
     private static final int SMALLEST_FOLIO = 16 * 1024;
 
     /** Files keep their folios when the load drops, and a small sync of a larger folio takes several times as long. */
@@ -40,6 +43,6 @@ final class SyncSize {
      * it. Any thread.
      */
     int folio() {
-        return Math.clamp(Integer.highestOneBit(average), SMALLEST_FOLIO, LARGEST_FOLIO);
+        return Math.clamp(Integer.highestOneBit(average / FOLIOS_PER_SYNC), SMALLEST_FOLIO, LARGEST_FOLIO);
     }
 }

@@ -19,7 +19,8 @@ class SyncSizeTest {
     @Test
     void foliosFollowTheSyncsWithinLimits() {
         assertThat(folioAfterSyncsOf(360)).isEqualTo(16 * 1024);
-        assertThat(folioAfterSyncsOf(40_000)).isEqualTo(32 * 1024);
+        assertThat(folioAfterSyncsOf(70_000)).isEqualTo(16 * 1024);
+        assertThat(folioAfterSyncsOf(130_000)).isEqualTo(32 * 1024);
         assertThat(folioAfterSyncsOf(1 << 20)).isEqualTo(64 * 1024);
         assertThat(folioAfterSyncsOf(360)).isEqualTo(16 * 1024);
     }
