@@ -44,7 +44,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Snapshots in the turn of a node: when one is taken, what of the log may go, and who needs one or gives one. Loop thread. */
-final class NodeSnapshots implements SnapshotFetch.Target, Snapshots, LoopPart {
+final class NodeSnapshots implements SnapshotFetch.Target, SnapshotOffers.Permission, Snapshots, LoopPart {
     /** Election timeouts after which a member that sends a snapshot and falls silent is given up for another. */
     private static final int PATIENCE = 20;
     /** A leader waits for so much more log than is due. */
@@ -111,7 +111,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots, LoopPart {
                 setup.config().transferRate(),
                 taker::want,
                 (member, isPending) -> context.raft().onSnapshotRead(member, isPending));
-        offers = new SnapshotOffers(store, tasks, context.links(), source, usable, heartbeatNs, setup.config());
+        offers = new SnapshotOffers(store, tasks, context.links(), source, usable, this, heartbeatNs, setup.config());
         cursors = new CursorRetention(context.raft(), service, setup.config());
         disk = new DiskReport(context, store, sharesDisk);
         readers = new FeedSnapshots(store, tasks, usable::onFailure);
@@ -164,6 +164,15 @@ final class NodeSnapshots implements SnapshotFetch.Target, Snapshots, LoopPart {
         if (!isOffered && !taker.isWriting() && applier.appliedIndex() >= leastIndex) {
             taker.want();
         }
+    }
+
+    /** An offer names the term (Rule 1). A state that is disputed goes only to a member that the log can no longer serve. */
+    @Override
+    public boolean mayOfferTo(int member) {
+        Raft raft = context.raft();
+        return raft.isTermDurable()
+                && !service.isFenced()
+                && (!applier.divergence.isUndecided() || raft.needsSnapshot(member));
     }
 
     @Override

@@ -38,6 +38,7 @@ public final class SnapshotOffers {
     private final Links links;
     private final SnapshotSource source;
     private final UsableSnapshots usable;
+    private final Permission permission;
     private final long intervalNs;
     private final long minSparedBytes;
     /** Of snapshots that were offered, by their ids. Null until one is, because a host has very many loops. */
@@ -51,12 +52,18 @@ public final class SnapshotOffers {
     private long nextAtNs;
     private boolean isStarted;
 
+    /** Asked just before each offer, because an offer can wait for its snapshot to be measured. */
+    public interface Permission {
+        boolean mayOfferTo(int member);
+    }
+
     public SnapshotOffers(
             SnapshotStore store,
             BackgroundTasks tasks,
             Links links,
             SnapshotSource source,
             UsableSnapshots usable,
+            Permission permission,
             long intervalNs,
             SnapshotConfig config) {
         this.store = store;
@@ -64,6 +71,7 @@ public final class SnapshotOffers {
         this.links = links;
         this.source = source;
         this.usable = usable;
+        this.permission = permission;
         this.intervalNs = intervalNs;
         this.minSparedBytes = Math.max(1, config.minLogBytes() / SHORTER_BY);
     }
@@ -131,8 +139,7 @@ public final class SnapshotOffers {
     }
 
     private void offer(Raft raft, int member, SnapshotHead head) {
-        if (!raft.isTermDurable()) {
-            // An offer names the term (Rule 1), which may have risen while the snapshot was measured.
+        if (!permission.mayOfferTo(member)) {
             return;
         }
         long length = lengths().get(head.id());

@@ -42,6 +42,11 @@ class PlanOnHostsTest {
         play(Plan.parse(QUIET + "safety-ms=2000 nodes=7 command-bytes=64"));
     }
 
+    @Test
+    void aReplicaThatIsFencedWhileItMeasuresASnapshotDoesNotOfferIt() {
+        play(HostPlans.applicable(Nemesis.draw(696_000_600)));
+    }
+
     private static Result play(Plan plan) {
         Result result = PlanOnHosts.of(plan);
         if (result.failure() != null) {
