@@ -206,6 +206,11 @@ public final class HostedReplica extends Host {
         }
     }
 
+    /** Also of a replica that had failed or could not start, and so never learned that it has moved. */
+    public void onVacated() {
+        mayBeErased = true;
+    }
+
     public void onWiped() {
         mayBeErased = false;
         journal = null;

@@ -385,6 +385,11 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
     }
 
     @Override
+    public void onVacated(int groupId) {
+        node(groupId).onVacated();
+    }
+
+    @Override
     public boolean isRoundOver() {
         busyUntilNs = cluster.time.nowNs() + turnNs;
         return turnNs > 0;

@@ -21,6 +21,11 @@ class HostSeedsTest {
     }
 
     @Test
+    void aReplicaThatHasFailedIsErasedWhenItMovesAndMayReturn() {
+        assertThat(HostRun.of(696_000_350, null).failure()).isNull();
+    }
+
+    @Test
     void theFirstSeedsPassAndReachEveryFaultAndFeature() {
         Set<String> reached = new TreeSet<>();
         for (long seed = 1; seed <= SEEDS; seed++) {

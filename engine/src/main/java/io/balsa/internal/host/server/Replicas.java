@@ -165,6 +165,7 @@ final class Replicas implements Catalogue.Listener {
                 deleteSnapshots(groupId, () -> occupy(groupId), () -> delay(groupId));
             } else if (replica != null && hadEnded && isGone(replica, place)) {
                 remove(replica);
+                shard.observer.onVacated(groupId);
                 journal.vacate(groupId, GroupSpec.LASTING_NOTES);
                 deleteSnapshots(groupId, () -> {}, () -> {});
             } else {
