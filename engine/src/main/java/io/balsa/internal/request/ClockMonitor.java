@@ -70,6 +70,7 @@ public final class ClockMonitor {
     private long majorityTimeMs(long wallMs) {
         majority.onTime(clock.nowNs());
         majority.onMembership(raft.membership());
+        majority.onRole(context.isLeader());
         return majority.timeMs(wallMs, TimeStamps.millis(raft.lastTimeStamp()));
     }
 

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>else the clock that is nearest to the last one that had a majority, or, if none is known, to the time of the log.
  * </ol>
  *
+ * <p>A leader can outlast the reports: on a host, whose heartbeats stand in for replies, or on a slow link. The clocks that it still knows may
+ * all be wrong, so it does not leave the time that it has chosen until a majority reports again.
+ *
  * <p>Clocks are held as offsets from a steady time, so that they run on between reports. The steady time follows the monotonic clock, but by
  * at most an election timeout in one step: a monotonic clock may leap too, and must not carry the others' clocks along. Loop thread.
  */
@@ -45,6 +48,7 @@ final class MajorityClock {
     private long agreedOffsetMs = UNKNOWN;
     private long candidateOffsetMs;
     private boolean hasMajority;
+    private boolean isLeader;
 
     private static final class Report {
         private long offsetMs;
@@ -90,6 +94,11 @@ final class MajorityClock {
             reports.keySet().removeIf(id -> inForce.find(id) == null);
             isChosen = false;
         }
+    }
+
+    void onRole(boolean leads) {
+        isChosen &= leads == isLeader;
+        isLeader = leads;
     }
 
     /** What a member's wall clock showed a moment ago. */
@@ -173,8 +182,19 @@ final class MajorityClock {
             agreedOffsetMs = agreedMs;
             chosenOffsetMs = agreedMs;
         } else {
-            chosenOffsetMs = nearestTo(agreedOffsetMs == UNKNOWN ? logMs - steadyMs() : agreedOffsetMs);
+            long nearestMs = nearestTo(agreedOffsetMs == UNKNOWN ? logMs - steadyMs() : agreedOffsetMs);
+            if (Math.abs(nearestMs - chosenOffsetMs) <= limitMs || !hasOutlastedReports()) {
+                chosenOffsetMs = nearestMs;
+            }
         }
+    }
+
+    /** Members of earlier releases never report, so a leader does not wait for them. */
+    private boolean hasOutlastedReports() {
+        return isLeader
+                && quorum != null
+                && quorum.reached(voter -> voter == self || isReporting(voter) ? 1 : 0) == 0
+                && quorum.reached(voter -> voter == self || reports.containsKey(voter) ? 1 : 0) == 1;
     }
 
     private long earliestWithMajority() {

@@ -87,6 +87,23 @@ class MajorityClockTest {
     }
 
     @Test
+    void aLeaderThatOutlastsTheReportsKeepsItsTime() {
+        MajorityClock clock = ofVoters(5);
+        clock.onRole(true);
+        clock.onReport(2, NOW);
+        clock.onReport(3, NOW);
+        assertThat(clock.timeMs(NOW, NOW)).isEqualTo(NOW);
+        for (long ms = 500; ms <= 2_500; ms += 500) {
+            clock.onTime(ms * MS);
+        }
+        assertThat(clock.timeMs(NOW + YEAR, NOW)).isEqualTo(NOW + 2_500);
+        clock.onReport(4, NOW + YEAR);
+        assertThat(clock.timeMs(NOW + YEAR, NOW)).as("two of five").isEqualTo(NOW + 2_500);
+        clock.onReport(5, NOW + YEAR);
+        assertThat(clock.timeMs(NOW + YEAR, NOW)).as("three of five").isEqualTo(NOW + YEAR);
+    }
+
+    @Test
     void aNodeThatIsNoVoterHasNoSay() {
         MajorityClock clock = ofVoters(3);
         clock.onReport(2, NOW);

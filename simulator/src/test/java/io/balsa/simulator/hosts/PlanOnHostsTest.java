@@ -47,6 +47,11 @@ class PlanOnHostsTest {
         play(HostPlans.applicable(Nemesis.draw(696_000_600)));
     }
 
+    @Test
+    void aLeaderThatHearsOnlyTheHeartbeatsOfHostsDoesNotWriteItsWrongClock() {
+        play(HostPlans.applicable(Nemesis.draw(697_000_076)));
+    }
+
     private static Result play(Plan plan) {
         Result result = PlanOnHosts.of(plan);
         if (result.failure() != null) {
