@@ -85,6 +85,10 @@ final class FullDiskDrill {
         minority.subList((minority.size() - 1) / 2, minority.size()).clear();
         minority.forEach(node -> node.storage().runOutOfSpace(RESERVE_BYTES));
         Demand demand = Demand.A_FULL_MINORITY_STOPS_NOBODY;
+        if (leader.isHosted()) {
+            // The leader of a sleeping group hands over when a call wakes it.
+            until(demand, () -> judge.write(clients.getFirst(), OWN_KEY), Operation::isApplied);
+        }
         within(demand, () -> stage.leading() instanceof Node next && !minority.contains(next));
         for (SimClient client : clients) {
             until(demand, () -> judge.write(client, OWN_KEY), Operation::isApplied);

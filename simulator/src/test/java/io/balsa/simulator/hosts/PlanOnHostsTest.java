@@ -52,6 +52,11 @@ class PlanOnHostsTest {
         play(HostPlans.applicable(Nemesis.draw(697_000_076)));
     }
 
+    @Test
+    void aSleepingLeaderWithAFullDiskHandsOverAtTheNextCommand() {
+        play(HostPlans.applicable(Nemesis.draw(697_000_336)));
+    }
+
     private static Result play(Plan plan) {
         Result result = PlanOnHosts.of(plan);
         if (result.failure() != null) {
