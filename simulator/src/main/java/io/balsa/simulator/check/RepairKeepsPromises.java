@@ -36,6 +36,11 @@ final class RepairKeepsPromises extends Checker {
         Terms log = new Terms();
         log.set(recovered, cluster.committed());
         LogEnd end = floor.max(log.end());
+        Node started = node.node();
+        if (started != null) {
+            // A snapshot is durable before the log that begins behind it, and the start has installed it again.
+            end = end.max(new LogEnd(started.lastTerm(), started.lastIndex()));
+        }
         requireReached(node, node.journal().leastEnd(), end, "has a floor at ");
         requireReached(node, lastCommitted(durable.log()), end, "has a floor at ");
         requireReached(node, lastCommitted(node.lostLog()), end, "has a floor at ");

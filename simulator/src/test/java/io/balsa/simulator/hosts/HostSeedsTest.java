@@ -26,6 +26,11 @@ class HostSeedsTest {
     }
 
     @Test
+    void aDurableSnapshotKeepsThePromisesOfALogThatWasNotSyncedBehindIt() {
+        assertThat(HostRun.of(697_000_397, null).failure()).isNull();
+    }
+
+    @Test
     void theFirstSeedsPassAndReachEveryFaultAndFeature() {
         Set<String> reached = new TreeSet<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
