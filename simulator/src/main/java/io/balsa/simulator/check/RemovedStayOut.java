@@ -91,12 +91,18 @@ final class RemovedStayOut extends Checker {
         }
         Raft raft = node.raft();
         boolean isCommitted = raft != null && raft.members().configurationIndex() <= raft.commitIndex();
-        if (raft != null && isCommitted && raft.membership().find(frame.receiver()) == null) {
+        if (raft != null && isCommitted && isOutFor(node, raft, frame.receiver())) {
             Known before = knownBefore.get(view.id());
             long index = raft.members().configurationIndex();
             long forNs = before != null && before.configurationIndex() == index ? before.forNs() : 0;
             boolean mayListen = forNs <= LISTENING * node.options().raft().electionTimeoutNs();
             require(mayListen, view, "answers node %d, removed for %d ns", frame.receiver(), forNs);
         }
+    }
+
+    /** A replica may return to a host (Rule 66), and a member whose log is behind learns that from an introduction. */
+    private static boolean isOutFor(Node node, Raft raft, int id) {
+        boolean hasReturned = node.isHosted() && raft.repair().latest().find(id) != null;
+        return raft.membership().find(id) == null && !hasReturned;
     }
 }

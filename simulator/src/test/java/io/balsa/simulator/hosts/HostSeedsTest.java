@@ -31,6 +31,11 @@ class HostSeedsTest {
     }
 
     @Test
+    void aMemberAnswersAReturnedReplicaOfWhichItWasTold() {
+        assertThat(HostRun.of(697_001_016, null).failure()).isNull();
+    }
+
+    @Test
     void theFirstSeedsPassAndReachEveryFaultAndFeature() {
         Set<String> reached = new TreeSet<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
