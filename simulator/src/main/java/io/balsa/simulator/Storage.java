@@ -223,9 +223,9 @@ public final class Storage {
         return snapshots.hasSpare(purged);
     }
 
-    /** Whether its node keeps no more snapshots before it starts again: a sync of their names failed. */
+    /** Whether its node, or the catalogue of its host, keeps no more snapshots before it starts again: a sync of their names failed. */
     public boolean needsRestart() {
-        return snapshots.isStuck();
+        return snapshots.isStuck() || host.admitting().snapshots.isStuck();
     }
 
     /** Changes one bit of the newest snapshot. @return false when there is none */

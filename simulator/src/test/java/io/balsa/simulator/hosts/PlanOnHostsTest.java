@@ -57,6 +57,11 @@ class PlanOnHostsTest {
         play(HostPlans.applicable(Nemesis.draw(697_000_336)));
     }
 
+    @Test
+    void aHostWhoseCatalogueKeepsNoMoreSnapshotsIsRestarted() {
+        play(HostPlans.applicable(Nemesis.draw(697_002_126)));
+    }
+
     private static Result play(Plan plan) {
         Result result = PlanOnHosts.of(plan);
         if (result.failure() != null) {
