@@ -81,6 +81,39 @@ class BatchDoubtsTest {
         assertThat(doubts).allSatisfy(doubt -> assertThat(whatBecameOf(doubt)).isInstanceOf(Outcome.NotAppended.class));
     }
 
+    @Test
+    void commandsAreSettledWhileEveryCommitTakesSeconds() {
+        slowDownDisks();
+        List<Outcome.Unknown> doubts = timeOutWhileHolding(MessageType.REPLIES);
+        network.drop(InFlight::isHeld);
+        simulation.advance(Duration.ofMinutes(1));
+
+        Node leader = simulation.leader();
+        long lastIndex = leader.lastIndex();
+        simulation.advance(SETTLING);
+        assertThat(leader.lastIndex()).as("no more questions").isEqualTo(lastIndex);
+        assertThat(doubts).allSatisfy(doubt -> assertThat(whatBecameOf(doubt)).isInstanceOf(Outcome.Applied.class));
+    }
+
+    @Test
+    void aSessionOpensWhileEveryCommitTakesSeconds() {
+        slowDownDisks();
+        follower = simulation.node(6 - follower.id() - simulation.leader().id());
+        UnsafeBuffer write = new UnsafeBuffer(Registers.write(1, 1));
+        long timeoutNs = Duration.ofMinutes(1).toNanos();
+        CompletableFuture<Outcome> outcome =
+                process().calls().call(CallForms.SUBMIT, write, 0, write.capacity(), timeoutNs);
+        follower.resume();
+        simulation.advance(Duration.ofNanos(timeoutNs).plus(SETTLING));
+        process().loop().pendingCalls().completions().drain();
+
+        assertThat(outcome.join()).isInstanceOf(Outcome.Applied.class);
+    }
+
+    private void slowDownDisks() {
+        simulation.nodes().forEach(node -> node.storage().syncDelay(Range.of(Duration.ofMillis(1_200))));
+    }
+
     private List<Outcome.Unknown> timeOutWhileHolding(MessageType held) {
         List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
         try (Network.HoldRule rule = network.hold(message -> message.type() == held)) {

@@ -84,8 +84,11 @@ final class KeptSession implements OutcomeHandler {
     private void ask(SessionChange change, long id, long command, int check) {
         asked = change;
         askedAtNs = nowNs;
-        long timeoutNs = change == SessionChange.KEEP_ALIVE ? intervalNs : OwnSession.PATIENCE_NS;
-        if (!session.ask(OwnSession.encode(change, id, command, check, wanted.timeoutMs()), timeoutNs, 0, this)) {
+        DirectBuffer request = OwnSession.encode(change, id, command, check, wanted.timeoutMs());
+        boolean isAsked = change == SessionChange.KEEP_ALIVE
+                ? session.ask(request, intervalNs, 0, this)
+                : session.askPatiently(request, this);
+        if (!isAsked) {
             asked = null;
         }
     }

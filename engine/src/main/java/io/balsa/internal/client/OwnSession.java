@@ -28,12 +28,17 @@ public final class OwnSession {
     /** After a cluster said that it has no session for this process. */
     private static final long LONG_PAUSE_NS = 1_000 * MS;
 
+    private static final int MOST_DOUBLINGS = 4;
+
     /** In flight at a time, about commands with an unknown outcome. They need no room in the queue. */
     private static final int MOST_QUESTIONS = 4;
 
     private final PendingCalls calls;
 
     private int questionsInFlight;
+    /** Of the timeout of requests about the session. */
+    private byte doublings;
+
     private @Nullable KeptSession kept;
     private @Nullable Closing closing;
     private @Nullable Reservations reservations;
@@ -323,7 +328,7 @@ public final class OwnSession {
 
     private void open() {
         isOpening = true;
-        if (!ask(encode(SessionChange.OPEN, 0, lowestNumber(), ownCheck(), 0), PATIENCE_NS, 0, new Opening())) {
+        if (!askPatiently(encode(SessionChange.OPEN, 0, lowestNumber(), ownCheck(), 0), new Opening())) {
             isOpening = false;
         }
     }
@@ -337,7 +342,7 @@ public final class OwnSession {
         }
         questionsInFlight++;
         DirectBuffer request = encode(SessionChange.SETTLE, command.session(), command.number(), command.check(), 0);
-        boolean isAsked = ask(request, PATIENCE_NS, 0, new Settling(doubt));
+        boolean isAsked = askPatiently(request, new Settling(doubt));
         if (!isAsked) {
             questionsInFlight--;
             calls.unknownOutcomes().putBack(doubt);
@@ -374,6 +379,43 @@ public final class OwnSession {
 
     boolean ask(DirectBuffer request, long timeoutNs, long correlationId, OutcomeHandler handler) {
         return calls.forms().call(CallForms.SESSION, request, 0, request.capacity(), timeoutNs, correlationId, handler);
+    }
+
+    /** With a timeout that doubles when one passes: a fixed one would never be met by a slow cluster, and each repetition adds an entry. */
+    boolean askPatiently(DirectBuffer request, OutcomeHandler handler) {
+        return ask(request, PATIENCE_NS << doublings, 0, new BackOff(handler));
+    }
+
+    /** Adapts the timeout to the outcome of a request, and passes that on. */
+    private final class BackOff implements OutcomeHandler {
+        private final OutcomeHandler handler;
+        private final int used = doublings;
+        private final long askedAtNs = nowNs;
+
+        BackOff(OutcomeHandler handler) {
+            this.handler = handler;
+        }
+
+        @Override
+        public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
+            if (nowNs - askedAtNs < PATIENCE_NS / 2) {
+                doublings = 0;
+            }
+            handler.onApplied(correlationId, index, result, offset, length);
+        }
+
+        @Override
+        public void onNotAppended(long correlationId, Reason reason) {
+            handler.onNotAppended(correlationId, reason);
+        }
+
+        @Override
+        public void onUnknown(long correlationId, Reason reason) {
+            if (reason == Reason.DEADLINE) {
+                doublings = (byte) Math.clamp(used + 1, doublings, MOST_DOUBLINGS);
+            }
+            handler.onUnknown(correlationId, reason);
+        }
     }
 
     /** Closes the session once no call is left. It gives up after a moment: the session then expires. */
@@ -426,7 +468,7 @@ public final class OwnSession {
         boolean holdsCommands() {
             if (!isAsking && isKnownToLeader && nowNs - askAtNs >= 0) {
                 isAsking = true;
-                ask(encode(SessionChange.ORDER, id, 0, check, 0), PATIENCE_NS, 0, this);
+                askPatiently(encode(SessionChange.ORDER, id, 0, check, 0), this);
             }
             return isAsking;
         }
