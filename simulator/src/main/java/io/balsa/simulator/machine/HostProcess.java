@@ -88,6 +88,10 @@ public final class HostProcess {
             for (int groupId : shared.groups()) {
                 groups.put(groupId, shared.open(groupId).recovered());
             }
+            for (int groupId : shared.vacantGroups()) {
+                // A replica that has returned may end before that is durable.
+                groups.put(groupId, shared.reopen(groupId).recovered());
+            }
             all.add(groups);
         }
         return all;

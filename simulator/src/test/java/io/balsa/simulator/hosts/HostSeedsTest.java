@@ -36,6 +36,11 @@ class HostSeedsTest {
     }
 
     @Test
+    void aReplicaThatEndsJustAfterItsReturnKeepsItsVote() {
+        assertThat(HostRun.of(699_004_350, null).failure()).isNull();
+    }
+
+    @Test
     void theFirstSeedsPassAndReachEveryFaultAndFeature() {
         Set<String> reached = new TreeSet<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
