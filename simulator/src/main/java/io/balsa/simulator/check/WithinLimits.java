@@ -2,6 +2,7 @@ package io.balsa.simulator.check;
 
 import io.balsa.api.Membership;
 import io.balsa.config.RaftConfig;
+import io.balsa.core.Raft;
 import io.balsa.simulator.frame.SentFrame;
 import java.util.ArrayDeque;
 import java.util.Objects;
@@ -61,8 +62,12 @@ final class WithinLimits extends Checker {
             sent.generation = node.generationOf(frame.receiver());
             sent.messages.clear();
         }
+        Raft raft = node.node().raft();
         if (frame.entryCount() > 0) {
             requireLimits(node, frame, sent);
+        } else if (raft != null && raft.needsSnapshot(frame.receiver())) {
+            // The leader has given up what it had sent, and may later go on right behind it.
+            sent.messages.clear();
         }
     }
 

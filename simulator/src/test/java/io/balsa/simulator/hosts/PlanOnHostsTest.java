@@ -62,6 +62,11 @@ class PlanOnHostsTest {
         play(HostPlans.applicable(Nemesis.draw(697_002_126)));
     }
 
+    @Test
+    void aMemberThatTurnsOutToNeedNoSnapshotGetsANewWindow() {
+        play(HostPlans.applicable(Nemesis.draw(697_004_001)));
+    }
+
     private static Result play(Plan plan) {
         Result result = PlanOnHosts.of(plan);
         if (result.failure() != null) {
