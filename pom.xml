@@ -634,6 +634,8 @@
             </goals>
             <configuration>
               <version>[25,)</version>
+              <!-- Without a toolchain, exec takes the java on the PATH, which may be older than Maven's own. -->
+              <useJdk>Never</useJdk>
             </configuration>
           </execution>
         </executions>

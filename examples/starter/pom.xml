@@ -33,11 +33,11 @@
 
   <build>
     <plugins>
-      <plugin> <!-- selects JDK 25 even if Maven runs on an older JDK -->
+      <plugin> <!-- selects JDK 25, whichever JDK runs Maven or is on the PATH -->
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.3.0</version>
         <executions><execution><goals><goal>select-jdk-toolchain</goal></goals></execution></executions>
-        <configuration><version>[25,)</version></configuration>
+        <configuration><version>[25,)</version><useJdk>Never</useJdk></configuration>
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
