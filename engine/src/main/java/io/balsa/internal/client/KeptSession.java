@@ -87,7 +87,7 @@ final class KeptSession implements OutcomeHandler {
         DirectBuffer request = OwnSession.encode(change, id, command, check, wanted.timeoutMs());
         boolean isAsked = change == SessionChange.KEEP_ALIVE
                 ? session.ask(request, intervalNs, 0, this)
-                : session.askPatiently(request, this);
+                : session.askWithBackOff(request, this);
         if (!isAsked) {
             asked = null;
         }

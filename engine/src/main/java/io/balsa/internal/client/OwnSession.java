@@ -328,7 +328,7 @@ public final class OwnSession {
 
     private void open() {
         isOpening = true;
-        if (!askPatiently(encode(SessionChange.OPEN, 0, lowestNumber(), ownCheck(), 0), new Opening())) {
+        if (!askWithBackOff(encode(SessionChange.OPEN, 0, lowestNumber(), ownCheck(), 0), new Opening())) {
             isOpening = false;
         }
     }
@@ -342,7 +342,7 @@ public final class OwnSession {
         }
         questionsInFlight++;
         DirectBuffer request = encode(SessionChange.SETTLE, command.session(), command.number(), command.check(), 0);
-        boolean isAsked = askPatiently(request, new Settling(doubt));
+        boolean isAsked = askWithBackOff(request, new Settling(doubt));
         if (!isAsked) {
             questionsInFlight--;
             calls.unknownOutcomes().putBack(doubt);
@@ -382,7 +382,7 @@ public final class OwnSession {
     }
 
     /** With a timeout that doubles when one passes: a fixed one would never be met by a slow cluster, and each repetition adds an entry. */
-    boolean askPatiently(DirectBuffer request, OutcomeHandler handler) {
+    boolean askWithBackOff(DirectBuffer request, OutcomeHandler handler) {
         return ask(request, PATIENCE_NS << doublings, 0, new BackOff(handler));
     }
 
@@ -468,7 +468,7 @@ public final class OwnSession {
         boolean holdsCommands() {
             if (!isAsking && isKnownToLeader && nowNs - askAtNs >= 0) {
                 isAsking = true;
-                askPatiently(encode(SessionChange.ORDER, id, 0, check, 0), this);
+                askWithBackOff(encode(SessionChange.ORDER, id, 0, check, 0), this);
             }
             return isAsking;
         }
