@@ -9,6 +9,7 @@ import io.balsa.codec.BooleanType;
 import io.balsa.codec.ReadmissionDecoder;
 import io.balsa.codec.ReadmissionReplyDecoder;
 import io.balsa.internal.membership.ChangeState;
+import io.balsa.internal.membership.Quorum;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.MessageCheck;
 import io.balsa.internal.wire.ReceivedFrame;
@@ -205,6 +206,11 @@ public final class Members {
     /** Whether a node was removed by the configuration in force, committed or not, and TLS is in use (Rule 41). Allocates nothing. */
     public boolean isShutOut(int id) {
         return state.isShutOut(id);
+    }
+
+    /** The majorities of the configuration in force. */
+    public Quorum quorum() {
+        return state.quorum();
     }
 
     /** Whether this node knows that the removal of that one is committed. */

@@ -69,7 +69,7 @@ public final class ClockMonitor {
 
     private long majorityTimeMs(long wallMs) {
         majority.onTime(clock.nowNs());
-        majority.onMembership(raft.membership());
+        majority.onMembership(raft.membership(), raft.members().quorum());
         majority.onRole(context.isLeader());
         return majority.timeMs(wallMs, TimeStamps.millis(raft.lastTimeStamp()));
     }

@@ -2,7 +2,6 @@ package io.balsa.internal.request;
 
 import io.balsa.api.Membership;
 import io.balsa.internal.membership.Quorum;
-import java.util.Arrays;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +35,9 @@ final class MajorityClock {
     private final long electionTimeoutNs;
     private @Nullable Membership membership;
     private @Nullable Quorum quorum;
-    private int[] others = new int[0];
+    /** This node may be among them, and never has a report. */
+    private int[] voters = new int[0];
+
     private boolean isStarted;
     private long monotonicNs;
     private long steadyNs;
@@ -83,14 +84,14 @@ final class MajorityClock {
         isStarted = true;
     }
 
-    /** The configuration in force. Cheap while it is the same object. */
-    void onMembership(Membership inForce) {
+    /** The configuration in force, and its majorities. Cheap while it is the same object. */
+    void onMembership(Membership inForce, Quorum itsQuorum) {
         @SuppressWarnings("ReferenceEquality")
         boolean isSame = inForce == membership;
         if (!isSame) {
             membership = inForce;
-            quorum = new Quorum(inForce);
-            others = Arrays.stream(quorum.voters()).filter(id -> id != self).toArray();
+            quorum = itsQuorum;
+            voters = itsQuorum.voters();
             reports.keySet().removeIf(id -> inForce.find(id) == null);
             isChosen = false;
         }
@@ -151,7 +152,7 @@ final class MajorityClock {
 
     /** Whether this node has no other voter's clock to compare its own with. */
     boolean isAlone() {
-        for (int voter : others) {
+        for (int voter : voters) {
             if (isReporting(voter)) {
                 return false;
             }
@@ -199,7 +200,7 @@ final class MajorityClock {
 
     private long earliestWithMajority() {
         long earliestMs = UNKNOWN;
-        for (int voter : others) {
+        for (int voter : voters) {
             long offsetMs = offsetOf(voter);
             if (offsetMs != UNKNOWN && (earliestMs == UNKNOWN || offsetMs < earliestMs) && hasMajorityNear(offsetMs)) {
                 earliestMs = offsetMs;
@@ -210,7 +211,7 @@ final class MajorityClock {
 
     private long nearestTo(long referenceMs) {
         long nearestMs = ownOffsetMs;
-        for (int voter : others) {
+        for (int voter : voters) {
             long offsetMs = offsetOf(voter);
             if (offsetMs != UNKNOWN && Math.abs(offsetMs - referenceMs) < Math.abs(nearestMs - referenceMs)) {
                 nearestMs = offsetMs;

@@ -2,6 +2,8 @@ package io.balsa.internal.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.api.Membership;
+import io.balsa.internal.membership.Quorum;
 import io.balsa.testing.MemoryNetwork;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +18,8 @@ class MajorityClockTest {
     private static MajorityClock ofVoters(int voters) {
         MajorityClock clock = new MajorityClock(1, LIMIT, 500 * MS);
         clock.onTime(0);
-        clock.onMembership(MemoryNetwork.membership(voters));
+        Membership members = MemoryNetwork.membership(voters);
+        clock.onMembership(members, new Quorum(members));
         return clock;
     }
 
