@@ -217,6 +217,7 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                 in.bytes("max-idle-buffer-bytes", 0, 64L * GIB),
                 in.integer("background-threads", 1, 1024),
                 in.durationNs("max-turn-delay", MS, DAY),
+                (int) in.bytes("max-unapplied-bytes", 0, MIB),
                 new HostConfig.Placement(
                         in.text("zone"),
                         in.integer("move-rate", 0, 1000),

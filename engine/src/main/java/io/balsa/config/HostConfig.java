@@ -14,6 +14,7 @@ public record HostConfig(
         long maxIdleBufferBytes,
         int backgroundThreads,
         long maxTurnDelayNs,
+        int maxUnappliedBytes,
         Placement placement,
         Journal journal) {
     /**

@@ -132,6 +132,15 @@ public final class Quiescence {
                 && isLogSettledAt(index);
     }
 
+    /** Whether this node follows that leader in that term, and an append after that index can only add to its log. */
+    public boolean isContinuedBy(int leader, long term, long prevIndex) {
+        return roles.present() == RoleName.FOLLOWER
+                && state.leaderId() == leader
+                && state.term() == term
+                && state.log.lastIndex() == prevIndex
+                && state.commitIndex() > 0;
+    }
+
     private boolean isLogSettledAt(long index) {
         return state.log.lastIndex() == index && state.commitIndex() == index && state.log.durableIndex() >= index;
     }

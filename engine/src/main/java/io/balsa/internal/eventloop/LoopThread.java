@@ -145,6 +145,12 @@ public final class LoopThread {
         inGoodOrder &= isOrderly;
     }
 
+    /** The loop ends in place of its next turn, because a step between its turns has thrown. */
+    public void fail(RuntimeException cause) {
+        failure = cause;
+        mustEnd = true;
+    }
+
     /** The shard ends although the turn is blocked. The JDK's scheduler runs what is left. */
     public void abandon() {
         isAbandoned = true;

@@ -87,6 +87,11 @@ public final class Feed implements LoopPart {
         return work == 0 ? 0 : work + context.transport().flush();
     }
 
+    /** Whether a reader may be waiting for commands. */
+    public boolean isInUse() {
+        return server != null;
+    }
+
     /** Whether only a request, new commands, the journal or a background task can give it work. */
     @Override
     public boolean isIdle() {

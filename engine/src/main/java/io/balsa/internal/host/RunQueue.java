@@ -222,6 +222,11 @@ public final class RunQueue<T extends RunQueue.Item> {
         return waitNs;
     }
 
+    /** Whether the group waits for a turn. */
+    public boolean isReady(Item item) {
+        return item.isReady;
+    }
+
     /** How many groups are ready. */
     public int size() {
         return ready.size();

@@ -197,6 +197,11 @@ public final class SessionMessages implements Outbox, LoopPart {
         }
     }
 
+    /** Whether this process or one of its clients listens to a session. */
+    public boolean hasListeners() {
+        return ownMessages.session() != 0 || !byLink.isEmpty();
+    }
+
     /** Whether every message has left. */
     @Override
     public boolean isIdle() {

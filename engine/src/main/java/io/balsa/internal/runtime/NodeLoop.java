@@ -347,6 +347,29 @@ public final class NodeLoop implements Loop, JournalEvents {
         return events == 1 && raft.durableIndex() > durableIndex;
     }
 
+    /** Whether a feed reader or a message listener waits for what this loop applies, although it is idle. */
+    public boolean hasSubscribers() {
+        return parts.feed.isInUse() || parts.messages.hasListeners();
+    }
+
+    /**
+     * Between turns: takes an append that {@linkplain Quiescence#isContinuedBy continues the log}, and writes its entries. Runs none of the
+     * embedder's code, so what the append commits is applied by a later turn.
+     *
+     * @return false if anything else came of it, so that a turn has to follow
+     */
+    public boolean store(DirectBuffer frame, int offset, int length) {
+        long lastIndex = raft.lastIndex();
+        long configurationIndex = raft.members().configurationIndex();
+        raft.onTime(clock.turn());
+        parts.router.onPeerFrame(frame, offset, length);
+        raft.persist();
+        return raft.lastIndex() > lastIndex
+                && raft.writtenIndex() == raft.lastIndex()
+                && raft.members().configurationIndex() == configurationIndex
+                && journal.hasKeptNotes();
+    }
+
     /** On a leader, milliseconds until the state machine's next timer is due; else, and without one, {@link Long#MAX_VALUE}. */
     public long msUntilTimer() {
         return parts.service.needsTime() && parts.context.isLeader()

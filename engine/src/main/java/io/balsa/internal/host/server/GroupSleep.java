@@ -189,6 +189,11 @@ final class GroupSleep {
         return !core.isCommitDue() && loop.acknowledge();
     }
 
+    /** As {@link Quiescence#isContinuedBy}, for an append with entries. */
+    boolean isContinuedBy(int sender, AppendEntriesDecoder append) {
+        return append.entryCount() > 0 && core.isContinuedBy(sender, append.term(), append.prevLogIndex());
+    }
+
     /** How long a leader that is awake needs no turn, because it only waits for a heartbeat or for its sleep; else 0 or less. */
     long leaderRestNs(long nowNs) {
         return loop.isIdle() && core.isLeaderSettled() ? core.nextHeartbeatNs(busyAtNs + sleepAfterNs) - nowNs : 0;

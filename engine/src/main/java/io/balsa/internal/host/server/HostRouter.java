@@ -1,5 +1,6 @@
 package io.balsa.internal.host.server;
 
+import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.codec.AppendResult;
 import io.balsa.codec.CheckReportDecoder;
@@ -19,7 +20,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Puts each received frame into the inbox of its group, which validates it. No frame creates a group. Shard thread. */
+/** Passes each received frame to its group, which validates it, mostly through its inbox. No frame creates a group. Shard thread. */
 final class HostRouter implements FrameReceiver {
     private static final UnsafeBuffer NOTHING = new UnsafeBuffer(new byte[0]);
 
@@ -27,6 +28,7 @@ final class HostRouter implements FrameReceiver {
     private static final int FRAME_HEAD_LENGTH = 256;
 
     private final ReceivedFrame header = new ReceivedFrame();
+    private final AppendEntriesDecoder append = new AppendEntriesDecoder();
     private final AppendReplyDecoder reply = new AppendReplyDecoder();
     private final GroupSleepDecoder asleep = new GroupSleepDecoder();
     private final Long2ObjectHashMap<Client> clients = new Long2ObjectHashMap<>();
@@ -69,6 +71,8 @@ final class HostRouter implements FrameReceiver {
                     case ReadmissionRequestDecoder.TEMPLATE_ID ->
                         isFromHost() && shard.readmission.onRequest(header, frame, length);
                     case GroupSleepDecoder.TEMPLATE_ID -> onSleep(frame, length);
+                    case AppendEntriesDecoder.TEMPLATE_ID ->
+                        store(frame, offset, length) || toGroup(GroupTransport.PEER, frame, offset, length);
                     default -> toGroup(GroupTransport.PEER, frame, offset, length);
                 };
         dropped += isTaken ? 0 : 1;
@@ -87,6 +91,25 @@ final class HostRouter implements FrameReceiver {
 
     private boolean isFromHost() {
         return shard.hosts.isOfCluster(header) && !shard.security.isShutOut(header.sender());
+    }
+
+    /** On a busy host, a follower stores new entries without a turn, which would load most of its objects into the cache. */
+    private boolean store(DirectBuffer frame, int offset, int length) {
+        Replica replica = shard.load.isBusy() ? shard.find(header.groupId()) : null;
+        GroupSleep sleep = replica == null || !replica.mayStore(length) ? null : replica.sleep();
+        if (replica == null
+                || sleep == null
+                || !replica.transport.isOpenTo(header.sender())
+                || !HostLinks.hasBlock(header, AppendEntriesDecoder.BLOCK_LENGTH, length)) {
+            return false;
+        }
+        append.wrap(frame, header.bodyOffset(), header.blockLength(), header.version());
+        if (!sleep.isContinuedBy(header.sender(), append)) {
+            return false;
+        }
+        sleep.onFrame(header.template(), header.sender());
+        replica.store(frame, offset, length);
+        return true;
     }
 
     private boolean toGroup(int kind, DirectBuffer frame, int offset, int length) {

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** This host's replica of one group, from its start to its end. Shard thread and its own, which never run at the same time. */
@@ -85,6 +86,10 @@ public final class Replica extends RunQueue.Item {
     private boolean takesOwnCalls;
 
     private boolean hasOwnCall;
+    // Between turns: how much of appends a follower may still store without one, and until when.
+    private int storableBytes;
+    private long storesUntilNs;
+
     private long tickNs;
     private long placeAtNs;
     private int work;
@@ -287,6 +292,7 @@ public final class Replica extends RunQueue.Item {
         boolean isHeld = shard.queue.overtakes(this) && !isCatalogue() && !hasClientFrame && running.isIdle();
         hasClientFrame = false;
         isWaiting = false;
+        storableBytes = 0;
         sleeping.beforeTurn(nowNs, isHeld, shard.load.isBusy() && !isCatalogue());
         turnLoop(running, sleeping);
         sleeping.watchLeadership();
@@ -341,6 +347,10 @@ public final class Replica extends RunQueue.Item {
             tick(running, nowNs);
         } else {
             isWaiting = journal.hasKeptNotes() && running.raft().leaderId() != 0;
+            if (isWaiting && !isCatalogue() && !leads() && !running.hasSubscribers()) {
+                storableBytes = shard.hostConfig.maxUnappliedBytes();
+                storesUntilNs = nowNs + shard.groupConfig.electionTimeoutNs() / 2;
+            }
         }
     }
 
@@ -351,9 +361,45 @@ public final class Replica extends RunQueue.Item {
     /** Its journal has something to report. */
     void onJournalProgress() {
         GroupSleep waiting = isWaiting && !isBlocked ? sleep() : null;
-        if (waiting == null || !waiting.acknowledge() || transport.takeRefused()) {
-            shard.queue.add(this);
+        try {
+            if (waiting == null || !waiting.acknowledge() || transport.takeRefused()) {
+                shard.queue.add(this);
+            }
+        } catch (RuntimeException e) {
+            failBetweenTurns(e);
         }
+    }
+
+    /** Whether this follower may {@link #store} an append of that length. A frame that needs a turn is never overtaken. */
+    boolean mayStore(int length) {
+        return length <= storableBytes
+                && shard.hosts.nowNs() - storesUntilNs < 0
+                && !isBlocked
+                && !shard.queue.isReady(this);
+    }
+
+    /** In place of a turn: see {@link NodeLoop#store}. */
+    void store(DirectBuffer frame, int offset, int length) {
+        storableBytes -= length;
+        shard.onTurn(true);
+        shard.observer.beforeStep(this);
+        shard.observer.onTaken(frame, offset, length);
+        try {
+            if (!Objects.requireNonNull(loop).store(frame, offset, length)) {
+                isWaiting = false;
+                shard.queue.add(this);
+            }
+        } catch (RuntimeException e) {
+            failBetweenTurns(e);
+        }
+        shard.observer.afterStep(this);
+    }
+
+    /** Ends this replica alone, as a failure in its turn would. */
+    private void failBetweenTurns(RuntimeException cause) {
+        isWaiting = false;
+        thread().fail(cause);
+        shard.queue.add(this);
     }
 
     /** Sets the timer of a leader that the next acknowledgement gives a turn. @return false for any other replica */

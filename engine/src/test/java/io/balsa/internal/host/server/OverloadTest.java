@@ -4,23 +4,35 @@ import static io.balsa.internal.host.server.TurnedHosts.ADD;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.api.CommandFeed;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.codec.HostHeartbeatDecoder;
 import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.internal.client.CallForms;
+import io.balsa.internal.client.MessageTaker;
+import io.balsa.internal.client.SessionMessage;
+import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.spi.Journal;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rule 64. Every group has a caller on its first leader, with one command in flight. Group 1 is led by host 1. */
 class OverloadTest {
     private static final int GROUPS = 60;
+    /** The hosts are busy, and each group still has several commands in half an election timeout. */
+    private static final long CHEAP_CLOCK_NS = 60_000;
 
     private final List<CallForms> callers = new ArrayList<>();
     private final Map<CallForms, CompletableFuture<Outcome>> inFlight = new HashMap<>();
@@ -45,6 +57,101 @@ class OverloadTest {
         load(4_000);
 
         assertThat(turns() - before).isLessThan(6L * outcomes.size());
+    }
+
+    @Test
+    void followersOnBusyHostsStoreAppendsWithoutATurnAndApplyThemSoon() {
+        start("", CHEAP_CLOCK_NS);
+        load(500);
+        int commands = outcomes.size();
+        long before = turns();
+
+        assertThat(lagsAtTimes(2, 1)).isTrue();
+
+        assertThat(turns() - before).isLessThan(5L * (outcomes.size() - commands) / 2);
+        long committed = loop(2, 1).raft().commitIndex();
+        load(500);
+        assertThat(loop(2, 1).appliedIndex()).isGreaterThanOrEqualTo(committed);
+    }
+
+    @Test
+    void aLimitOfZeroGivesEachAppendATurn() {
+        start("balsa.host.max-unapplied-bytes = 0", CHEAP_CLOCK_NS);
+        assertThat(lagsAtTimes(2, 1)).isFalse();
+    }
+
+    @Test
+    void aReadOnALaggingFollowerSeesEveryAcknowledgedCommand() {
+        start("", CHEAP_CLOCK_NS);
+        CallForms follower = hosts.await(hosts.host(2).shard.handle(1)).calls();
+        assertThat(lagsAtTimes(2, 1)).isTrue();
+        loadUntil(() -> lags(2, 1));
+        long acknowledged = requireNonNull(hosts.host(1).counts.get("g1")).value;
+
+        var read = follower.call(CallForms.QUERY, new UnsafeBuffer(new byte[0]), 0, 0);
+        loadUntil(read::isDone);
+
+        assertThat(read.join().asLong()).isGreaterThanOrEqualTo(acknowledged);
+    }
+
+    @Test
+    void aFollowerWithAFeedReaderDoesNotLag() {
+        start("", CHEAP_CLOCK_NS);
+        try (CommandFeed feed =
+                hosts.await(hosts.host(2).shard.handle(1)).calls().feeds().tail(1)) {
+            loadUntil(() -> feed.poll(command -> {}, Duration.ZERO) > 0);
+
+            assertThat(lagsAtTimes(2, 1)).isFalse();
+            assertThat(lagsAtTimes(3, 1)).isTrue();
+        }
+    }
+
+    @Test
+    void aFollowerWithAMessageListenerDoesNotLag() {
+        start("", CHEAP_CLOCK_NS);
+        loop(2, 1).deliverTo(new MessageTaker() {
+            @Override
+            public boolean message(SessionMessage message) {
+                return true;
+            }
+
+            @Override
+            public boolean missed() {
+                return true;
+            }
+        });
+        hosts.await(hosts.host(2).submit(1, ADD));
+
+        assertThat(lagsAtTimes(2, 1)).isFalse();
+        assertThat(lagsAtTimes(3, 1)).isTrue();
+    }
+
+    /** An append is stored, and a sync is polled for, between the turns. */
+    @ParameterizedTest
+    @ValueSource(strings = {"append", "poll"})
+    void aFailureBetweenTurnsEndsOnlyItsReplica(String failingMethod) {
+        RuntimeException failure = new IllegalStateException("injected");
+        hosts = new TurnedHosts(3, "");
+        hosts.aroundJournals = (groupId, journal) -> (Journal) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Journal.class}, (proxy, method, arguments) -> {
+                    Shard shard = hosts.host(2).shard;
+                    Replica replica = shard.find(1);
+                    if (replica != null
+                            && replica.journal == proxy
+                            && hosts.clockCostNs > 0
+                            && shard.running.get() == null
+                            && method.getName().equals(failingMethod)) {
+                        throw failure;
+                    }
+                    return method.invoke(journal, arguments);
+                });
+        createGroups(CHEAP_CLOCK_NS);
+
+        load(2_000);
+
+        assertThat(requireNonNull(hosts.host(2).shard.find(1)).failure()).isSameAs(failure);
+        assertThat(hosts.host(2).summary().stopped()).hasSize(1);
+        assertThat(outcomes).allMatch(Outcome.Applied.class::isInstance);
     }
 
     @Test
@@ -152,6 +259,10 @@ class OverloadTest {
 
     private void start(String settings, long clockCostNs) {
         hosts = new TurnedHosts(3, "balsa.limits.submit-timeout = 1m\n" + settings);
+        createGroups(clockCostNs);
+    }
+
+    private void createGroups(long clockCostNs) {
         hosts.create(GROUPS);
         for (int group = 1; group <= GROUPS; group++) {
             callers.add(hosts.await(hosts.host((group - 1) % 3 + 1).shard.handle(group))
@@ -168,6 +279,29 @@ class OverloadTest {
             callers.forEach(this::submitNext);
             hosts.clockCostNs = costNs;
         }
+    }
+
+    private void loadUntil(BooleanSupplier condition) {
+        for (int rounds = 0; !condition.getAsBoolean(); rounds++) {
+            assertThat(rounds).isLessThan(1_000);
+            load(1);
+        }
+    }
+
+    private boolean lagsAtTimes(int host, int group) {
+        boolean hasLagged = false;
+        for (long endMs = hosts.nowMs() + 2_000; hosts.nowMs() < endMs; load(1)) {
+            hasLagged |= lags(host, group);
+        }
+        return hasLagged;
+    }
+
+    private boolean lags(int host, int group) {
+        return loop(host, group).appliedIndex() < loop(host, group).raft().commitIndex();
+    }
+
+    private NodeLoop loop(int host, int group) {
+        return requireNonNull(requireNonNull(hosts.host(host).shard.find(group)).loop());
     }
 
     private void submitNext(CallForms caller) {

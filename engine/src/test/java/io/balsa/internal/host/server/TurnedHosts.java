@@ -17,7 +17,9 @@ import io.balsa.internal.client.ClusterCalls;
 import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
+import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.journal.SharedJournal;
+import io.balsa.spi.Journal;
 import io.balsa.spi.Transport;
 import io.balsa.testing.MemoryDisk;
 import io.balsa.testing.MemoryJournal;
@@ -35,6 +37,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
@@ -61,6 +64,16 @@ final class TurnedHosts {
     /** Wraps the transport of each host that starts from now on. */
     UnaryOperator<Transport> aroundTransports = UnaryOperator.identity();
 
+    /** Wraps the journal of each replica that is created from now on, by the id of its group. */
+    BiFunction<Integer, Journal, Journal> aroundJournals = (groupId, journal) -> journal;
+
+    private final ReplicaObserver observer = new ReplicaObserver() {
+        @Override
+        public Journal observe(GroupSpec group, Journal journal) {
+            return aroundJournals.apply(group.id(), journal);
+        }
+    };
+
     private final SplittableRandom random = new SplittableRandom(1);
     private final int founders;
     private final String settings;
@@ -82,18 +95,23 @@ final class TurnedHosts {
             this.id = id;
             journal = openJournal(id);
             transport = aroundTransports.apply(network.transport(id));
-            shard = new Shard(new HostSetup(
-                    ownSettings.isEmpty() ? config(id) : config(id).with(ownSettings),
-                    SharedJournal.open(journal, SharedJournal.Settings.DEFAULT),
-                    journal.recovered().incarnation(),
-                    transport,
-                    spec -> counts.compute(spec.name(), (name, earlier) -> new Count(this, inspectors.apply(id))),
-                    groupId -> new RaftListener() {},
-                    new Clocks(
-                            () -> nowNs += clockCostNs, () -> 1_000_000_000_000L + nowNs / 1_000_000, random::nextLong),
-                    later::add,
-                    later::add,
-                    false));
+            shard = new Shard(
+                    new HostSetup(
+                            ownSettings.isEmpty() ? config(id) : config(id).with(ownSettings),
+                            SharedJournal.open(journal, SharedJournal.Settings.DEFAULT),
+                            journal.recovered().incarnation(),
+                            transport,
+                            spec -> counts.compute(
+                                    spec.name(), (name, earlier) -> new Count(this, inspectors.apply(id))),
+                            groupId -> new RaftListener() {},
+                            new Clocks(
+                                    () -> nowNs += clockCostNs,
+                                    () -> 1_000_000_000_000L + nowNs / 1_000_000,
+                                    random::nextLong),
+                            later::add,
+                            later::add,
+                            false),
+                    observer);
         }
 
         private void turn() {
