@@ -6,6 +6,7 @@ import io.balsa.api.NodeStatus;
 import io.balsa.api.RaftListener;
 import io.balsa.api.Refusal;
 import io.balsa.api.RoleName;
+import io.balsa.spi.CarrierSafeLogger;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ListenerThread implements RaftListener {
     // Released: the level of this logger can be set by its name.
-    private static final System.Logger LOG = System.getLogger("io.balsa.node.ListenerThread");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.node.ListenerThread");
 
     private final RaftListener listener;
     private final int maxWaiting;

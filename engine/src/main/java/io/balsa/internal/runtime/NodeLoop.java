@@ -61,6 +61,7 @@ public final class NodeLoop implements Loop, JournalEvents {
 
     private long workedAtNs;
     private boolean isFresh = true;
+    private boolean hasStored;
 
     NodeLoop(ReplicaAssembly setup) {
         parts = new LoopParts(setup, this);
@@ -102,8 +103,18 @@ public final class NodeLoop implements Loop, JournalEvents {
     /** Reads frames from members and clients. A leader appends their requests as they come. Timers come last: what arrived may reset them. */
     private void receive(long nowNs) {
         raft.onTime(nowNs);
+        if (hasStored) {
+            applyStored();
+        }
         upkeep += transport.poll(parts.router, limits.framesPerTurn());
         raft.onTick(nowNs);
+    }
+
+    /** Catches up with the appends that were stored since the last turn, because a stale read is answered as it arrives. */
+    private void applyStored() {
+        hasStored = false;
+        work += parts.applier.apply();
+        work += parts.queries.serve(parts.applier.appliedIndex());
     }
 
     /** Takes the calls of this process, and appends or forwards them. */
@@ -361,6 +372,7 @@ public final class NodeLoop implements Loop, JournalEvents {
     public boolean store(DirectBuffer frame, int offset, int length) {
         long lastIndex = raft.lastIndex();
         long configurationIndex = raft.members().configurationIndex();
+        hasStored = true;
         raft.onTime(clock.turn());
         parts.router.onPeerFrame(frame, offset, length);
         raft.persist();

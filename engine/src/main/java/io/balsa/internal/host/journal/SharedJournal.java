@@ -380,6 +380,11 @@ public final class SharedJournal implements AutoCloseable {
         return writer.durableBlock() < writer.lastBlock() || copy.isPending();
     }
 
+    /** Whether a group waits for room. It gets that in the next {@link #poll}, unless another group writes before. */
+    public boolean hasRefusedGroups() {
+        return quota.hasRefused();
+    }
+
     public boolean isDiskFull() {
         return writer.isDiskFull();
     }

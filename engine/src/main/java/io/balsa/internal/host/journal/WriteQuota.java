@@ -80,6 +80,10 @@ final class WriteQuota {
         }
     }
 
+    boolean hasRefused() {
+        return !refused.isEmpty() || !withoutSpace.isEmpty();
+    }
+
     boolean canAdmitRefused() {
         return !refused.isEmpty() && hasRoom();
     }

@@ -370,12 +370,13 @@ public final class Replica extends RunQueue.Item {
         }
     }
 
-    /** Whether this follower may {@link #store} an append of that length. A frame that needs a turn is never overtaken. */
+    /** Whether this follower may {@link #store} an append of that length. It overtakes no frame that needs a turn, and no group that waits for room. */
     boolean mayStore(int length) {
         return length <= storableBytes
                 && shard.hosts.nowNs() - storesUntilNs < 0
                 && !isBlocked
-                && !shard.queue.isReady(this);
+                && !shard.queue.isReady(this)
+                && !shard.setup.journal().hasRefusedGroups();
     }
 
     /** In place of a turn: see {@link NodeLoop#store}. */

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.CommandFeed;
+import io.balsa.api.Freshness;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.codec.HostHeartbeatDecoder;
@@ -92,6 +93,32 @@ class OverloadTest {
         loadUntil(read::isDone);
 
         assertThat(read.join().asLong()).isGreaterThanOrEqualTo(acknowledged);
+    }
+
+    @Test
+    void aLaggingFollowerAnswersAStaleReadFromAllThatItKnowsToBeCommitted() {
+        start("", CHEAP_CLOCK_NS);
+        CallForms follower = hosts.await(hosts.host(2).shard.handle(1)).calls();
+        loadUntil(() -> lags(2, 1));
+        hosts.network.isolate(2);
+
+        Freshness known = Freshness.since(loop(2, 1).raft().commitIndex());
+        var read = follower.read(known, new UnsafeBuffer(new byte[0]), 0, 0, 5_000_000_000L);
+        load(400);
+
+        assertThat(read.getNow(null)).isInstanceOf(Outcome.Applied.class);
+    }
+
+    @Test
+    void noAppendIsStoredAheadOfAGroupThatWaitsForRoomInTheJournal() {
+        start("", CHEAP_CLOCK_NS);
+        Shard shard = hosts.host(2).shard;
+        loadUntil(() -> requireNonNull(shard.find(1)).mayStore(1));
+
+        hosts.host(2).journal.spareBytes(1024);
+        assertThat(requireNonNull(shard.find(2)).journal.isReady(2048)).isFalse();
+
+        assertThat(requireNonNull(shard.find(1)).mayStore(1)).isFalse();
     }
 
     @Test
