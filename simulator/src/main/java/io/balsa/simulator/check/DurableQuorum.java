@@ -32,7 +32,9 @@ final class DurableQuorum extends Checker {
             Terms durable = cluster.node(id).journal().durable().log();
             // A node that lost the entry to damage still votes as if it had it.
             boolean isStored = durable.termAt(index) == term || cluster.node(id).hasFloorFor(index, term);
-            have += isStored && hasToldOf(leader, id, index) ? 1 : 0;
+            // A leader cannot know that a directory was lost after its acknowledgement.
+            boolean wasStored = cluster.node(id).heldBeforeWipe(index, term);
+            have += (isStored || wasStored) && hasToldOf(leader, id, index) ? 1 : 0;
         }
         require(2 * have > voters.size(), leader, "commits %d, which is durable on %d voters only", index, have);
     }

@@ -17,6 +17,7 @@ final class NodeView {
     private final @Nullable Node node;
     private final WrittenLog journal;
     private final Terms lostLog = new Terms();
+    private final Terms wipedLog = new Terms();
     private @Nullable LogEnd floor;
     private int damagedStarts;
     private Membership membership;
@@ -253,10 +254,16 @@ final class NodeView {
         isWiped = true;
     }
 
+    /** Whether the entry was durable in the directory that it lost last. */
+    boolean heldBeforeWipe(long index, long term) {
+        return wipedLog.termAt(index) == term;
+    }
+
     /** A life is about to begin: one with an empty directory has written nothing. */
     void beforeStart() {
         if (isWiped) {
             isWiped = false;
+            wipedLog.set(journal.durable().log());
             lostLog.truncateFrom(1);
             journal.restart(Recovered.empty(0));
         }
