@@ -9,7 +9,6 @@ import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
-import java.lang.reflect.Method;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -94,18 +93,10 @@ final class FeedbackRouter extends DutyCycleTracker {
         }
     }
 
-    /** Aeron's public handlers need it, but its getter is package-private. */
+    /** The driver creates it after this router. */
     private DriverConductorProxy conductor() {
         if (conductor == null) {
-            try {
-                Method getter = MediaDriver.Context.class.getDeclaredMethod("driverConductorProxy");
-                getter.setAccessible(true);
-                conductor = (DriverConductorProxy) getter.invoke(context);
-            } catch (ReflectiveOperationException failure) {
-                throw new IllegalStateException(
-                        "this release of Aeron has no driverConductorProxy; use the one that Balsa depends on",
-                        failure);
-            }
+            conductor = DriverInternals.conductorProxy(context);
         }
         return conductor;
     }

@@ -101,6 +101,12 @@ final class Media implements AutoCloseable {
         return aeron;
     }
 
+    /** For tests: a {@link #receive} after a long pause also catches up, beyond the driver's own limits. */
+    @Nullable
+    Driver driver() {
+        return driver;
+    }
+
     /** Rises whenever client and driver were built: publications, subscriptions and images of an earlier life are closed. */
     long life() {
         return life;

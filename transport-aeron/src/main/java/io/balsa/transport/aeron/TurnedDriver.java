@@ -3,8 +3,11 @@ package io.balsa.transport.aeron;
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.aeron.driver.media.DataTransportPoller;
+import io.aeron.driver.status.SystemCounterDescriptor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.Agent;
@@ -12,6 +15,7 @@ import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.NoOpLock;
+import org.agrona.concurrent.status.AtomicCounter;
 
 /**
  * The media driver inside this process, turned by the loop.
@@ -44,6 +48,8 @@ final class TurnedDriver implements Driver {
     private final MediaDriver driver;
     private final DriverDirectory directory;
     private final AgentInvoker receiver;
+    private final AgentInvoker reader;
+    private final Queue<?> receiverCommands;
     private final AgentInvoker sender;
     private final AgentInvoker conductor;
     private final AgentInvoker all;
@@ -67,6 +73,9 @@ final class TurnedDriver implements Driver {
         conductor = start("driver-conductor", log);
         sender = start("sender", log);
         receiver = start("receiver", log);
+        reader = new SteadyInvoker(log, new Reader(context));
+        reader.start();
+        receiverCommands = DriverInternals.receiverCommands(context);
         Agent turn = new CompositeAgent(new Tick(), sender.agent(), receiver.agent(), conductor.agent());
         all = new SteadyInvoker(log, turn);
     }
@@ -127,7 +136,7 @@ final class TurnedDriver implements Driver {
         int received;
         int rounds = 0;
         do {
-            received = receiver.invoke();
+            received = (rounds == 0 || !receiverCommands.isEmpty() ? receiver : reader).invoke();
             total += received;
         } while (received > 0 && !isAlone(total) && ++rounds < receivesPerPoll);
         wasSilent = total == 0;
@@ -237,6 +246,32 @@ final class TurnedDriver implements Driver {
         @Override
         public void start() {
             // The loop does the work.
+        }
+    }
+
+    /**
+     * The part of the receiver's turn that reads the sockets. The rest visits every stream, which for each datagram would make the cost of a
+     * command grow with the number of clients.
+     */
+    private static final class Reader implements Agent {
+        private final DataTransportPoller poller;
+        private final AtomicCounter bytesReceived;
+
+        Reader(MediaDriver.Context context) {
+            poller = DriverInternals.socketPoller(context);
+            bytesReceived = context.systemCounters().get(SystemCounterDescriptor.BYTES_RECEIVED);
+        }
+
+        @Override
+        public int doWork() {
+            int bytes = poller.pollTransports();
+            bytesReceived.getAndAddRelease(bytes);
+            return bytes;
+        }
+
+        @Override
+        public String roleName() {
+            return "reader";
         }
     }
 
