@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
@@ -70,12 +71,17 @@ final class TurnedDriver implements Driver {
         receivesPerPoll = config.driver().receivesPerPoll();
         endpoints.install(context, config.udp().congestionControl(), sockets);
         driver = launch(context);
-        conductor = start("driver-conductor", log);
-        sender = start("sender", log);
-        receiver = start("receiver", log);
-        reader = new SteadyInvoker(log, new Reader(context));
-        reader.start();
-        receiverCommands = DriverInternals.receiverCommands(context);
+        try {
+            conductor = start("driver-conductor", log);
+            sender = start("sender", log);
+            receiver = start("receiver", log);
+            reader = new SteadyInvoker(log, new Reader(context));
+            reader.start();
+            receiverCommands = DriverInternals.receiverCommands(context);
+        } catch (RuntimeException e) {
+            CloseHelper.quietCloseAll(driver, sockets);
+            throw e;
+        }
         Agent turn = new CompositeAgent(new Tick(), sender.agent(), receiver.agent(), conductor.agent());
         all = new SteadyInvoker(log, turn);
     }
@@ -136,6 +142,7 @@ final class TurnedDriver implements Driver {
         int received;
         int rounds = 0;
         do {
+            // The receiver takes one of the conductor's commands per turn, and must not fall behind.
             received = (rounds == 0 || !receiverCommands.isEmpty() ? receiver : reader).invoke();
             total += received;
         } while (received > 0 && !isAlone(total) && ++rounds < receivesPerPoll);

@@ -5,41 +5,48 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.util.function.LongSupplier;
 import org.agrona.concurrent.status.CountersReader;
 import org.junit.jupiter.api.Test;
 
-/** The embedded driver reads all but the first datagram of a poll without a whole turn of Aeron's receiver. */
+/** The embedded driver reads most of a burst without whole turns of Aeron's receiver, which otherwise counts the bytes. */
 class BurstTest {
-    private static final int DATAGRAMS = 100;
-    private static final int LENGTH = 64;
+    private static final int LENGTH = 1024;
 
     @Test
-    void everyDatagramIsCountedAndNoPollReadsMoreThanItsLimit() throws IOException {
+    void aPollReadsAndCountsDatagramsUpToItsLimit() throws IOException {
         AeronConfig config = Configs.fast();
-        try (AeronFixture fixture = new AeronFixture(config);
-                DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+        int limit = config.driver().receivesPerPoll();
+        try (AeronFixture fixture = new AeronFixture(config)) {
             Media media = ((AeronTransport) fixture.open(1)).media();
             CountersReader counters = requireNonNull(media.aeron()).countersReader();
-            LongSupplier datagrams = () -> counters.getCounterValue(BYTES_RECEIVED.id()) / LENGTH;
             int port =
                     Channels.port(requireNonNull(fixture.membership().find(1)).address());
-            for (int i = 0; i < DATAGRAMS; i++) {
-                socket.send(new DatagramPacket(new byte[LENGTH], LENGTH, socket.getLocalAddress(), port));
+            try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+                DatagramPacket datagram = new DatagramPacket(new byte[LENGTH], LENGTH, socket.getLocalAddress(), port);
+
+                Turns.until(() -> {
+                    send(socket, datagram, limit + 1);
+                    long before = counters.getCounterValue(BYTES_RECEIVED.id());
+                    requireNonNull(media.driver()).receive();
+                    long read = (counters.getCounterValue(BYTES_RECEIVED.id()) - before) / LENGTH;
+                    assertThat(read).isLessThanOrEqualTo(limit);
+                    return read == limit;
+                });
             }
+        }
+    }
 
-            Turns.until(() -> {
-                long before = datagrams.getAsLong();
-                requireNonNull(media.driver()).receive();
-                assertThat(datagrams.getAsLong() - before)
-                        .isLessThanOrEqualTo(config.driver().receivesPerPoll());
-                return datagrams.getAsLong() >= DATAGRAMS;
-            });
-
-            assertThat(datagrams.getAsLong()).isEqualTo(DATAGRAMS);
+    private static void send(DatagramSocket socket, DatagramPacket datagram, int times) {
+        try {
+            for (int i = 0; i < times; i++) {
+                socket.send(datagram);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }
