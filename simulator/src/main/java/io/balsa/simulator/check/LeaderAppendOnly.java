@@ -27,7 +27,7 @@ final class LeaderAppendOnly extends Checker {
 
     /** A former leader that rebuilds a lost log may have fetched stale entries of earlier terms first, and replaces them (Rule 51). */
     private static boolean isCorrectingRepair(NodeView node, long fromIndex, long term) {
-        return node.hasFloorFor(fromIndex, term)
+        return node.isStaleInRebuiltLog(fromIndex)
                 && node.journal().written().log().end().term() < term;
     }
 

@@ -174,6 +174,14 @@ final class NodeView {
                 && floor.compareTo(journal.durable().log().end()) > 0;
     }
 
+    /** Whether it is rebuilding its log, and has another entry at that index than the one that it lost. */
+    boolean isStaleInRebuiltLog(long index) {
+        long lostTerm = lostLog.termAt(index);
+        return lostTerm != 0
+                && hasFloorFor(index, lostTerm)
+                && journal.written().log().termAt(index) != lostTerm;
+    }
+
     /** It starts with that floor; null for none. */
     void startWith(@Nullable LogEnd newFloor) {
         floor = newFloor;

@@ -82,6 +82,24 @@ class CheckersTest {
     }
 
     @Test
+    void aFormerLeaderThatRebuildsItsLogMayReplaceOnlyStaleEntries() {
+        LeaderAppendOnly checker = new LeaderAppendOnly(cluster);
+        cluster.appended(one, entry(1, 1, "a"), 10);
+        cluster.appended(one, entry(2, 2, "b"), 20);
+        cluster.appended(one, entry(3, 3, "c"), 30);
+        one.journal().vote(3, 1, 40);
+        one.journal().reach(40);
+        turn(one, RoleName.LEADER, 3, 0);
+
+        cluster.started(one, new Recovered(1, 3, 1, 1, 0, 0, 0, List.of(), List.of(), new LogEnd(3, 3)));
+        cluster.appended(one, entry(1, 1, "a"), 10);
+        cluster.appended(one, entry(2, 1, "stale"), 20);
+
+        assertThatCode(() -> checker.onTruncate(one, 2)).doesNotThrowAnyException();
+        requireViolation("LeaderAppendOnly", () -> checker.onTruncate(one, 1));
+    }
+
+    @Test
     void anotherEntryOfTheSameTermAndIndexIsSeen() {
         UniqueEntry checker = new UniqueEntry(cluster);
         cluster.appended(one, entry(1, 1, "a"), 10);
