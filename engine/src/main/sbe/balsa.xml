@@ -485,6 +485,17 @@
         <field name="groupId" id="3" type="int32" sinceVersion="11"/>
     </sbe:message>
 
+    <sbe:message name="MembershipQuery" id="80" sinceVersion="14" description="Asks the leader of a group whether the sender's replica is a member; repeated until it is answered">
+        <field name="nonce" id="1" type="int64" sinceVersion="14"/>
+        <field name="groupId" id="2" type="int32" sinceVersion="14"/>
+    </sbe:message>
+
+    <sbe:message name="MembershipAnswer" id="81" sinceVersion="14" description="From a leader that a majority has confirmed since the query arrived">
+        <field name="nonce" id="1" type="int64" sinceVersion="14"/>
+        <field name="groupId" id="2" type="int32" sinceVersion="14"/>
+        <field name="excluded" id="3" type="BooleanType" sinceVersion="14" description="The latest configuration is committed and lacks the receiver, and no change is adding it"/>
+    </sbe:message>
+
     <!-- Between a client and a host. The envelope has the catalogue's group id. -->
 
     <sbe:message name="HostReportRequest" id="40" sinceVersion="6" description="Answered by HostReport. From version 11 on, StatusRequest takes its place"/>

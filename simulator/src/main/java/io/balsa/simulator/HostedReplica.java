@@ -35,7 +35,7 @@ public final class HostedReplica extends Host {
     private @Nullable ObservedJournal journal;
     private @Nullable Replica stateMachine;
     private boolean hasEnded;
-    /** Whether it was removed or deleted, after which its host erases its log. */
+    /** Whether its log was seen erased since it last ran. A crash may have undone that. */
     boolean mayBeErased;
 
     /**
@@ -164,7 +164,6 @@ public final class HostedReplica extends Host {
             Objects.requireNonNull(simulation.group).endStep();
         }
         if (isLast) {
-            mayBeErased |= cause == null || cause instanceof RemovedException;
             onEnded(null);
         }
     }
@@ -206,9 +205,12 @@ public final class HostedReplica extends Host {
         }
     }
 
-    /** Also of a replica that had failed or could not start, and so never learned that it has moved. */
-    public void onVacated() {
+    /** The host's journal no longer has its log. */
+    public void onErased(boolean isGroupDeleted) {
         mayBeErased = true;
+        if (!isGroupDeleted) {
+            simulation.observers().onErased(node);
+        }
     }
 
     public void onWiped() {

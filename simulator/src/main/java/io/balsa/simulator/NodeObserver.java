@@ -82,6 +82,13 @@ public interface NodeObserver {
     /** Its data directory was wiped, with its vote and its log. */
     default void onWipe(Node node) {}
 
+    /**
+     * Its host has erased its log, while its group goes on.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default void onErased(Node node) {}
+
     /** The node stopped, for any reason. */
     default void onEnd(Node node) {}
 }

@@ -96,6 +96,10 @@ final class Observers {
         ofNodes.forEach(observer -> observer.onLookup(id, outcome));
     }
 
+    void onErased(Node node) {
+        ofNodes.forEach(observer -> observer.onErased(node));
+    }
+
     void onWipe(Node node) {
         ofNodes.forEach(observer -> observer.onWipe(node));
     }

@@ -67,5 +67,8 @@ public final class Features {
     /** The entry {@code RESTORED}, which follows the log that a restore has kept. */
     public static final int KEPT_LOG = 12;
 
+    /** {@code MembershipQuery}. */
+    public static final int REMOVAL_PROOFS = 14;
+
     private Features() {}
 }

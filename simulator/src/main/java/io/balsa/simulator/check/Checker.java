@@ -41,6 +41,9 @@ abstract class Checker {
     /** A life ended; nothing happened to the disk yet. */
     void onEnd(NodeView node) {}
 
+    /** Its host has erased its log, while its group goes on. */
+    void onErased(NodeView node) {}
+
     /** A batch entry is written; {@link #onAppend} follows for each of its commands. */
     void onBatch(NodeView node, EntryFrame batch) {}
 

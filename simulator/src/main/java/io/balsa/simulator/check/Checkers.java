@@ -65,6 +65,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             TransferEnds::new,
             MajorityTime::new,
             RemovedStayOut::new,
+            VotersKept::new,
             LivesApart::new,
             WholeBatches::new,
             BatchesAgreed::new,
@@ -166,6 +167,12 @@ public final class Checkers implements StepObserver, NodeObserver {
     @Override
     public void onWipe(Node node) {
         viewOf(node).wiped();
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public void onErased(Node node) {
+        checkers.forEach(checker -> checker.onErased(viewOf(node)));
     }
 
     private NodeView viewOf(Node node) {

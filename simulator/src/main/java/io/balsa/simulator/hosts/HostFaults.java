@@ -99,6 +99,31 @@ final class HostFaults {
         return host;
     }
 
+    /** Resumes a frozen host. Some of its links return at once and the others later, so it may hear of the catalogue before its groups. */
+    void thaw(SimHost host) {
+        cluster.note("resumed: " + host);
+        host.pauseUntil(0);
+        for (SimHost other : cluster.hosts) {
+            if (other.id != host.id) {
+                later(chance.happens(0.5) ? 0 : chance.between(100 * MS, SECOND), () -> {
+                    cluster.network.link(host.id, other.id).cut(false);
+                    cluster.network.link(other.id, host.id).cut(false);
+                });
+            }
+        }
+    }
+
+    /** Until {@link #heal}. */
+    void slowLinksTo(SimHost host) {
+        cluster.note("slow links: " + host);
+        long mostNs = chance.between(50 * MS, SECOND);
+        for (SimHost other : cluster.hosts) {
+            if (other.id != host.id) {
+                cluster.network.link(other.id, host.id).slow(1, mostNs);
+            }
+        }
+    }
+
     private SimHost inject(Fault fault) {
         SimHost host = anyHost();
         cluster.note(fault.word() + ": " + host);

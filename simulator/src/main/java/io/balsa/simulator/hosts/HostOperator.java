@@ -146,6 +146,16 @@ final class HostOperator {
         }
     }
 
+    /** Has the source record a move of every group that can go from there to the target. Does not wait for the outcomes. */
+    void moveAll(SimHost source, SimHost target) {
+        cluster.note("replicas move from " + source + " to " + target);
+        for (Catalogue.Entry group : newest().groups()) {
+            if (group.hosts().contains(source.id) && !group.hosts().contains(target.id)) {
+                var unused = catalogue(source).move(group.spec().id(), source.id, target.id);
+            }
+        }
+    }
+
     void createAll() {
         for (int name = 1; name <= names; name++) {
             String text = "g" + name;

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** The run of one seed: episodes of faults, each followed by healing and the liveness checks. */
 public final class HostRun {
     private static final int EPISODES = 6;
+    private static final int ROUND_TRIPS = 2;
     private static final int MAX_GROUPS = 36;
     private static final int RECORD_LENGTH = 8 * 1024;
     private static final long MAX_DRIFT_PPM = 5_000;
@@ -138,10 +139,18 @@ public final class HostRun {
             }
             settle();
         }
+        finish();
+    }
+
+    private void finish() {
         faults.restartStopped();
         List<Catalogue.Entry> listed = settle();
         if (chance.happens(0.5)) {
             overload();
+        }
+        for (int left = moves ? ROUND_TRIPS : 0; left > 0; left--) {
+            movesAroundPausedHost();
+            listed = settle();
         }
         callEveryReplica(listed);
         callers.checkHistories();
@@ -218,6 +227,51 @@ public final class HostRun {
         }
         frozen.pauseUntil(0);
         cluster.pass(SECOND);
+    }
+
+    /** Replicas move away and back while a host is paused, so that the old memberships of its deposed leaders match the catalogue again. */
+    private void movesAroundPausedHost() {
+        cluster.count("moves around a paused host");
+        if (operator.drained() != 0) {
+            operator.toggleDrain();
+        } else {
+            List<SimHost> any = new ArrayList<>(cluster.hosts);
+            operator.moveAll(takeAny(any), takeAny(any));
+        }
+        cluster.pass(chance.between(10 * MS, 300 * MS));
+        SimHost frozen = faults.freezeAny();
+        List<SimHost> others = new ArrayList<>(cluster.hosts);
+        others.remove(frozen);
+        SimHost target = takeAny(others);
+        SimHost source = takeAny(others);
+        if (ledAndMovable(frozen, target, source) > ledAndMovable(frozen, source, target)) {
+            moveThereAndBack(frozen, target, source);
+        } else {
+            moveThereAndBack(frozen, source, target);
+        }
+    }
+
+    private long ledAndMovable(SimHost leader, SimHost source, SimHost target) {
+        return cluster.groups.values().stream()
+                .map(operator::hostsOf)
+                .filter(hosts ->
+                        hosts.getFirst() == leader.id && hosts.contains(source.id) && !hosts.contains(target.id))
+                .count();
+    }
+
+    private void moveThereAndBack(SimHost frozen, SimHost source, SimHost target) {
+        callers.callFor(SECOND);
+        operator.moveAll(source, target);
+        cluster.pass(chance.between(2 * SECOND, 4 * SECOND));
+        operator.moveAll(target, source);
+        cluster.pass(chance.between(0, 50 * MS));
+        faults.slowLinksTo(source);
+        faults.thaw(frozen);
+        cluster.pass(3 * SECOND);
+    }
+
+    private SimHost takeAny(List<SimHost> hosts) {
+        return hosts.remove(chance.below(hosts.size()));
     }
 
     private List<Catalogue.Entry> settle() {

@@ -47,6 +47,8 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
     final Set<Integer> closedGroups = new TreeSet<>();
     /** Groups whose replica is blocked in the running process. */
     private final Set<Integer> blockedGroups = new TreeSet<>();
+    /** Groups whose replica has ended in the running process, and still has its log. */
+    private final Set<Integer> endedGroups = new TreeSet<>();
     /** Calls to the catalogue in the running process that have no outcome yet. */
     int openCalls;
     /** Rounds that leave a write unsynced, after the last of which the power fails; 0 for never. */
@@ -267,6 +269,7 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
 
     private void onEnded(@Nullable RuntimeException cause) {
         process = null;
+        endedGroups.clear();
         blockedGroups.clear();
         closeByNs = Long.MAX_VALUE;
         cluster.time.cancel(round);
@@ -320,6 +323,7 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
         if (running == null) {
             return;
         }
+        findErasures(running);
         for (Replica replica : running.shard().replicas()) {
             int groupId = replica.spec().id();
             if (deleted.contains(groupId)) {
@@ -380,13 +384,23 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
         // An erased replica may still be in the run queue.
         if (replica.equals(replica(replica.spec().id()))) {
             node(replica.spec().id()).afterStep(replica.hasEnded(), replica.failure());
+            if (replica.hasEnded()) {
+                endedGroups.add(replica.spec().id());
+            }
             rehearsal = List.of();
         }
     }
 
-    @Override
-    public void onVacated(int groupId) {
-        node(groupId).onVacated();
+    /** Reads the journal, so that no erasure depends on the host's report. That of a running replica counts as a lost log. */
+    private void findErasures(HostProcess running) {
+        endedGroups.removeIf(groupId -> {
+            boolean isDeleted = running.journal().isDeleted(groupId);
+            boolean isErased = isDeleted || running.journal().isVacant(groupId);
+            if (isErased) {
+                node(groupId).onErased(isDeleted);
+            }
+            return isErased;
+        });
     }
 
     @Override
@@ -413,6 +427,7 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
             cluster.onWriteFailed();
         }
         int work = running.turn();
+        findErasures(running);
         if (startingGroup != 0 && suspend(startingGroup, blockedGroups.contains(startingGroup))) {
             startingGroup = 0;
         }

@@ -48,7 +48,7 @@ public final class Moves {
         return Collections.unmodifiableSet(inProgress);
     }
 
-    /** Whether the group has committed a configuration without the replica that was moved off this host. */
+    /** Whether a replica was moved off this host, and a leader has reported the end of that move. */
     public boolean hasLeft(int groupId, int host) {
         return targetOf(groupId, host) != 0 && !inProgress.contains(groupId);
     }

@@ -100,20 +100,30 @@ final class Balancer {
         return isSettled ? raft : null;
     }
 
+    /** After a move there and back, the old members of a deposed leader match the catalogue again. So they are read after the move is known. */
     private void endIfArrived(int groupId) {
-        Raft leader = settledLeader(groupId);
         Catalogue.Entry group = catalogue.find(groupId);
-        if (leader == null || group == null) {
+        if (group == null || ending.contains(groupId) || !hasArrived(group)) {
             return;
+        }
+        int count = catalogue.moves().countOf(groupId);
+        shard.membershipReads.read(groupId, hosts.self(), count, leader -> {
+            if (hasArrived(group) && ending.add(groupId)) {
+                afterwards(calls.endMove(group, count), () -> ending.remove(groupId));
+            }
+        });
+    }
+
+    private boolean hasArrived(Catalogue.Entry group) {
+        Raft leader = settledLeader(group.spec().id());
+        if (leader == null) {
+            return false;
         }
         List<Integer> voters =
                 leader.membership().voters().stream().map(Member::id).toList();
         // After a recovery, the group lacks the hosts that were lost.
-        boolean hasArrived = group.hosts().containsAll(voters)
+        return group.hosts().containsAll(voters)
                 && shard.memberHosts().stream().filter(group.hosts()::contains).allMatch(voters::contains);
-        if (hasArrived && ending.add(groupId)) {
-            afterwards(calls.endMove(group, catalogue.moves().countOf(groupId)), () -> ending.remove(groupId));
-        }
     }
 
     /** Looks at some groups, and begins at most one move. @return whether there is more to do */

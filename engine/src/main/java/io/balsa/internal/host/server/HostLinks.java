@@ -356,8 +356,13 @@ final class HostLinks implements Quiescence.Hosts {
     }
 
     private boolean send(int host, int templateId, int blockLength) {
-        envelope.write(frame, host, templateId, blockLength);
-        return transport.send(host, frame, 0, Envelope.LENGTH + blockLength);
+        return send(host, frame, templateId, blockLength);
+    }
+
+    /** Puts this host's envelope before the block in that buffer, and sends both. */
+    boolean send(int host, UnsafeBuffer message, int templateId, int blockLength) {
+        envelope.write(message, host, templateId, blockLength);
+        return transport.send(host, message, 0, Envelope.LENGTH + blockLength);
     }
 
     /** A replica has ended on this host although its group goes on. @return whether that is news */
@@ -405,6 +410,12 @@ final class HostLinks implements Quiescence.Hosts {
     boolean isUpgraded(int id) {
         Peer peer = byId.get(id);
         return peer == null ? id == self() : peer.version >= Features.HOST_BALANCE;
+    }
+
+    /** Whether that is another host, which was last heard with a release that has the feature. */
+    boolean isPeerWith(int id, int feature) {
+        Peer peer = byId.get(id);
+        return peer != null && peer.version >= feature;
     }
 
     /** A number for the zone of a host. One without a known zone has a number of its own. */

@@ -7,6 +7,8 @@ import io.balsa.codec.CheckReportDecoder;
 import io.balsa.codec.GroupSleepDecoder;
 import io.balsa.codec.HostHeartbeatDecoder;
 import io.balsa.codec.HostReportRequestDecoder;
+import io.balsa.codec.MembershipAnswerDecoder;
+import io.balsa.codec.MembershipQueryDecoder;
 import io.balsa.codec.ReadmissionRequestDecoder;
 import io.balsa.internal.request.Principal;
 import io.balsa.internal.wire.Envelope;
@@ -70,6 +72,10 @@ final class HostRouter implements FrameReceiver {
                         isFromHost() && shard.hosts.onHeartbeat(header, frame, length);
                     case ReadmissionRequestDecoder.TEMPLATE_ID ->
                         isFromHost() && shard.readmission.onRequest(header, frame, length);
+                    case MembershipQueryDecoder.TEMPLATE_ID ->
+                        isFromHost() && shard.removalProofs.onQuery(header, frame, length);
+                    case MembershipAnswerDecoder.TEMPLATE_ID ->
+                        isFromHost() && shard.removalProofs.onAnswer(header, frame, length);
                     case GroupSleepDecoder.TEMPLATE_ID -> onSleep(frame, length);
                     case AppendEntriesDecoder.TEMPLATE_ID ->
                         store(frame, offset, length) || toGroup(GroupTransport.PEER, frame, offset, length);

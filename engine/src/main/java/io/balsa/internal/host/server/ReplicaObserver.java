@@ -31,9 +31,6 @@ public interface ReplicaObserver {
 
     default void afterStep(Replica replica) {}
 
-    /** The host erases a replica that has ended and has left its group. */
-    default void onVacated(int groupId) {}
-
     /** Whether the last turn has used up the time of the round. A simulated clock stands still during a round. */
     default boolean isRoundOver() {
         return false;

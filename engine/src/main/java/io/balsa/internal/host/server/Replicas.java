@@ -6,6 +6,7 @@ import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.catalogue.Place;
 import io.balsa.internal.host.journal.SharedJournal;
+import io.balsa.internal.host.server.RemovalProofs.Answer;
 import io.balsa.internal.platform.FailureLog;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.Journal;
@@ -23,7 +24,7 @@ import org.agrona.LangUtil;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The replicas of a host. Opens those in the journal, and creates and erases them as the catalogue says. Shard thread. */
+/** The replicas of a host. Opens those in the journal, creates them as the catalogue says, and erases those that have left. Shard thread. */
 final class Replicas implements Catalogue.Listener {
     private static final System.Logger LOG = new CarrierSafeLogger(Shard.LOGGER);
 
@@ -163,35 +164,52 @@ final class Replicas implements Catalogue.Listener {
             Replica replica = find(groupId);
             if (replica == null && place == Place.HERE && journal.isVacant(groupId)) {
                 deleteSnapshots(groupId, () -> occupy(groupId), () -> delay(groupId));
-            } else if (replica != null && hadEnded && isGone(replica, place)) {
-                remove(replica);
-                shard.observer.onVacated(groupId);
-                journal.vacate(groupId, GroupSpec.LASTING_NOTES);
-                deleteSnapshots(groupId, () -> {}, () -> {});
+            } else if (replica != null && shouldLeave(replica, place)) {
+                leave(replica, hadEnded);
             } else {
-                stopOrRestart(replica, hadEnded, place);
+                shard.removalProofs.forget(groupId);
+                if (replica != null && hadEnded && place != Place.NO_SUCH_GROUP) {
+                    restartIfSentAway(replica);
+                }
                 onReviewed(groupId);
             }
         });
     }
 
-    private static boolean isGone(Replica replica, Place place) {
+    private static boolean shouldLeave(Replica replica, Place place) {
         return place == Place.LEFT || (place == Place.ELSEWHERE && replica.failure() instanceof RemovedException);
     }
 
-    /** A running replica may still be added again, so only an answer from after its end lets it be erased. */
-    private void stopOrRestart(@Nullable Replica replica, boolean hadEnded, Place place) {
-        if (replica == null || place == Place.NO_SUCH_GROUP) {
+    /**
+     * Rule 68: the catalogue may be wrong, so the group decides. A running replica may still be added again, so one proof stops it, and only
+     * a second one from after its end lets it be erased. Ends the group's review.
+     */
+    private void leave(Replica replica, boolean hadEnded) {
+        int groupId = replica.spec.id();
+        Answer answer = shard.removalProofs.ask(groupId, hadEnded, () -> review(groupId));
+        if (answer == Answer.EXCLUDED && hadEnded) {
+            remove(replica);
+            journal.vacate(groupId, GroupSpec.LASTING_NOTES);
+            deleteSnapshots(groupId, () -> {}, () -> {});
             return;
         }
-        if (hadEnded && wasSentAway(replica)) {
-            remove(replica);
-            add(replica.spec, journal.reopen(replica.spec.id()));
-        } else if (!hadEnded && place == Place.LEFT) {
-            dismissed.add(replica.spec.id());
+        if (answer == Answer.EXCLUDED) {
+            dismissed.add(groupId);
             replica.stop();
             // Leads to onEnded, also if the replica has stopped before.
             queue.add(replica);
+        } else if (answer == Answer.MEMBER && hadEnded) {
+            restartIfSentAway(replica);
+        }
+        onReviewed(groupId);
+    }
+
+    private void restartIfSentAway(Replica replica) {
+        if (wasSentAway(replica)) {
+            remove(replica);
+            add(replica.spec, journal.reopen(replica.spec.id()));
+            // The new one may have to leave too.
+            outdated.add(replica.spec.id());
         }
     }
 
@@ -232,6 +250,7 @@ final class Replicas implements Catalogue.Listener {
         int groupId = replica.spec.id();
         replicas.remove(groupId);
         dismissed.remove(groupId);
+        shard.removalProofs.forget(groupId);
         idsByName.remove(replica.spec.name(), groupId);
         hosts.forget(groupId);
         erased = erased.plus(replica);
@@ -264,9 +283,11 @@ final class Replicas implements Catalogue.Listener {
     public void onPlaced(Catalogue.Entry group) {
         int groupId = group.spec().id();
         Replica replica = find(groupId);
-        if (replica != null && catalogue.moves().hasLeft(groupId, hosts.self())) {
+        if (replica != null
+                && (catalogue.moves().hasLeft(groupId, hosts.self()) || shard.removalProofs.isAsking(groupId))) {
             review(groupId);
-        } else if (replica != null && replica.leads()) {
+        }
+        if (replica != null && replica.leads()) {
             queue.addPaced(replica);
         } else if (replica == null && journal.isVacant(groupId)) {
             if (group.hosts().contains(hosts.self())) {

@@ -62,6 +62,8 @@ public final class Shard implements Loop {
     final LocalCatalogue localCatalogue;
     final Placement placement;
     final HostReadmission readmission;
+    final RemovalProofs removalProofs;
+    final MembershipReads membershipReads = new MembershipReads(this);
     final Catalogue catalogue = new Catalogue();
     final HostSecurity security = new HostSecurity(this);
     final ReplicaWakeups wakeups = new ReplicaWakeups(this);
@@ -116,6 +118,7 @@ public final class Shard implements Loop {
         hosts = new HostLinks(setup, load, nowNs, wakeups);
         localCatalogue = new LocalCatalogue(this);
         placement = new Placement(catalogue, localCatalogue, hosts);
+        removalProofs = new RemovalProofs(this);
         balancer = new Balancer(this);
         catalogue.answerDefaults(balancer::defaults);
         replicas = new Replicas(this);
@@ -169,6 +172,7 @@ public final class Shard implements Loop {
         readmission.poll(nowNs);
         replicas.poll(nowNs);
         localCatalogue.poll(nowNs);
+        removalProofs.poll(nowNs);
         queue.collect(nowNs);
         load.onRound(nowNs, queue.waitNs());
         // Its calls and its heartbeats must not wait for thousands of other groups.
@@ -177,6 +181,7 @@ public final class Shard implements Loop {
             work++;
         }
         work += runGroups(nowNs);
+        membershipReads.poll();
         // The followers write while this host does.
         work += transport.flushEarly();
         work += journal.flush();
