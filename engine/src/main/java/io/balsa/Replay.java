@@ -70,7 +70,7 @@ public final class Replay {
         return new Replay(null, Objects.requireNonNull(feed, "feed"));
     }
 
-    /** Selects a group in the data directory or backup of a host. */
+    /** Selects a group in the data directory or backup of a host: the one that had the name at {@link #toTime}, or else the last one. */
     public Replay group(String name) {
         if (source == null) {
             throw new IllegalStateException("a feed belongs to one group already; call tail on that group's client");
@@ -102,7 +102,7 @@ public final class Replay {
         return this;
     }
 
-    /** Stops before the first entry with a later cluster time. */
+    /** Stops after the last entry with a cluster time up to this one, as a restore does. The log is read twice for that. */
     public Replay toTime(Instant time) {
         toTimeMs = time.toEpochMilli();
         return this;
@@ -146,7 +146,7 @@ public final class Replay {
     public Result run(StateMachine stateMachine) throws IOException {
         Input input = source == null
                 ? new FeedInput(Objects.requireNonNull(feed))
-                : new StoredInput(Groups.select(source, group), committedIndex);
+                : new StoredInput(Groups.find(source, group, toTimeMs, _ -> {}).log(), committedIndex);
         try (Replayer replayer =
                 new Replayer(stateMachine, limits, input, new Bounds(fromIndex, toIndex, toTimeMs), observer)) {
             if (condition != null) {

@@ -67,6 +67,16 @@ public interface LogSource extends Closeable {
     }
 
     /**
+     * Of a continuous backup: its log has everything that was committed at this time, in milliseconds since the epoch.
+     *
+     * @return 0 if it has not caught up; negative for a source that does not record this
+     * @hidden Internal, not part of the API.
+     */
+    default long completeAtMs() {
+        return -1;
+    }
+
+    /**
      * Whether it holds the groups of hosts. Then only {@link #ofGroup} leads to logs and snapshots.
      *
      * @hidden Internal, not part of the API.

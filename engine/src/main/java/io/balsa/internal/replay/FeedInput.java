@@ -3,10 +3,12 @@ package io.balsa.internal.replay;
 import io.balsa.api.CommandFeed;
 import io.balsa.internal.client.feed.LogFeed;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.TimeStamps;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.SystemEpochClock;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a running cluster for a replay, up to the end that its committed log had at the start. A member offers only its newest snapshot. */
@@ -19,6 +21,7 @@ public final class FeedInput implements Input {
     private final ExpandableArrayBuffer page = new ExpandableArrayBuffer();
     private final EntryFrame entry = new EntryFrame();
     private long lastIndex;
+    private long beganAtMs;
     private int at;
     private int end;
 
@@ -28,17 +31,16 @@ public final class FeedInput implements Input {
     }
 
     @Override
-    public void begin(Bounds bounds, LogFeed.ContentReader reader) throws IOException {
+    public Bounds begin(Bounds given, LogFeed.ContentReader reader) throws IOException {
+        beganAtMs = SystemEpochClock.INSTANCE.time();
         feed.seek(CommandFeed.END);
         while (feed.position() == CommandFeed.END) {
             poll();
         }
         lastIndex = feed.position() - 1;
+        Bounds bounds = given.hasTime() ? given.withIndexAtTime(indexAt(given.toTimeMs())) : given;
         try {
-            feed.seek(1);
-            at = 0;
-            end = 0;
-            fill();
+            seek(1);
         } catch (CommandFeed.GapException compacted) {
             log.restoreWhole(
                     (head, content) -> {
@@ -50,6 +52,36 @@ public final class FeedInput implements Input {
                     },
                     SNAPSHOT_PART_TIMEOUT);
         }
+        return bounds;
+    }
+
+    /** Reads the whole log, because any later entry may reset the cluster time. */
+    private long indexAt(long timeMs) throws IOException {
+        long found = 0;
+        for (long from = 1; from <= lastIndex; ) {
+            try {
+                seek(from);
+                for (EntryFrame next = next(); next != null && next.index() <= lastIndex; next = next()) {
+                    found = TimeStamps.millis(next.clusterTimeMs()) <= timeMs ? next.lastIndex() : found;
+                }
+                break;
+            } catch (CommandFeed.GapException compacted) {
+                from = compacted.firstIndex();
+            }
+        }
+        return found;
+    }
+
+    private void seek(long index) throws IOException {
+        feed.seek(index);
+        at = 0;
+        end = 0;
+        fill();
+    }
+
+    @Override
+    public long completeAtMs() {
+        return beganAtMs;
     }
 
     @Override

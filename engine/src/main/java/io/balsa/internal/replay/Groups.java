@@ -6,7 +6,7 @@ import io.balsa.spi.LogSource;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the groups in a source that is of hosts. */
@@ -30,15 +30,12 @@ public final class Groups {
     /**
      * The one log of a source.
      *
-     * @param group null for a source that is not of hosts. A name that was used twice means the later group
+     * @param group null for a source that is not of hosts
+     * @param timeMs at which the group had that name, as for {@link GroupNames#find}
      * @throws IllegalArgumentException if the source has no such group, or needs one
      */
-    public static LogSource select(LogSource source, @Nullable String group) throws IOException {
-        return find(source, group).log();
-    }
-
-    /** As {@link #select}, with the id of the group. */
-    public static Selection find(LogSource source, @Nullable String group) throws IOException {
+    public static Selection find(LogSource source, @Nullable String group, long timeMs, Consumer<String> warnings)
+            throws IOException {
         if (!source.isOfHosts()) {
             if (group != null) {
                 throw new IllegalArgumentException(source.name() + " holds a single log, so name no group");
@@ -50,48 +47,21 @@ public final class Groups {
         if (log == null) {
             throw new IOException(source.name() + " lacks the catalogue of its groups");
         }
-        Catalogue newest = new Catalogue();
-        replay(log, newest, Long.MAX_VALUE, () -> false);
-        int id = group == null ? 0 : idOf(newest, group);
-        if (id == 0 && group != null) {
-            // It may have been deleted.
-            Catalogue older = new Catalogue();
-            replay(log, older, 0, () -> idOf(older, group) != 0);
-            id = idOf(older, group);
-        }
-        if (id == 0) {
+        Catalogue.Entry named = group == null ? null : GroupNames.find(log, group, timeMs, warnings);
+        if (named == null) {
             throw new IllegalArgumentException(source.name()
                     + (group == null ? " holds the groups of hosts" : " has no group " + group) + "; name one of "
-                    + names(newest));
+                    + names(GroupNames.newest(log)));
         }
+        int id = named.spec().id();
         LogSource selected = hosts.ofGroup(id);
         if (selected == null) {
             throw new IllegalArgumentException(source.name() + " has no data of group " + group
-                    + (newest.find(id) instanceof Catalogue.Entry entry
+                    + (GroupNames.newest(log).find(id) instanceof Catalogue.Entry entry
                             ? "; its replicas are on the hosts " + entry.hosts()
                             : ", which was deleted"));
         }
         return new Selection(id, selected);
-    }
-
-    private static void replay(LogSource log, Catalogue catalogue, long fromIndex, BooleanSupplier until)
-            throws IOException {
-        Bounds bounds = new Bounds(fromIndex, Long.MAX_VALUE, Long.MAX_VALUE);
-        try (Replayer replayer =
-                new Replayer(catalogue, Limits.NONE, new StoredInput(log, Long.MAX_VALUE), bounds, Observer.NONE)) {
-            replayer.stopWhen(until);
-            replayer.advanceTo(Long.MAX_VALUE);
-        }
-    }
-
-    /** 0 for none. */
-    private static int idOf(Catalogue catalogue, String name) {
-        for (Catalogue.Entry entry : catalogue.groups()) {
-            if (entry.spec().name().equals(name)) {
-                return entry.spec().id();
-            }
-        }
-        return 0;
     }
 
     private static String names(Catalogue catalogue) {

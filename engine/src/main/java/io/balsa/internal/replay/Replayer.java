@@ -27,11 +27,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the entries of an {@link Input} with the code that a replica uses, and can pause after any index, also within a batch. Timers and
- * session events belong to the index of the entry that triggers them. One thread.
+ * session events belong to the index of the entry that triggers them. The state machine always runs with the context class loader
+ * that was set when this was created. One thread.
  */
 public final class Replayer implements Closeable {
     private final TimeBudget unlimited = new TimeBudget(new LoopClock(() -> 0, () -> 0), Long.MAX_VALUE);
     private final Interrupts interrupts = new Interrupts();
+    private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
     private final StateMachine stateMachine;
     private final @Nullable StateInspector inspector;
     private final ObservedMachine observed;
@@ -60,14 +62,13 @@ public final class Replayer implements Closeable {
             throws IOException {
         this.stateMachine = stateMachine;
         this.input = input;
-        this.bounds = bounds;
         observed = new ObservedMachine(stateMachine, observer);
         service = Service.of(observed, limits.sessions());
         inspector = stateMachine.stateInspector();
         machine = new GuardedStateMachine(
                 service, limits.maxResultLength(), new LoopCounters(), interrupts, BufferPool.NONE);
         try {
-            input.begin(bounds, this::restore);
+            this.bounds = input.begin(bounds, this::restore);
         } catch (IOException | RuntimeException failure) {
             input.close();
             throw failure;
@@ -100,7 +101,7 @@ public final class Replayer implements Closeable {
      */
     public boolean advanceTo(long toIndex) throws IOException {
         long limit = Math.min(toIndex, endIndex());
-        try {
+        try (var _ = new ContextLoader(loader)) {
             while (index < limit && !isStopped()) {
                 step(limit);
                 if (observed.observerFailure != null) {
@@ -118,7 +119,7 @@ public final class Replayer implements Closeable {
         if (current == null || entry == null && current.index() != index + 1) {
             throw new IOException("the log lacks entry " + (index + 1));
         }
-        if (entry == null && TimeStamps.millis(current.clusterTimeMs()) > bounds.toTimeMs()) {
+        if (entry == null && bounds.isPastTime(current.index(), current.clusterTimeMs())) {
             isPastTime = true;
             return;
         }
@@ -158,7 +159,9 @@ public final class Replayer implements Closeable {
 
     /** Whether the replay has ended at its index, time or condition, and not merely at the end of the log. */
     public boolean hasReachedStop() {
-        return isStopped() || index >= bounds.toIndex();
+        return isStopped()
+                || index >= bounds.toIndex()
+                || (index >= input.lastIndex() && Math.max(clusterTimeMs(), input.completeAtMs()) >= bounds.toTimeMs());
     }
 
     /** The index of the snapshot that it started from; 0 for none. */
@@ -197,14 +200,18 @@ public final class Replayer implements Closeable {
 
     /** Identifies the function behind {@link #stateHash}. */
     public long hashFormat() {
-        return inspector == null ? 0 : inspector.hashFormat();
+        try (var _ = new ContextLoader(loader)) {
+            return inspector == null ? 0 : inspector.hashFormat();
+        }
     }
 
     /** The hash by which replicas compare their states; 0 if the state machine offers none. */
     public long stateHash() {
-        return inspector == null || inspector.hashFormat() == 0
-                ? stateMachine.stateHash()
-                : inspector.beginHash(() -> false).finish();
+        try (var _ = new ContextLoader(loader)) {
+            return inspector == null || inspector.hashFormat() == 0
+                    ? stateMachine.stateHash()
+                    : inspector.beginHash(() -> false).finish();
+        }
     }
 
     /** Describes the present state as a snapshot. */
@@ -219,7 +226,8 @@ public final class Replayer implements Closeable {
      * @throws IOException also if the state machine has no snapshots
      */
     public void writeSnapshot(SnapshotStore.Writing file) throws IOException {
-        try (ServiceSnapshot snapshot = service.snapshot()) {
+        try (var _ = new ContextLoader(loader);
+                ServiceSnapshot snapshot = service.snapshot()) {
             if (snapshot == null) {
                 throw new IOException(stateMachine.getClass().getName() + " takes no snapshots");
             }

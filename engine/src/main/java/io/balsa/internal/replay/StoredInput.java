@@ -1,6 +1,7 @@
 package io.balsa.internal.replay;
 
 import io.balsa.internal.client.feed.LogFeed;
+import io.balsa.internal.restore.RestorePoint;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.LogSource;
@@ -30,14 +31,16 @@ public final class StoredInput implements Input {
     }
 
     @Override
-    public void begin(Bounds bounds, LogFeed.ContentReader reader) throws IOException {
+    public Bounds begin(Bounds given, LogFeed.ContentReader reader) throws IOException {
+        Bounds bounds = given.hasTime() ? given.withIndexAtTime(indexAt(given.toTimeMs())) : given;
         LogSource newest = source;
         while (!reachesBack(bounds) && source.beforeGap() instanceof LogSource earlier) {
             afterGap = source.firstIndex() - 1;
             source = earlier;
         }
         long known = source.commitIndex();
-        if (committedIndex == UNDECIDED && Math.min(bounds.toIndex(), source.lastIndex()) > known) {
+        long last = bounds.indexAtTime() == 0 ? source.lastIndex() : bounds.indexAtTime();
+        if (committedIndex == UNDECIDED && Math.min(bounds.toIndex(), last) > known) {
             throw new UnknownCommitException(source.name() + " does not record its commit index. Its log ends at index "
                     + source.lastIndex() + ", but "
                     + (known == 0 ? "no entry is" : "only the entries up to index " + known + " are")
@@ -45,6 +48,18 @@ public final class StoredInput implements Input {
         }
         lastIndex = Math.min(newest.lastIndex(), Math.max(newest.commitIndex(), committedIndex));
         entries = source.read(start(bounds, reader) + 1);
+        return bounds;
+    }
+
+    /** Damage after that time does not keep a replay from reaching it. */
+    private long indexAt(long timeMs) throws IOException {
+        long committed = committedIndex == UNDECIDED ? Long.MAX_VALUE : committedIndex;
+        return RestorePoint.indexAt(source, new RestorePoint.Target(Long.MAX_VALUE, timeMs, committed), _ -> {});
+    }
+
+    @Override
+    public long completeAtMs() {
+        return source.completeAtMs();
     }
 
     private boolean reachesBack(Bounds bounds) throws IOException {

@@ -146,7 +146,10 @@ final class CommittedLog {
         }
         return ranges.isEmpty()
                 ? source.name() + " has no snapshot that its log continues, and no committed log from index 1"
-                : source.name() + " has the indexes " + String.join(" and ", ranges);
+                : source.name() + " has the indexes " + String.join(" and ", ranges)
+                        + (source.completeAtMs() > 0
+                                ? ", and is complete as of " + Instant.ofEpochMilli(source.completeAtMs())
+                                : "");
     }
 
     /** The entries that open a log have no time yet. */

@@ -8,6 +8,7 @@ import io.balsa.internal.statemachine.StoredSchemas;
 import io.balsa.spi.LogEnd;
 import io.balsa.spi.LogSource;
 import io.balsa.spi.SnapshotHead;
+import io.balsa.spi.SnapshotStore;
 import io.balsa.spi.TimeStamps;
 import java.io.IOException;
 import java.time.Instant;
@@ -29,6 +30,7 @@ public final class RestorePoint {
     final int longestCommand;
     final StoredSchemas schemas;
 
+    private final boolean hasTimers;
     private final long index;
     private final long term;
     private final long stamp;
@@ -72,6 +74,7 @@ public final class RestorePoint {
         isLastApplied = run.isLastApplied;
         longestCommand = run.longestCommand;
         schemas = run.service.schemas();
+        hasTimers = run.service.nextTimerMs() != Long.MAX_VALUE;
         index = run.index;
         term = run.term;
         stamp = run.stamp;
@@ -144,6 +147,17 @@ public final class RestorePoint {
         return new RestorePoint(log, snapshot, run);
     }
 
+    /** The index that the time of a target means; 0 if the source lacks that part of the log. */
+    public static long indexAt(LogSource source, Target target, Consumer<String> warnings) throws IOException {
+        for (CommittedLog log = new CommittedLog(source, target.committedIndex()); log != null; log = log.beforeGap()) {
+            long index = log.indexAt(target.timeMs(), warnings);
+            if (log.has(index)) {
+                return index;
+            }
+        }
+        return 0;
+    }
+
     /** Whether one copy of a log is more up to date than another, as in an election: a deposed leader's may be the longer one. */
     public static boolean isAhead(LogSource one, LogSource other, Target target) throws IOException {
         LogEnd own = new CommittedLog(one, target.committedIndex()).end();
@@ -171,7 +185,17 @@ public final class RestorePoint {
 
     /** Whether the source has nothing as late as the time of a target, so that it may lack entries before that. */
     public boolean endsBefore(Target target) {
-        return target.hasTime() && isEnd() && timeMs() < target.timeMs();
+        return target.hasTime() && isEnd() && Math.max(timeMs(), log.source.completeAtMs()) < target.timeMs();
+    }
+
+    /** Whether timers may be pending at this point. Only the user's state machine knows which ones the log after the snapshot sets. */
+    public boolean mayHaveTimers() {
+        return hasTimers || snapshotIndex() < index;
+    }
+
+    /** Whether timers are pending in a snapshot. Without any, its section holds at most the sum of all time resets. */
+    public static boolean hasTimers(SnapshotStore.Content snapshot) throws IOException {
+        return snapshot.timers().length > Long.BYTES;
     }
 
     /** Whether the source has no committed entry after this point. */

@@ -42,7 +42,11 @@ public final class BackupDirectory {
             }
             Manifest.Group group = manifest.groups().getFirst();
             return new RangeSource(
-                    directory.toString(), new GroupFiles(directory, manifest.id(), group.id()), group.ranges(), lock);
+                    directory.toString(),
+                    new GroupFiles(directory, manifest.id(), group.id()),
+                    group.ranges(),
+                    group.currentAtMs(),
+                    lock);
         } catch (IOException | RuntimeException failure) {
             lock.close();
             throw failure;
@@ -137,7 +141,7 @@ public final class BackupDirectory {
                 return null;
             }
             GroupFiles files = new GroupFiles(directory, backupId, groupId);
-            return new RangeSource(files.path.toString(), files, group.ranges(), () -> {});
+            return new RangeSource(files.path.toString(), files, group.ranges(), group.currentAtMs(), () -> {});
         }
 
         @Override

@@ -17,13 +17,15 @@ final class RangeSource implements LogSource {
     private final GroupFiles files;
     private final List<Manifest.Range> ranges;
     private final Manifest.Range range;
+    private final long completeAtMs;
     private final Closeable lock;
 
-    RangeSource(String name, GroupFiles files, List<Manifest.Range> ranges, Closeable lock) {
+    RangeSource(String name, GroupFiles files, List<Manifest.Range> ranges, long completeAtMs, Closeable lock) {
         this.name = name;
         this.files = files;
         this.ranges = ranges;
         this.range = ranges.getLast();
+        this.completeAtMs = completeAtMs;
         this.lock = lock;
     }
 
@@ -87,7 +89,14 @@ final class RangeSource implements LogSource {
 
     @Override
     public @Nullable LogSource beforeGap() {
-        return ranges.size() == 1 ? null : new RangeSource(name, files, ranges.subList(0, ranges.size() - 1), () -> {});
+        return ranges.size() == 1
+                ? null
+                : new RangeSource(name, files, ranges.subList(0, ranges.size() - 1), 0, () -> {});
+    }
+
+    @Override
+    public long completeAtMs() {
+        return completeAtMs;
     }
 
     @Override

@@ -70,10 +70,10 @@ final class FollowOptions {
     }
 
     private static long size(String option, String text) {
-        String advice = option + " is a positive size, such as 500MiB or 100GiB; not " + text;
+        String advice = option + " is a positive size with a unit, such as 500MiB or 100GiB; not " + text;
         try {
             long bytes = holder(text).getBytes(KEY);
-            if (bytes < 1) {
+            if (bytes < 1 || !text.strip().matches(".*[a-zA-Z]")) {
                 throw new UserError(advice);
             }
             return bytes;

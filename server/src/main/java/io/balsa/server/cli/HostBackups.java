@@ -153,20 +153,22 @@ final class HostBackups {
         }
         warnOfNewerGroups(restore);
         int replicas = write(restore, host);
+        if (restore.mayHaveTimers()) {
+            warn(LogRestore.OVERDUE_TIMERS);
+        }
         out.println("host " + cluster.nodeId() + " of " + cluster.name() + " begins with replicas of " + replicas
                 + " of " + restore.present().size() + " groups in " + host.directory());
     }
 
-    /** Whether the host of a data directory has a replica whose snapshots may hold a wrong state. */
-    static boolean hasFenced(Path directory, HostRestore content) {
+    /** Whether the host of a data directory has a replica with a note of {@link DivergenceMonitor}. */
+    static boolean hasNote(Path directory, HostRestore content, String note) {
         GroupNotes notes = notesIn(directory);
-        return notes != null
-                && !namesWith(DivergenceMonitor.NOTE, notes, content).isEmpty();
+        return notes != null && !namesWith(note, notes, content).isEmpty();
     }
 
-    static boolean isFenced(Path directory, int groupId) {
+    static boolean hasNote(Path directory, int groupId, String note) {
         GroupNotes notes = notesIn(directory);
-        return notes != null && DivergenceMonitor.isFenceNote(notes.note(groupId, DivergenceMonitor.NOTE));
+        return notes != null && DivergenceMonitor.isFenceNote(notes.note(groupId, note));
     }
 
     /** Until the directory is whole the host does not start. */

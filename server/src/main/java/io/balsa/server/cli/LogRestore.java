@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
 
 /** What {@code balsa restore} does with sources that have a log: continuous backups and data directories. */
 final class LogRestore implements AutoCloseable {
+    static final String OVERDUE_TIMERS =
+            "timers that are due by now will fire at the start, because the cluster time then jumps to the present;"
+                    + " see docs/backup.md#timers-after-a-restore";
+
     private final List<Path> paths = new ArrayList<>();
     private final List<LogSource> sources = new ArrayList<>();
 
@@ -58,13 +62,7 @@ final class LogRestore implements AutoCloseable {
         paths.add(path);
         if (BackupDirectory.isOne(path)) {
             // Before the source is opened: a backup that still grows then has at least this much.
-            currentAtMs.put(
-                    path,
-                    Manifest.read(path).groups().stream()
-                            .filter(group -> group.deletedBy() == 0)
-                            .mapToLong(Manifest.Group::currentAtMs)
-                            .min()
-                            .orElse(0));
+            currentAtMs.put(path, Manifest.read(path).currentAtMs());
         }
         sources.add(StoredLog.open(path));
         sources.set(sources.size() - 1, Groups.resolve(sources.getLast()));
@@ -83,8 +81,7 @@ final class LogRestore implements AutoCloseable {
             throw diverged(directory);
         }
         if (hasNote(directory, DivergenceMonitor.DISPUTE_NOTE)) {
-            warn("the state in " + directory + " differs from another member's and may be the wrong one; see"
-                    + " docs/disputes.md");
+            warn(disputed(directory));
         }
         LogSource source = sources.getFirst();
         long committed = target.committedIndex();
@@ -102,6 +99,9 @@ final class LogRestore implements AutoCloseable {
             }
             made.finish();
         }
+        if (point.mayHaveTimers()) {
+            warn(OVERDUE_TIMERS);
+        }
         reportNode(out, node, point.index(), point.timeMs());
         reportBehind(point.leftOutCount());
         if (point.snapshotIndex() < point.index()) {
@@ -109,6 +109,11 @@ final class LogRestore implements AutoCloseable {
         }
         out.println("restore every other member with --to-index " + point.index()
                 + (point.isKnownCommitted() ? "" : " --committed all") + ", from the same source");
+    }
+
+    static String disputed(Path directory) {
+        return "the state in " + directory
+                + " differs from another member's and may be the wrong one; see docs/disputes.md";
     }
 
     static String lackOfCommitted(LogSource source, long committedIndex) throws IOException {
@@ -123,7 +128,8 @@ final class LogRestore implements AutoCloseable {
         out.println("the cluster time there is " + withAge(timeMs));
     }
 
-    HostPoints pointsOfHosts(Target target, @Nullable String group, Set<String> replaced) throws IOException {
+    HostPoints pointsOfHosts(Target target, @Nullable String group, Set<String> replaced, boolean skipsMissing)
+            throws IOException {
         if (group == null && target.index() != Long.MAX_VALUE) {
             throw new UserError(
                     "each group has its own indexes, so --to-index needs --group; --to-time applies to all");
@@ -133,12 +139,11 @@ final class LogRestore implements AutoCloseable {
         }
         HostPoints points = new HostPoints(sources, target, group, replaced, this::warn);
         points.all().forEach(this::requireCommitted);
-        if (target.hasTime()
-                && !currentAtMs.isEmpty()
-                && currentAtMs.values().stream().allMatch(atMs -> atMs < target.timeMs())) {
-            warn("the backup was not up to date for every group at " + target
-                    + ", so some may lack entries before that time");
+        if (!points.incomplete().isEmpty() && !skipsMissing) {
+            throw new UserError("cannot restore to " + target + ":\n  " + String.join("\n  ", points.incomplete())
+                    + "\nchoose that time or an earlier one, or pass --skip-missing to restore without these groups");
         }
+        points.incomplete().forEach(why -> warn(why + "; it is left out"));
         return points;
     }
 
@@ -155,10 +160,13 @@ final class LogRestore implements AutoCloseable {
                 + " point; check --committed, and pass the directories of all hosts");
     }
 
-    void refuseFencedReplicas(HostRestore restore) {
+    void checkDivergence(HostRestore restore) {
         for (Path path : paths) {
-            if (HostBackups.hasFenced(path, restore)) {
+            if (HostBackups.hasNote(path, restore, DivergenceMonitor.NOTE)) {
                 throw diverged(path);
+            }
+            if (HostBackups.hasNote(path, restore, DivergenceMonitor.DISPUTE_NOTE)) {
+                warn(disputed(path));
             }
         }
     }

@@ -1,8 +1,8 @@
 package io.balsa.server.cli;
 
-import io.balsa.api.StateMachine;
 import io.balsa.internal.replay.Bounds;
 import io.balsa.internal.replay.Comparison;
+import io.balsa.internal.replay.ContextLoader;
 import io.balsa.internal.replay.Input;
 import io.balsa.internal.replay.Limits;
 import io.balsa.internal.replay.Observer;
@@ -18,6 +18,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -117,11 +118,15 @@ final class ReplayCommand implements Callable<Integer> {
             err.println(echo);
         }
         ReplayReport report = new ReplayReport(out, err, text);
-        try (StateMachineLoader first = loader(classPath, className);
-                StateMachineLoader second = loader(
+        try (var first = new StateMachineInstances(classPath, className);
+                var second = new StateMachineInstances(
                         Objects.requireNonNullElse(otherClassPath, classPath),
                         Objects.requireNonNullElse(otherClassName, className))) {
-            source.open(err, (inputs, limits) -> {
+            first.prepare();
+            if (compares()) {
+                second.prepare();
+            }
+            source.open(err, bounds.toTimeMs(), (inputs, limits) -> {
                 Comparison.Version version = version(first, inputs, limits);
                 boolean isGood = compares()
                         ? report.verdict(
@@ -163,22 +168,13 @@ final class ReplayCommand implements Callable<Integer> {
         }
     }
 
-    /** Fails at once if the class cannot be used. */
-    private static StateMachineLoader loader(String paths, String name) throws IOException {
-        try {
-            StateMachineLoader loader = StateMachineLoader.of(paths, name);
-            loader.create();
-            return loader;
-        } catch (IllegalArgumentException e) {
-            throw new UserError(String.valueOf(e.getMessage()), e);
-        }
-    }
-
-    private Comparison.Version version(StateMachineLoader loader, Supplier<Input> inputs, Limits limits) {
+    private Comparison.Version version(StateMachineInstances instances, Supplier<Input> inputs, Limits limits) {
         return observer -> {
-            StateMachine machine = loader.create();
-            try (StillBusy busy = new StillBusy(spec.commandLine().getErr(), "loading the snapshot")) {
-                Replayer replayer = new Replayer(machine, limits, inputs.get(), bounds, observer);
+            StateMachineInstances.Instance instance = instances.next();
+            Input input = inputs.get();
+            try (var _ = new ContextLoader(instance.loader());
+                    StillBusy busy = new StillBusy(spec.commandLine().getErr(), "loading the snapshot")) {
+                Replayer replayer = new Replayer(instance.machine(), limits, input, bounds, observer);
                 text.useSchemaOf(replayer::schema);
                 return replayer;
             } catch (UnknownCommitException e) {
@@ -202,6 +198,10 @@ final class ReplayCommand implements Callable<Integer> {
             } catch (StateMachineException e) {
                 report.failure(replayer, e);
                 return false;
+            }
+            if (bounds.hasTime() && replayer.clusterTimeMs() == 0) {
+                throw new UserError("the log has nothing as early as " + Instant.ofEpochMilli(bounds.toTimeMs())
+                        + "; choose a later time, or an older backup");
             }
             report.end(replayer, stop.isGiven());
             if (backup != null) {

@@ -52,7 +52,8 @@ final class ReplaySource {
         void of(Supplier<Input> inputs, Limits limits) throws IOException;
     }
 
-    void open(PrintWriter err, Use use) throws IOException, Failure {
+    /** @param timeMs at which the replay stops */
+    void open(PrintWriter err, long timeMs, Use use) throws IOException, Failure {
         long committedIndex = committedIndex();
         if (path == null) {
             openFeed(use);
@@ -63,9 +64,12 @@ final class ReplaySource {
         }
         Limits limits = cluster.hasFile() ? Limits.of(cluster.config()) : Limits.DEFAULT;
         try (LogSource stored = openStored(path, err)) {
-            Groups.Selection selected = select(stored, err);
+            Groups.Selection selected = select(stored, timeMs, err);
             LogSource log = selected.log();
-            if (isFenced(path, selected.groupId())) {
+            if (hasNote(path, selected.groupId(), DivergenceMonitor.DISPUTE_NOTE)) {
+                err.println("balsa: warning: " + LogRestore.disputed(path));
+            }
+            if (hasNote(path, selected.groupId(), DivergenceMonitor.NOTE)) {
                 err.println("balsa: warning: the replica in " + path + " has diverged from the other members, so its"
                         + " snapshots may hold a wrong state; write a backup only from another member's directory");
             }
@@ -76,8 +80,8 @@ final class ReplaySource {
         }
     }
 
-    private static boolean isFenced(Path path, @Nullable Integer groupId) throws IOException {
-        return groupId == null ? LogRestore.hasNote(path, DivergenceMonitor.NOTE) : HostBackups.isFenced(path, groupId);
+    private static boolean hasNote(Path path, @Nullable Integer groupId, String note) throws IOException {
+        return groupId == null ? LogRestore.hasNote(path, note) : HostBackups.hasNote(path, groupId, note);
     }
 
     private void openFeed(Use use) throws IOException, Failure {
@@ -109,9 +113,9 @@ final class ReplaySource {
         }
     }
 
-    private Groups.Selection select(LogSource stored, PrintWriter err) throws IOException {
+    private Groups.Selection select(LogSource stored, long timeMs, PrintWriter err) throws IOException {
         try (StillBusy busy = new StillBusy(err, "looking for the group")) {
-            return Groups.find(stored, cluster.groupName());
+            return Groups.find(stored, cluster.groupName(), timeMs, text -> err.println("balsa: warning: " + text));
         } catch (IllegalArgumentException e) {
             throw new UserError("--group: " + e.getMessage(), e);
         }

@@ -4,6 +4,7 @@ import io.balsa.api.Membership;
 import io.balsa.internal.host.restore.HostPoints;
 import io.balsa.internal.host.restore.HostRestore;
 import io.balsa.internal.membership.OfflineLog;
+import io.balsa.internal.restore.RestorePoint;
 import io.balsa.internal.restore.RestorePoint.Target;
 import io.balsa.journal.chronicle.NewDirectory;
 import io.balsa.journal.errors.FileErrors;
@@ -67,7 +68,9 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--group",
             paramLabel = "NAME",
-            description = "For hosts: stop only this group at --to-index or --to-time, and restore the others whole.")
+            description =
+                    "For hosts: stop only this group at --to-index or --to-time, and restore the others whole. It may"
+                            + " have been deleted since.")
     private @Nullable String group;
 
     @Option(
@@ -133,9 +136,9 @@ final class RestoreCommand implements Callable<Integer> {
                 return;
             }
             HostBackups.requireMember(node);
-            HostPoints points = logs.pointsOfHosts(target, group, replacements.keySet());
+            HostPoints points = logs.pointsOfHosts(target, group, replacements.keySet(), skipsMissing);
             HostRestore restore = new HostRestore(points);
-            logs.refuseFencedReplicas(restore);
+            logs.checkDivergence(restore);
             logs.warnOfEmptyGroups(points, restore);
             restoreHost(restore, node);
             logs.report(points, group, restore.fingerprint(node.config()));
@@ -198,6 +201,9 @@ final class RestoreCommand implements Callable<Integer> {
                         + ") and no log; leave out --to-index and --to-time, or restore from a continuous backup");
             }
             restore(node, head, content);
+            if (RestorePoint.hasTimers(content)) {
+                spec.commandLine().getErr().println("balsa: warning: " + LogRestore.OVERDUE_TIMERS);
+            }
             LogRestore.reportNode(spec.commandLine().getOut(), node, head.index(), timeMs);
         }
     }

@@ -1,6 +1,7 @@
 package io.balsa.server.cli;
 
 import io.balsa.api.StateMachine;
+import io.balsa.internal.replay.ContextLoader;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -82,7 +83,7 @@ final class StateMachineLoader extends URLClassLoader {
 
     /** @throws IllegalArgumentException if there is no such state machine, or it cannot be created; the message says what to do */
     StateMachine create() {
-        try {
+        try (var _ = new ContextLoader(this)) {
             if (instantiate(Class.forName(className, true, this)) instanceof StateMachine machine) {
                 return machine;
             }

@@ -3,16 +3,26 @@ package io.balsa.server.cli;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
-import java.time.OffsetDateTime;
+import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that say where {@code balsa restore} and {@code balsa replay} stop. Use it as a picocli mixin. */
 final class StopPoint {
+    private static final Pattern DATE_AND_TIME = Pattern.compile(
+            "([+-]?\\d{4,}-\\d\\d-\\d\\d)(?:[Tt]|\\s+)(\\d\\d:\\d\\d(?::\\d\\d(?:[.,]\\d+)?)?)\\s*(.*)");
+
+    /** The name of a zone may follow, and is ignored. */
+    private static final Pattern OFFSET = Pattern.compile("(?i)(?:UTC|GMT)?(Z|[+-][\\d:]+)(?:\\s+[a-z]{3,5}|\\[.+])?");
+
     private final ZoneId zone;
+    private final LocalDateTime now;
 
     @Option(names = "--to-index", paramLabel = "N", description = "Stop after the entry with this log index.")
     private @Nullable Long index;
@@ -21,9 +31,8 @@ final class StopPoint {
             names = "--to-time",
             paramLabel = "TIME",
             description = "Stop after the last entry with a cluster time up to TIME: an instant (2026-03-01T13:05:00Z,"
-                    + " 2026-03-01T14:05+01:00), or a date and time in this machine's time zone"
-                    + " (2026-03-01T14:05). If the cluster time was reset, replay stops at the first later entry"
-                    + " and restore does not; use an index then.")
+                    + " '2026-03-01 14:05 +0100', '2026-03-01 13:05 UTC'), a date and time in this machine's time zone"
+                    + " (2026-03-01T14:05), or any time as Balsa prints it.")
     private @Nullable String time;
 
     StopPoint() {
@@ -32,7 +41,12 @@ final class StopPoint {
 
     /** @param zone of a time that is given without an offset */
     StopPoint(ZoneId zone) {
+        this(zone, Instant.now());
+    }
+
+    StopPoint(ZoneId zone, Instant now) {
         this.zone = zone;
+        this.now = LocalDateTime.ofInstant(now, zone);
     }
 
     boolean isGiven() {
@@ -58,7 +72,7 @@ final class StopPoint {
             return Long.MAX_VALUE;
         }
         try {
-            return parse(time.strip().replaceFirst(" ", "T")).toEpochMilli();
+            return parse(time.strip().replaceFirst("[,;]$", "")).toEpochMilli();
         } catch (DateTimeException | ArithmeticException e) {
             throw new UserError(
                     "--to-time " + time + " is not a date and time; write 2026-03-01T14:05 for local time, or"
@@ -84,10 +98,42 @@ final class StopPoint {
     }
 
     private Instant parse(String text) {
-        if (text.matches("(?i).*T.*[Z+-].*")) {
-            return OffsetDateTime.parse(text).toInstant();
+        if (text.matches("\\d{13}")) {
+            // As in JSON output. Seconds would have ten digits.
+            return Instant.ofEpochMilli(Long.parseLong(text));
         }
-        LocalDateTime local = LocalDateTime.parse(text);
+        if (text.matches("\\d\\d:\\d\\d:\\d\\d\\.\\d{3}")) {
+            // As in a node's log, which has no date.
+            LocalDateTime today = now.with(LocalTime.parse(text));
+            return resolve(today.isAfter(now) ? today.minusDays(1) : today, zone);
+        }
+        Matcher parts = DATE_AND_TIME.matcher(text);
+        if (!parts.matches()) {
+            throw new DateTimeException("no date and time in " + text);
+        }
+        return resolve(
+                LocalDateTime.parse(parts.group(1) + "T" + parts.group(2).replace(',', '.')), zoneOf(parts.group(3)));
+    }
+
+    private ZoneId zoneOf(String text) {
+        Matcher offset = OFFSET.matcher(text);
+        if (offset.matches()) {
+            return ZoneOffset.of(offset.group(1).toUpperCase(Locale.ROOT));
+        }
+        String name = text.replaceFirst("^in\\s+", "");
+        if (name.isEmpty() || text.equals("in " + zone)) {
+            return zone;
+        }
+        if (name.matches("(?i)UTC|GMT")) {
+            return ZoneOffset.UTC;
+        }
+        if (!name.contains("/")) {
+            throw new DateTimeException("the abbreviation " + name + " may mean several offsets");
+        }
+        return ZoneId.of(name);
+    }
+
+    private static Instant resolve(LocalDateTime local, ZoneId zone) {
         List<ZoneOffset> offsets = zone.getRules().getValidOffsets(local);
         if (offsets.size() != 1) {
             throw new UserError("--to-time " + local + (offsets.isEmpty() ? " does not exist" : " occurs twice")

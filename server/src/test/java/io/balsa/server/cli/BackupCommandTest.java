@@ -33,6 +33,8 @@ class BackupCommandTest {
         --follow DIR --retain soon     | --retain is a duration with a unit
         --follow DIR --sync-interval 0s | --sync-interval is a duration
         --follow DIR --max-size 0      | --max-size is a positive size
+        --follow DIR --max-size 100    | with a unit
+        --follow DIR --max-size 1e3    | with a unit
         --follow DIR --max-size 9999EiB | --max-size is a positive size
         --verify DIR                   | there is no backup at
         """)

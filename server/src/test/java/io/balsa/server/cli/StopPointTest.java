@@ -27,7 +27,24 @@ class StopPointTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"2026-03-01T13:05:00Z", "2026-03-01T14:05+01:00", "2026-03-01T14:05", "2026-03-01 14:05:00"})
+            strings = {
+                "2026-03-01T13:05:00Z",
+                "2026-03-01T14:05+01:00",
+                "2026-03-01T14:05",
+                "2026-03-01 14:05:00",
+                "2026-03-01T14:05:00+0100",
+                "2026-03-01 14:05:00 +0100",
+                "2026-03-01 08:05-05",
+                "2026-03-01 13:05:00 UTC",
+                "2026-03-01 13:05 gmt",
+                "2026-03-01 14:05 UTC+1",
+                "2026-03-01 14:05:00,000 +0100 CET",
+                "2026-03-01T22:05 in Asia/Tokyo",
+                "2026-03-01T22:05+09:00[Asia/Tokyo]",
+                "2026-03-01T13:05:00.000Z,",
+                "2026-03-01t13:05z",
+                "1772370300000"
+            })
     void readsInstantsAndLocalTimes(String time) {
         StopPoint point = parse("--to-time", time);
         assertThat(Instant.ofEpochMilli(point.timeMs())).isEqualTo("2026-03-01T13:05:00Z");
@@ -38,11 +55,23 @@ class StopPointTest {
     @CsvSource({
         "yesterday, is not a date and time",
         "2026-03-01, is not a date and time",
+        "1772370300, is not a date and time",
+        "2026-03-01 14:05 CST, is not a date and time",
+        "2026-07-01 14:05 CET, is not a date and time",
+        "2026-02-30 14:05 UTC, is not a date and time",
         "2026-03-29T02:30, does not exist",
         "2026-10-25T02:30, occurs twice"
     })
     void refusesUnclearTimes(String time, String reason) {
         assertThatThrownBy(() -> parse("--to-time", time).timeMs()).hasMessageContaining(reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"14:05:00.123, 2026-03-01T13:05:00.123Z", "23:00:00.000, 2026-02-28T22:00:00Z"})
+    void theTimeOfALogLineIsItsLastOccurrence(String time, Instant expected) {
+        StopPoint point = new StopPoint(ZoneId.of("Europe/Berlin"), Instant.parse("2026-03-01T15:00:00Z"));
+        assertThat(CommandLine.populateCommand(point, "--to-time", time).timeMs())
+                .isEqualTo(expected.toEpochMilli());
     }
 
     @Test

@@ -54,7 +54,7 @@ public final class SmallDisk implements AutoCloseable {
     }
 
     /** A path as the processes on the disk see it, for this process. */
-    Path inside(Path path) {
+    public Path inside(Path path) {
         return Path.of("/proc/" + holder.pid() + "/root" + path);
     }
 

@@ -275,6 +275,15 @@ abstract class CommandSuite {
                 Files.deleteIfExists(folder.resolve("backup"));
                 expect(0, "backup " + pair.directory(1) + " " + folder.resolve("backup"), "warning", "disputes.md");
             });
+            pair.replicas().forEach(Replica::close);
+            String stopped = pair.directory(1) + " --committed all";
+            expect(
+                    0,
+                    "replay " + stopped + pair.groupOption() + " --class " + Tally.class.getName() + "#forReplay",
+                    "disputes.md");
+            try (EmbeddedCluster next = new EmbeddedCluster(cluster.kind, folder.resolve("next"), 1, "")) {
+                expect(0, "restore " + stopped + " --config " + next.file(1), "disputes.md");
+            }
         }
     }
 

@@ -16,6 +16,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -112,7 +113,7 @@ class ContinuousBackupTest {
 
     @Test
     void retentionBySizeDropsWhatANewerSnapshotCovers() throws IOException {
-        assertThat(assertDropsTheOldest("--max-size 1")).contains("exceeds --max-size");
+        assertThat(assertDropsTheOldest("--max-size 1B")).contains("exceeds --max-size");
     }
 
     private String assertDropsTheOldest(String options) throws IOException {
@@ -132,6 +133,58 @@ class ContinuousBackupTest {
             assertThat(restoredCount()).isEqualTo(cluster.count());
             return running.output();
         }
+    }
+
+    @Test
+    void theTimeAsOfWhichAnIdleLogIsCompleteCanBeRestoredAndReplayed() throws IOException {
+        try (EmbeddedCluster cluster = start(1, "")) {
+            add(cluster, 3);
+            try (RunningBackup running = follow(cluster, "")) {
+                for (int i = 0; i < 20; i++) {
+                    running.awaitComplete();
+                }
+            }
+            String point =
+                    "--to-time " + Instant.ofEpochMilli(Manifest.read(backup).currentAtMs());
+
+            assertThat(restoredCount(point)).isEqualTo(3);
+            assertThat(run("replay " + backup + cluster.groupOption() + " " + point + " --class "
+                            + Tally.class.getName() + "#forReplay"))
+                    .contains("replayed 3 commands")
+                    .doesNotContain("warning");
+        }
+    }
+
+    @Test
+    void aRestoreWarnsOfTimersUnlessThereCanBeNone() throws IOException {
+        try (EmbeddedCluster cluster = start(1, "")) {
+            add(cluster, 1);
+            cluster.takeSnapshots(1);
+            run("backup " + cluster.directory(1) + " " + folder.resolve("without"));
+            cluster.leader()
+                    .node()
+                    .submitAndWait(Tally.ADD_AGAIN_TOMORROW, TIMEOUT)
+                    .asLong();
+            catchUp(cluster);
+            cluster.takeSnapshots(1);
+            run("backup " + cluster.directory(1) + " " + folder.resolve("with"));
+        }
+        for (String source : List.of("without", "with", "backup")) {
+            try (EmbeddedCluster next = new EmbeddedCluster(kind, folder.resolve("from-" + source), 1, "")) {
+                String output = run("restore " + folder.resolve(source) + " --config " + next.file(1));
+                assertThat(output.contains("warning: timers that are due"))
+                        .as(output)
+                        .isEqualTo(!source.equals("without"));
+            }
+        }
+    }
+
+    private static String run(String command) {
+        StringWriter out = new StringWriter();
+        assertThat(Operator.execute(out, command.split(" ", -1)))
+                .as("%s%n%s", command, out)
+                .isZero();
+        return out.toString();
     }
 
     @Test

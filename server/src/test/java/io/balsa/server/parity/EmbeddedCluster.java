@@ -68,6 +68,10 @@ final class EmbeddedCluster implements AutoCloseable {
             return node;
         }
 
+        RaftHost host() {
+            return Objects.requireNonNull(host);
+        }
+
         /** What the process exports. */
         NodeMetrics metrics() {
             return host == null ? node().metrics() : host.metrics();

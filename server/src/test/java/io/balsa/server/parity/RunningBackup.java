@@ -39,6 +39,20 @@ final class RunningBackup implements AutoCloseable {
         assertThat(exitCode).as("%s", this).isNotDone();
     }
 
+    /** As {@link #awaitComplete}. Returns a time after everything so far, as of which the backup is complete. */
+    Instant completeTime() {
+        Instant now = Instant.now();
+        awaitComplete();
+        return now;
+    }
+
+    void awaitOutput(String text) {
+        eventually(() -> assertThat(exitCode.isDone() || output().contains(text))
+                .as("%s", this)
+                .isTrue());
+        assertThat(output()).contains(text);
+    }
+
     int awaitExit() {
         return exitCode.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     }

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,9 @@ final class Tally implements StateMachine {
 
     /** Also counts once more, after a delay in which a group falls asleep. */
     static final byte[] ADD_AGAIN_LATER = {'t'};
+
+    /** Also sets a timer that is due after any test. */
+    static final byte[] ADD_AGAIN_TOMORROW = {'d'};
 
     /** Throws, as a command or as a query. */
     static final byte[] POISON = {'p'};
@@ -68,6 +72,9 @@ final class Tally implements StateMachine {
             subscribers.removeIf(session -> !Objects.requireNonNull(effects).send(session, message, 0, Long.BYTES));
         } else if (operation == ADD_AGAIN_LATER[0]) {
             Objects.requireNonNull(effects).schedule(command.index(), command.clusterTimeMs() + DELAY_MS);
+        } else if (operation == ADD_AGAIN_TOMORROW[0]) {
+            Objects.requireNonNull(effects)
+                    .schedule(command.index(), command.clusterTimeMs() + TimeUnit.DAYS.toMillis(1));
         }
         Thread.currentThread().interrupt();
     }

@@ -7,14 +7,17 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.RaftNode;
 import io.balsa.api.Command;
+import io.balsa.codec.EntryType;
 import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.journal.backup.BackupWriter;
 import io.balsa.journal.backup.GroupWriter;
 import io.balsa.journal.replay.StoredLog;
 import io.balsa.server.cli.Operator;
+import io.balsa.spi.EntryFrame;
 import io.balsa.spi.LogSource;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
+import io.balsa.spi.TimeStamps;
 import io.balsa.typed.Protocol;
 import io.balsa.typed.TypedStateMachine;
 import java.io.IOException;
@@ -22,7 +25,10 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.ServiceLoader;
+import java.util.function.LongSupplier;
 import javax.tools.ToolProvider;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +73,47 @@ class ReplayCommandTest {
         @Override
         public void onTimer(long timer, long index, long clusterTimeMs) {
             throw new IllegalStateException("too late");
+        }
+    }
+
+    /** Charges the fee of a plug-in twice: as its constructor found it, and as each command does. */
+    static final class WithFee extends Sum {
+        private final long firstFee = fee();
+
+        private static long fee() {
+            return ServiceLoader.load(LongSupplier.class)
+                    .findFirst()
+                    .map(LongSupplier::getAsLong)
+                    .orElse(0L);
+        }
+
+        @Override
+        void add(long number) {
+            super.add(number - firstFee - fee());
+        }
+    }
+
+    public static final class Fee implements LongSupplier {
+        @Override
+        public long getAsLong() {
+            return 1;
+        }
+    }
+
+    public static final class TenfoldFee implements LongSupplier {
+        @Override
+        public long getAsLong() {
+            return 10;
+        }
+    }
+
+    static final class Singleton {
+        private static final Sum INSTANCE = new Sum.OtherResult();
+
+        private Singleton() {}
+
+        static Sum instance() {
+            return INSTANCE;
         }
     }
 
@@ -197,6 +244,61 @@ class ReplayCommandTest {
 
         assertThat(expect(0, replay + first)).contains("the versions agree", "no comparable hashes");
         assertThat(expect(1, replay + second)).contains("first differ at index " + INDEXES[1] + "\n");
+    }
+
+    @Test
+    void eachVersionFindsItsOwnPlugIn(@TempDir Path folder) throws IOException {
+        String replay = whole() + " --class " + WithFee.class.getName() + " --class-path " + plugIn(folder, Fee.class);
+        Path backup = folder.resolve("state");
+
+        expect(0, replay + " --write-backup " + backup);
+
+        assertThat(expect(0, "replay " + backup + SUM))
+                .contains("the state hash is " + Long.toHexString(120 - 2 * 15 + 1));
+        assertThat(expect(1, replay + " --compare " + plugIn(folder, TenfoldFee.class)))
+                .contains("first differ at index " + INDEXES[1] + "\n", "returns -1\n", "returns -19\n");
+    }
+
+    private static Path plugIn(Path folder, Class<?> rule) throws IOException {
+        Path root = folder.resolve(rule.getSimpleName());
+        Path services = Files.createDirectories(root.resolve("META-INF/services"));
+        Files.writeString(services.resolve(LongSupplier.class.getName()), rule.getName());
+        return root;
+    }
+
+    @Test
+    void eachPassOfAComparisonStartsWithFreshStaticFields() {
+        assertThat(expect(1, whole() + SUM + " --compare-class " + Singleton.class.getName() + "#instance"))
+                .contains("first differ at index " + INDEXES[5] + "\n");
+    }
+
+    @Test
+    void aTimeBeforeTheFirstCommandWritesNoEmptyBackup(@TempDir Path folder) {
+        assertThat(expect(2, whole() + SUM + " --to-time 2020-01-01T00:00Z --write-backup " + folder.resolve("state")))
+                .contains("has nothing as early as");
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void aTimeAfterAResetIsTheSamePointAsInARestore(@TempDir Path folder) throws IOException {
+        long reset = TimeStamps.reset(9000, 2000, false);
+        Path backup = folder.resolve("backup");
+        try (BackupWriter writer = BackupWriter.open(backup, "sums", false, null, BackupWriter.SEGMENT_LENGTH)) {
+            GroupWriter log = writer.group(0, "");
+            UnsafeBuffer frame = new UnsafeBuffer(new byte[EntryFrame.frameLength(1)]);
+            for (long stamp : new long[] {1000, 9000, reset, reset + 1000, reset + 2000}) {
+                new EntryFrame.Writer()
+                        .origin(0, 0, stamp)
+                        .write(frame, 0, EntryType.COMMAND, log.next().index(), 1, new UnsafeBuffer(new byte[] {'1'}));
+                log.append(new EntryFrame().wrap(frame, 0));
+            }
+            writer.sync();
+        }
+        String point = backup + " --to-time 1970-01-01T00:00:03Z";
+
+        assertThat(expect(0, "restore " + point + " --config " + new OneNode(folder, "new").file))
+                .contains("up to index 4");
+        assertThat(expect(0, "replay " + point + SUM)).contains("up to index 4");
     }
 
     private static String compile(Path folder, String result) throws IOException {

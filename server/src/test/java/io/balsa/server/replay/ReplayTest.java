@@ -153,6 +153,25 @@ class ReplayTest {
     }
 
     @Test
+    void aTimeStopsTheReplayOfAFeed() throws IOException {
+        try (RaftNode node = one.start(new Sum());
+                CommandFeed feed = node.tail(1)) {
+            submit(node, "1");
+            Instant first = Instant.ofEpochMilli(Replay.of(feed).run(new Sum()).clusterTimeMs());
+            await().atMost(TIMEOUT).until(() -> {
+                submit(node, "0");
+                return Replay.of(feed).run(new Sum()).clusterTimeMs() > first.toEpochMilli();
+            });
+            submit(node, "2");
+            Sum replayed = new Sum();
+
+            assertThat(Replay.of(feed).toTime(first).run(replayed).hasReachedStop())
+                    .isTrue();
+            assertThat(replayed.sum).isOne();
+        }
+    }
+
+    @Test
     void aCompactedLogIsReplayedFromAnIntactSnapshot() throws IOException {
         long newest = 0;
         try (RaftNode node = one.start(new Sum())) {

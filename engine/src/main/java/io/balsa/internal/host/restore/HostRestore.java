@@ -47,6 +47,8 @@ public final class HostRestore {
 
     private final Catalogue old;
     private final SnapshotHead catalogueHead;
+    private final Iterable<Catalogue.Entry> oldGroups;
+    private boolean mayHaveTimers;
 
     /** What a group begins with. */
     private sealed interface Beginning {
@@ -104,6 +106,7 @@ public final class HostRestore {
         }
         Backup newest = Objects.requireNonNull(sources.remove(Catalogue.GROUP_ID));
         old = catalogueOf(newest);
+        oldGroups = old.groups();
         catalogueHead = newest.head(Catalogue.GROUP_ID);
         sources.forEach((groupId, backup) ->
                 beginnings.put(groupId, new FromSnapshot(backup.head(groupId), backup.snapshots())));
@@ -111,6 +114,7 @@ public final class HostRestore {
 
     public HostRestore(HostPoints points) {
         old = points.catalogue();
+        oldGroups = points.groups();
         catalogueHead = points.ofCatalogue().head();
         points.ofGroups().forEach((groupId, point) -> beginnings.put(groupId, new FromLog(point)));
     }
@@ -121,7 +125,7 @@ public final class HostRestore {
      * @throws IllegalArgumentException if the catalogue has no such group
      */
     public void replace(String group, SnapshotHead head, Snapshots snapshot) {
-        beginnings.put(HostPoints.idOf(old, group), new FromSnapshot(head, snapshot));
+        beginnings.put(HostPoints.idOf(oldGroups, group), new FromSnapshot(head, snapshot));
     }
 
     private static Catalogue catalogueOf(Backup backup) throws IOException {
@@ -148,7 +152,7 @@ public final class HostRestore {
 
     private List<Catalogue.Entry> groups(boolean hasSnapshot) {
         List<Catalogue.Entry> groups = new ArrayList<>();
-        for (Catalogue.Entry group : old.groups()) {
+        for (Catalogue.Entry group : oldGroups) {
             if (beginnings.containsKey(group.spec().id()) == hasSnapshot) {
                 groups.add(group);
             }
@@ -196,6 +200,11 @@ public final class HostRestore {
         }
     }
 
+    /** After {@link #writeTo}: whether timers may be pending in a replica that was written. */
+    public boolean mayHaveTimers() {
+        return mayHaveTimers;
+    }
+
     /** Hosts listen to each other only if this is the same for them. */
     public long fingerprint(BalsaConfig config) {
         return newCatalogue(config).origin();
@@ -219,12 +228,15 @@ public final class HostRestore {
         spec.keepIn(view);
         Membership members = spec.initialMembers(config.cluster().nodeId());
         switch (beginning(spec.id())) {
-            case FromLog(RestorePoint point) ->
+            case FromLog(RestorePoint point) -> {
                 new KeptLog(point, view, members, position -> OfflineSync.await(journal))
                         .write(fingerprint, config.limits().maxCommandLength(), wall);
+                mayHaveTimers |= point.mayHaveTimers();
+            }
             case FromSnapshot(SnapshotHead head, Snapshots snapshots) -> {
                 try (SnapshotStore.Content content = snapshots.open(spec.id())) {
                     new OfflineLog(view, wall).writeBeginning(headOf(head, fingerprint), content, members);
+                    mayHaveTimers |= RestorePoint.hasTimers(content);
                 }
             }
         }
