@@ -5,22 +5,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A logger for code that a host's shard calls, such as the transport and the journal. A group that waits for the lock of a log appender can go
- * on only when its shard runs it, so a shard that queued behind it would wait forever. On a shard the line is therefore written by another thread.
+ * on only when its shard runs it, so a shard that queued behind it would wait forever. On a shard, and on all other
+ * {@link ReplicationThreads}, the line is therefore written by another thread.
  *
  * @hidden Internal, not part of the API.
  */
 public final class CarrierSafeLogger implements System.Logger {
-    private static final ThreadLocal<Boolean> IS_CARRIER = ThreadLocal.withInitial(() -> false);
 
     private final System.Logger delegate;
 
     public CarrierSafeLogger(String name) {
         delegate = System.getLogger(name);
-    }
-
-    /** The calling thread is the carrier of groups from now on. */
-    public static void markCarrier() {
-        IS_CARRIER.set(true);
     }
 
     @Override
@@ -46,7 +41,7 @@ public final class CarrierSafeLogger implements System.Logger {
     }
 
     private void write(Level level, Runnable line) {
-        if (!IS_CARRIER.get()) {
+        if (!ReplicationThreads.isCurrent()) {
             line.run();
         } else if (isLoggable(level)) {
             Thread.startVirtualThread(line);

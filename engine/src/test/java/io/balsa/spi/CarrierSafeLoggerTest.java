@@ -23,7 +23,7 @@ class CarrierSafeLoggerTest {
         Thread.ofPlatform()
                 .daemon()
                 .start(() -> {
-                    CarrierSafeLogger.markCarrier();
+                    ReplicationThreads.markCurrent(true);
                     new CarrierSafeLogger(appender.getName()).log(Level.WARNING, "the link is down");
                 })
                 .join();

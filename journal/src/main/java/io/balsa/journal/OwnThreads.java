@@ -1,25 +1,35 @@
 package io.balsa.journal;
 
+import io.balsa.spi.ReplicationThreads;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/**
- * Syncs on a platform thread, reads on virtual threads. A sync blocks in the kernel for as long as the disk likes; a virtual
- * thread would hold its carrier meanwhile, and the carriers are what loops and callers run on.
- */
+/** Syncs, reads and deletes on platform threads. They block in the kernel, and the application may keep all carriers of virtual threads busy. */
 final class OwnThreads implements JournalThreads {
+    private static final String TASK_THREAD = "balsa-journal-read";
+    private static final long IDLE_SECONDS = 1;
+
     private final Thread thread;
+    private final ThreadPoolExecutor pool = new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            body -> newThread(ReplicationThreads.named(TASK_THREAD), body));
     private final Set<Thread> tasks = ConcurrentHashMap.newKeySet();
     private volatile Sync sync = Idle.INSTANCE;
     private volatile boolean parked;
     private volatile boolean stopping;
 
     OwnThreads(int nodeId) {
-        this.thread = Thread.ofPlatform()
-                .daemon()
-                .name("balsa-journal-sync-" + nodeId)
-                .unstarted(this::run);
+        this.thread = ReplicationThreads.named("balsa-journal-sync-" + nodeId).newThread(this::run);
     }
 
     @Override
@@ -37,15 +47,25 @@ final class OwnThreads implements JournalThreads {
 
     @Override
     public void execute(Runnable task) {
-        Thread started = Thread.ofVirtual().name("balsa-journal-read").unstarted(() -> {
+        try {
+            pool.execute(task);
+        } catch (OutOfMemoryError | RejectedExecutionException noThread) {
+            // The process is at its limit of threads, or the journal is closing. A late task is better than none.
+            tasks.removeIf(failed -> failed.getState() == Thread.State.NEW);
+            newThread(Thread.ofVirtual().name(TASK_THREAD).factory(), task).start();
+        }
+    }
+
+    private Thread newThread(ThreadFactory factory, Runnable task) {
+        Thread created = factory.newThread(() -> {
             try {
                 task.run();
             } finally {
                 tasks.remove(Thread.currentThread());
             }
         });
-        tasks.add(started);
-        started.start();
+        tasks.add(created);
+        return created;
     }
 
     private void run() {
@@ -72,6 +92,7 @@ final class OwnThreads implements JournalThreads {
         LockSupport.unpark(thread);
         long deadline = System.nanoTime() + timeoutNs;
         boolean ended = Joining.within(thread, timeoutNs);
+        pool.shutdown();
         // Whoever opens the directory next must not find files that are still deleted.
         for (Thread task : tasks) {
             ended &= Joining.within(task, deadline - System.nanoTime());

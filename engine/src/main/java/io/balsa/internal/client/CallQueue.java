@@ -6,8 +6,10 @@ import io.balsa.api.Reason;
 import io.balsa.config.LimitsConfig;
 import io.balsa.internal.eventloop.Wakeup;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.spi.ReplicationThreads;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.NanoClock;
@@ -30,6 +32,7 @@ final class CallQueue {
     private static final long FOREVER_NS = Long.MAX_VALUE / 4;
 
     private static final int LOCK_TRIES = 64;
+    private static final long LOCK_PAUSE_NS = 10_000;
 
     private final StampedLock lock = new StampedLock();
     private final NanoClock clock;
@@ -97,7 +100,26 @@ final class CallQueue {
 
     /** Before a call is queued. @return what {@link #unlock} needs */
     long lock() {
-        return lock.writeLock();
+        long stamp = lock.tryWriteLock();
+        return stamp != 0 ? stamp : awaitLock();
+    }
+
+    /** A loop stays out of the lock's queue; see {@link ReplicationThreads}. The holder only copies, so it never loses its carrier. */
+    private long awaitLock() {
+        if (!ReplicationThreads.isCurrent()) {
+            return lock.writeLock();
+        }
+        for (int tries = 1; ; tries++) {
+            long stamp = lock.tryWriteLock();
+            if (stamp != 0) {
+                return stamp;
+            }
+            if (tries % LOCK_TRIES == 0) {
+                LockSupport.parkNanos(this, LOCK_PAUSE_NS);
+            } else {
+                Thread.onSpinWait();
+            }
+        }
     }
 
     /** The loop sleeps only after one more turn: that finds the lock free and the call there, or this thread sees it asleep. */
@@ -253,7 +275,7 @@ final class CallQueue {
 
     /** An empty request for the loop's own use. */
     Request spare() {
-        long stamp = lock.writeLock();
+        long stamp = lock();
         try {
             return fromPool(pool);
         } finally {

@@ -106,12 +106,11 @@ public final class Completions {
         return taken;
     }
 
-    /** Whether no call waits to be told. Any thread. */
+    /** Whether no call waits or is being taken. Any thread; never blocks, because the loop asks too. */
     public boolean isEmpty() {
-        if (newest.get() != null) {
+        if (newest.get() != null || !taking.tryLock()) {
             return false;
         }
-        taking.lock();
         try {
             return oldest == null;
         } finally {

@@ -1,5 +1,6 @@
 package io.balsa.internal.eventloop;
 
+import io.balsa.spi.ReplicationThreads;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -198,6 +199,7 @@ public final class LoopThread {
 
     @SuppressWarnings("ThreadPriorityCheck") // the yield of a virtual thread is the way to its scheduler
     private void run() {
+        ReplicationThreads.markCurrent(true);
         for (step(); phase != Phase.ENDED; step()) {
             // The thread is the loop's own: an interrupt, even by the state machine, means nothing to it.
             Thread.interrupted();
@@ -233,6 +235,10 @@ public final class LoopThread {
 
     private void finish() {
         phase = Phase.FINISHING;
+        if (thread != null) {
+            // Its last log lines must be written before the process exits.
+            ReplicationThreads.markCurrent(false);
+        }
         try {
             loop.refuseCalls();
             loop.finish(inGoodOrder && failure == null);

@@ -1,5 +1,6 @@
 package io.balsa.internal.platform;
 
+import io.balsa.spi.ReplicationThreads;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.SynchronousQueue;
@@ -26,7 +27,7 @@ public final class WaitingThreads {
                 IDLE_MS,
                 TimeUnit.MILLISECONDS,
                 new SynchronousQueue<>(),
-                Thread.ofPlatform().daemon().name(name).factory());
+                ReplicationThreads.named(name));
     }
 
     /**
@@ -34,7 +35,7 @@ public final class WaitingThreads {
      * all do that, and a shard that waited for a lock behind one of its groups would never be woken.
      */
     public static Executor named(String name, int threads) {
-        return new Bounded(Thread.ofPlatform().daemon().name(name).factory(), threads);
+        return new Bounded(ReplicationThreads.named(name), threads);
     }
 
     private static final class Bounded implements Executor {

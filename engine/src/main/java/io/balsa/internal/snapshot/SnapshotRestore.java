@@ -1,6 +1,7 @@
 package io.balsa.internal.snapshot;
 
 import io.balsa.internal.statemachine.Service;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives a state machine that starts the state of the newest snapshot. A thread that may wait. */
 public final class SnapshotRestore {
-    private static final System.Logger LOG = System.getLogger("io.balsa.snapshot.SnapshotRestore");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.snapshot.SnapshotRestore");
 
     private SnapshotRestore() {}
 

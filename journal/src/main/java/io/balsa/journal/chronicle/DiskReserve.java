@@ -7,6 +7,7 @@ import io.balsa.journal.errors.RepeatedWarning;
 import io.balsa.journal.snapshot.SpareRoom;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.Journal;
+import io.balsa.spi.ReplicationThreads;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
@@ -95,10 +96,8 @@ final class DiskReserve {
         this.floor = Math.min(size / 8, MAX_FLOOR);
         this.margin = Math.min(Math.max(2 * floor, config.maxRecordLength()), capacity / 16);
         this.slack = Math.min(margin / 4, MAX_SLACK);
-        this.thread = Thread.ofPlatform()
-                .daemon()
-                .name("balsa-journal-reserve-" + directory.getFileName())
-                .unstarted(this::run);
+        this.thread = ReplicationThreads.named("balsa-journal-reserve-" + directory.getFileName())
+                .newThread(this::run);
     }
 
     /** @param listener runs on the helper when the disk has become full, or has room again */

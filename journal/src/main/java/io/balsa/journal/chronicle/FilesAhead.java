@@ -7,6 +7,7 @@ import io.balsa.journal.WriteMode;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.errors.RepeatedWarning;
 import io.balsa.spi.JournalException;
+import io.balsa.spi.ReplicationThreads;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.channels.FileChannel;
@@ -83,10 +84,8 @@ final class FilesAhead {
         if (config.durability() == Durability.FSYNC) {
             pool.keepOnly(life);
         }
-        this.thread = Thread.ofPlatform()
-                .daemon()
-                .name("balsa-journal-files-" + files.directoryName())
-                .unstarted(this::run);
+        this.thread = ReplicationThreads.named("balsa-journal-files-" + files.directoryName())
+                .newThread(this::run);
     }
 
     /** Begins with the file of that segment. */

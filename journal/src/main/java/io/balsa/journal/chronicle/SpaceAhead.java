@@ -7,6 +7,7 @@ import io.balsa.journal.WriteMode;
 import io.balsa.journal.errors.RepeatedWarning;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.JournalException;
+import io.balsa.spi.ReplicationThreads;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.locks.LockSupport;
@@ -67,8 +68,7 @@ final class SpaceAhead {
         // With fsync the next sync would write the pages that this makes dirty, and protect them again.
         this.populates = isMapped && !forces;
         this.syncSize = new SyncSize(config.prepareBelow());
-        this.thread =
-                Thread.ofPlatform().daemon().name("balsa-journal-space-" + name).unstarted(this::run);
+        this.thread = ReplicationThreads.named("balsa-journal-space-" + name).newThread(this::run);
     }
 
     /** Whether files are allocated ahead at all with that configuration. */

@@ -4,10 +4,12 @@ import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.reports.LossReportUtil;
+import io.balsa.spi.ReplicationThreads;
 import io.balsa.spi.TransportException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -111,6 +113,7 @@ record DriverStarter(
 
     private MediaDriver.Context context(DriverDirectory directory, Reservations reservations) {
         AeronConfig.LinkConfig links = config.links();
+        ThreadFactory threads = ReplicationThreads.named("balsa-driver");
         MediaDriver.Context context = new MediaDriver.Context()
                 .aeronDirectoryName(directory.driver())
                 .dirDeleteOnStart(true)
@@ -118,6 +121,9 @@ record DriverStarter(
                 .warnIfDirectoryExists(false)
                 .errorHandler(log)
                 .threadingMode(ThreadingMode.DEDICATED)
+                .conductorThreadFactory(threads)
+                .senderThreadFactory(threads)
+                .receiverThreadFactory(threads)
                 .conductorIdleStrategy(idle())
                 .senderIdleStrategy(idle())
                 .receiverIdleStrategy(idle())

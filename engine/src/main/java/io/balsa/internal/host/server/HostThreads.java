@@ -13,9 +13,9 @@ import io.balsa.internal.runtime.FrameFit;
 import io.balsa.internal.runtime.ListenerThread;
 import io.balsa.internal.runtime.NodeHandle;
 import io.balsa.internal.runtime.ShardThreads;
-import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.Journal;
 import io.balsa.spi.NodeIdentity;
+import io.balsa.spi.ReplicationThreads;
 import io.balsa.spi.Transport;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -70,7 +70,7 @@ public final class HostThreads {
         shard.latencies.timeSyncs(journal, id);
         threads = new ShardThreads(LOG, name, config, shard, journal, listener);
         shard.onWork(threads.runner()::wake);
-        shard.post(CarrierSafeLogger::markCarrier);
+        shard.post(() -> ReplicationThreads.markCurrent(true));
         watchdog = new ShardWatchdog(shard, name);
         lastSummary = shard.summarize();
     }

@@ -2,6 +2,7 @@ package io.balsa.internal.host.server;
 
 import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
+import io.balsa.spi.CarrierSafeLogger;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Modifier;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Refuses a state machine that another replica of this host has or had, because it holds that replica's data. Any thread but the shard. */
 final class InstanceGuard {
-    private static final System.Logger LOG = System.getLogger(Shard.LOGGER);
+    private static final System.Logger LOG = new CarrierSafeLogger(Shard.LOGGER);
 
     private final Set<Class<?>> warnedClasses = ConcurrentHashMap.newKeySet();
     private final Map<Instance, String> groupNames = new ConcurrentHashMap<>();

@@ -1,13 +1,17 @@
 package io.balsa.internal.host.server;
 
 import io.balsa.api.Outcome;
+import io.balsa.api.OutcomeHandler;
+import io.balsa.api.Reason;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
 import io.balsa.internal.host.catalogue.Place;
+import io.balsa.internal.runtime.NodeLoop;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,11 +64,41 @@ final class LocalCatalogue {
         }
     }
 
-    /** On another thread, because the shard must not take the lock of a loop's callers. */
+    /** By a handler, because the futures of a call are completed on the JDK's scheduler, which the application may keep busy. */
     private CompletableFuture<Outcome> call(int kind, byte[] bytes) {
-        return shard.catalogueStarted()
-                .thenComposeAsync(
-                        handle -> handle.calls().call(kind, new UnsafeBuffer(bytes), 0, bytes.length),
-                        shard.setup.completers());
+        NodeLoop loop = shard.catalogueLoop();
+        Answer answer = new Answer();
+        if (bytes.length > shard.setup.config().limits().maxCommandLength()) {
+            answer.onNotAppended(0, Reason.TOO_LARGE);
+        } else if (loop == null
+                || !loop.pendingCalls().forms().call(kind, new UnsafeBuffer(bytes), 0, bytes.length, 0, answer)) {
+            answer.onNotAppended(0, Reason.BUSY);
+        }
+        return answer.outcome;
+    }
+
+    private final class Answer implements OutcomeHandler {
+        final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+
+        @Override
+        public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
+            byte[] bytes = new byte[length];
+            result.getBytes(offset, bytes);
+            complete(new Outcome.Applied(index, 0, bytes));
+        }
+
+        @Override
+        public void onNotAppended(long correlationId, Reason reason) {
+            complete(new Outcome.NotAppended(reason));
+        }
+
+        @Override
+        public void onUnknown(long correlationId, Reason reason) {
+            complete(new Outcome.Unknown(reason));
+        }
+
+        private void complete(Outcome value) {
+            shard.post(() -> outcome.complete(value));
+        }
     }
 }

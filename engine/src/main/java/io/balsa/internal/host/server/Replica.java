@@ -29,6 +29,7 @@ import io.balsa.spi.SnapshotStore;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -275,7 +276,12 @@ public final class Replica extends RunQueue.Item {
         state = State.RUNNING;
         shard.observer.onStarted(this);
         shard.queue.add(this);
-        shard.setup.completers().execute(() -> started.complete(made));
+        announcer().execute(() -> started.complete(made));
+    }
+
+    /** Only the host's start waits for the catalogue, and that must not depend on the JDK's scheduler. */
+    private Executor announcer() {
+        return isCatalogue() ? Runnable::run : shard.setup.completers();
     }
 
     private boolean mayLeave() {
@@ -527,7 +533,7 @@ public final class Replica extends RunQueue.Item {
         Throwable why = cause != null
                 ? cause
                 : new IllegalStateException("group " + spec.name() + " was deleted, or its host was closed");
-        shard.setup.completers().execute(() -> started.completeExceptionally(why));
+        announcer().execute(() -> started.completeExceptionally(why));
         shard.queue.add(this);
     }
 

@@ -80,6 +80,7 @@ public final class Shard implements Loop {
 
     private final ConcurrentLinkedQueue<Runnable> posted = new ConcurrentLinkedQueue<>();
 
+    private final List<SnapshotRound> snapshotRounds = new ArrayList<>();
     private final Replicas replicas;
     private final Balancer balancer;
     private final BlockedReplicas blocked;
@@ -173,6 +174,7 @@ public final class Shard implements Loop {
         replicas.poll(nowNs);
         localCatalogue.poll(nowNs);
         removalProofs.poll(nowNs);
+        pollSnapshotRounds(nowNs);
         queue.collect(nowNs);
         load.onRound(nowNs, queue.waitNs());
         // Its calls and its heartbeats must not wait for thousands of other groups.
@@ -200,6 +202,25 @@ public final class Shard implements Loop {
             work += polled;
         } while (polled > 0 && ++polls < POLLS_PER_ROUND);
         return work;
+    }
+
+    /** Any thread. */
+    void begin(SnapshotRound round) {
+        post(() -> {
+            if (!round.poll(nowNs())) {
+                snapshotRounds.add(round);
+            }
+        });
+    }
+
+    private void pollSnapshotRounds(long nowNs) {
+        if (!snapshotRounds.isEmpty()) {
+            snapshotRounds.removeIf(round -> round.poll(nowNs));
+        }
+    }
+
+    boolean hasEnded() {
+        return hasEnded;
     }
 
     private int runPosted() {
@@ -396,6 +417,7 @@ public final class Shard implements Loop {
         ending.step("close the transport", transport::close);
         hasEnded = true;
         ending.step("complete the last requests", this::runPosted);
+        ending.step("end the rounds of snapshots", () -> pollSnapshotRounds(nowNs()));
         ending.done();
     }
 

@@ -5,20 +5,22 @@ import io.balsa.internal.runtime.NodeLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Has every replica of a host take a snapshot, for a backup. The catalogue goes first, so that each group in its snapshot gets one. The
  * steps run on the shard.
  */
 final class SnapshotRound {
-    private static final long POLL_MS = 20;
+    private static final long POLL_NS = 20_000_000;
 
     private final Shard shard;
     private final long timeoutNs;
     private final long beganNs;
     private final List<Request> pending = new ArrayList<>();
     private final List<String> failed = new ArrayList<>();
+    private final Consumer<List<String>> onEnded;
+    private long pollAtNs;
     private boolean isCatalogueAsked;
     private boolean areGroupsAsked;
 
@@ -35,41 +37,42 @@ final class SnapshotRound {
         }
     }
 
-    private SnapshotRound(Shard shard, long timeoutNs) {
+    private SnapshotRound(Shard shard, long timeoutNs, Consumer<List<String>> onEnded) {
         this.shard = shard;
         this.timeoutNs = timeoutNs;
         this.beganNs = shard.nowNs();
+        this.onEnded = onEnded;
+        pollAtNs = beganNs;
     }
 
     /** The result names the groups that have stopped, or have no such snapshot in time. Any thread. */
     static CompletableFuture<List<String>> run(Shard shard, long timeoutNs) {
         CompletableFuture<List<String>> result = new CompletableFuture<>();
-        new SnapshotRound(shard, timeoutNs).poll(result);
+        shard.begin(new SnapshotRound(
+                shard, timeoutNs, names -> shard.setup.completers().execute(() -> result.complete(names))));
         return result;
     }
 
     /** For a request in the catalogue's log. The host's report has the result. */
     static void runForClient(Shard shard, long requestIndex, long timeoutNs) {
-        var unused = run(shard, timeoutNs)
-                .thenAccept(failed -> shard.post(() -> {
-                    if (requestIndex > shard.snapshots.requestIndex()) {
-                        shard.snapshots = new HostReport.Snapshots(requestIndex, HostReport.Groups.of(failed));
-                    }
-                }));
+        shard.begin(new SnapshotRound(shard, timeoutNs, failed -> {
+            if (requestIndex > shard.snapshots.requestIndex()) {
+                shard.snapshots = new HostReport.Snapshots(requestIndex, HostReport.Groups.of(failed));
+            }
+        }));
     }
 
-    private void poll(CompletableFuture<List<String>> result) {
-        shard.post(() -> {
-            if (step()) {
-                List<String> names = failed.stream().sorted().toList();
-                shard.setup.completers().execute(() -> result.complete(names));
-            } else {
-                shard.setup
-                        .completers()
-                        .execute(() -> CompletableFuture.delayedExecutor(POLL_MS, TimeUnit.MILLISECONDS)
-                                .execute(() -> poll(result)));
-            }
-        });
+    /** Once a round of the shard, and once after its end. @return whether this has ended */
+    boolean poll(long nowNs) {
+        if (nowNs - pollAtNs < 0 && !shard.hasEnded()) {
+            return false;
+        }
+        pollAtNs = nowNs + POLL_NS;
+        boolean hasEnded = step();
+        if (hasEnded) {
+            onEnded.accept(failed.stream().sorted().toList());
+        }
+        return hasEnded;
     }
 
     /** @return whether the round has ended */
@@ -120,7 +123,7 @@ final class SnapshotRound {
             }
         }
         long limitNs = replica.isCatalogue() ? timeoutNs / 2 : timeoutNs;
-        boolean isGivenUp = replica.hasEnded() || shard.nowNs() - beganNs >= limitNs;
+        boolean isGivenUp = replica.hasEnded() || shard.hasEnded() || shard.nowNs() - beganNs >= limitNs;
         if (isGivenUp) {
             failed.add(replica.spec.name());
         }
