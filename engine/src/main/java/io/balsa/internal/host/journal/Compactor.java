@@ -44,12 +44,13 @@ final class Compactor {
     private final LogSize size;
     private final Tombstones tombstones;
     private final SharedJournal.Settings settings;
-    /** Deleted groups are removed by the next survey. */
+    /** Deleted groups are removed by the next survey, or once they are the majority. */
     private final List<GroupJournal> groups = new ArrayList<>();
 
     private final IntArrayQueue snapshotsWanted = new IntArrayQueue();
     private Phase phase = Phase.IDLE;
     private int cursor;
+    private int deletedGroups;
     private boolean hasMoved;
     /** Groups that need a block before this one are asked for a snapshot by a survey, or copied by a move. */
     private long oldBefore;
@@ -93,6 +94,10 @@ final class Compactor {
 
     void add(GroupJournal group) {
         groups.add(group);
+    }
+
+    void onDeleted() {
+        deletedGroups++;
     }
 
     void addLiveBytes(long change) {
@@ -145,6 +150,10 @@ final class Compactor {
     int step() {
         switch (phase) {
             case IDLE -> {
+                if (2 * deletedGroups > groups.size()) {
+                    groups.removeIf(GroupJournal::isDeleted);
+                    deletedGroups = 0;
+                }
                 if (!isSurveyDue && size.totalBytes() - surveyedAtBytes + freedBytes < retainedBytes / SURVEYS) {
                     return 0;
                 }
@@ -191,6 +200,7 @@ final class Compactor {
             if (group.isDeleted()) {
                 groups.set(cursor, groups.getLast());
                 groups.removeLast();
+                deletedGroups--;
                 continue;
             }
             cursor++;

@@ -363,6 +363,7 @@ final class GroupJournal implements Journal {
     /** Closes this view, and drops the log. */
     void vacate(Set<String> keptNotes) {
         close();
+        snapshots = null;
         state.vacate(keptNotes);
         repair.abandon();
         create();
@@ -382,6 +383,9 @@ final class GroupJournal implements Journal {
     void delete() {
         isDeleted = true;
         close();
+        // Its damage listener leads to the state machine.
+        snapshots = null;
+        shared.compactor().onDeleted();
         countLiveBytes();
     }
 

@@ -207,7 +207,10 @@ final class HostRouter implements FrameReceiver {
             dropped++;
             return;
         }
-        client.groups.add(header.groupId());
+        if (client.groups.add(header.groupId())
+                && client.groups.size() > 2 * shard.replicas().size()) {
+            client.groups.removeIfInt(groupId -> shard.find(groupId) == null);
+        }
         replica.hasClientFrame = true;
         shard.queue.add(replica);
     }
