@@ -16,6 +16,7 @@ import io.balsa.spi.ClientTransport;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +46,7 @@ final class WarmUpParticipants implements Participant.Factory {
     /** Warms up a node or a host, if its configuration says so. */
     static void warmMember(Kind kind, BalsaConfig config, WarmUp warmUp, @Nullable StateMachine real) {
         if (config.section(WarmUpConfig.class).isEnabled()) {
-            new WarmUpRun(config, warmUp.workload, new WarmUpParticipants(kind, warmUp, real)).run();
+            WarmUpRun.run(config, warmUp.workload, () -> new WarmUpParticipants(kind, warmUp, real));
         }
     }
 
@@ -56,13 +57,16 @@ final class WarmUpParticipants implements Participant.Factory {
             WarmUp warmUp,
             LoopConfig.Profile profile,
             Supplier<? extends ClientTransport> transports) {
-        WarmUpParticipants participants = new WarmUpParticipants(kind, warmUp, null);
-        boolean usesTls = Interrupts.without(() -> {
+        BooleanSupplier usesTls = () -> Interrupts.without(() -> {
             try (ClientTransport probe = transports.get()) {
-                return participants.transport.usesTls(probe);
+                return ThrowawayConfigs.transport().usesTls(probe);
             }
         });
-        new WarmUpRun(ThrowawayConfigs.ofClient(duration, profile), usesTls, warmUp.workload, participants).run();
+        WarmUpRun.run(
+                () -> ThrowawayConfigs.ofClient(duration, profile),
+                usesTls,
+                warmUp.workload,
+                () -> new WarmUpParticipants(kind, warmUp, null));
     }
 
     @Override
@@ -88,8 +92,7 @@ final class WarmUpParticipants implements Participant.Factory {
     private StateMachine newStateMachine() {
         StateMachine machine = warmUp.stateMachines.get();
         if (machine == null || machine == real || machine == previous) {
-            throw new IllegalArgumentException(
-                    "the supplier given to WarmUp.of must return a new state machine at each call");
+            throw new WarmUpRun.SharedStateMachineException();
         }
         previous = machine;
         return machine;

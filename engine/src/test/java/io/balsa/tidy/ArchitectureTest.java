@@ -26,7 +26,7 @@ class ArchitectureTest {
         codec, ''
         config, api
         spi, api codec
-        internal.platform, config
+        internal.platform, config spi
         internal.security, api config
         internal.warmup, api config spi internal.platform internal.security
         internal.host.journal, api codec spi

@@ -70,7 +70,7 @@ public final class LoopRunner implements LoopControl {
         boolean inGoodOrder = false;
         try {
             if (config.cpu() >= 0) {
-                CpuPin.pinCurrentThread(config.cpu());
+                pin();
             }
             stretch.begin(clock.nanoTime());
             while (!stopping) {
@@ -82,6 +82,15 @@ public final class LoopRunner implements LoopControl {
             failure = e;
         } finally {
             end(inGoodOrder, afterLoop);
+        }
+    }
+
+    private void pin() {
+        try {
+            CpuPin.pinCurrentThread(config.cpu());
+        } catch (RuntimeException | LinkageError e) {
+            System.getLogger(LoopThread.LOGGER)
+                    .log(System.Logger.Level.WARNING, thread.getName() + " runs unpinned: " + e.getMessage());
         }
     }
 

@@ -23,7 +23,12 @@ public final class CipherWarmUp {
     /** Starts it in the background, once in a process. */
     public static void start() {
         if (HAS_STARTED.compareAndSet(false, true)) {
-            Thread.ofPlatform().daemon().name("balsa-cipher-warm-up").start(CipherWarmUp::run);
+            try {
+                Thread.ofPlatform().daemon().name("balsa-cipher-warm-up").start(CipherWarmUp::run);
+            } catch (OutOfMemoryError noThread) {
+                // The next handshake tries again.
+                HAS_STARTED.set(false);
+            }
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Three members and a client, which go through a snapshot, a failover, a leadership transfer and a restart under load. */
 final class ThrowawayCluster implements AutoCloseable {
     private static final long POLL_NS = 5_000_000;
+    private static final long LONGEST_BURST_SECONDS = 15;
     /** Between bursts. With few processors the compiler is the bottleneck, and four busy loops would leave it a third of one. */
     private static final long REST_NS = Runtime.getRuntime().availableProcessors() < 4 ? 10_000_000 : 1_000_000;
 
@@ -152,8 +154,15 @@ final class ThrowawayCluster implements AutoCloseable {
         return Objects.requireNonNull(targets.get(position));
     }
 
-    private void betweenBursts(Runnable change) {
-        burst.lock();
+    /** A caller that hangs must not keep this cluster running beside the real node. */
+    private void betweenBursts(Runnable change) throws InterruptedException {
+        while (!burst.tryLock(LONGEST_BURST_SECONDS, TimeUnit.SECONDS)) {
+            if (deadline.hasPassed()) {
+                deadline.fail(new TimeoutException("its caller does not return"));
+                change.run();
+                return;
+            }
+        }
         try {
             change.run();
         } finally {
@@ -188,8 +197,8 @@ final class ThrowawayCluster implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        betweenBursts(targets::clear);
         try {
+            betweenBursts(targets::clear);
             checkMembers();
         } catch (InterruptedException e) {
             deadline.fail(e);

@@ -13,9 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.ServiceConfigurationError;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * One warm-up: a series of {@link ThrowawayCluster}s, until the time is up or the JIT compiler is idle.
@@ -43,8 +46,7 @@ public final class WarmUpRun {
     private final Load load;
     private final CountDownLatch ended = new CountDownLatch(1);
 
-    /** @throws IllegalArgumentException if a sample is too long */
-    public WarmUpRun(BalsaConfig real, boolean usesTls, Workload workload, Participant.Factory participants) {
+    private WarmUpRun(BalsaConfig real, boolean usesTls, Workload workload, Participant.Factory participants) {
         this.config = real.section(WarmUpConfig.class);
         this.usesTls = usesTls;
         this.participants = participants;
@@ -53,17 +55,55 @@ public final class WarmUpRun {
         load = new Load(workload);
     }
 
-    /** With TLS if the configuration has it. */
-    public WarmUpRun(BalsaConfig real, Workload workload, Participant.Factory participants) {
-        this(real, real.section(SecurityConfig.class).mode() != SecurityConfig.Mode.OFF, workload, participants);
+    /** As the other {@code run}, with TLS if the configuration has it. */
+    public static void run(BalsaConfig real, Workload workload, Supplier<Participant.Factory> participants) {
+        run(
+                () -> real,
+                () -> real.section(SecurityConfig.class).mode() != SecurityConfig.Mode.OFF,
+                workload,
+                participants);
     }
 
     /**
-     * Blocks until the warm-up has ended and cleaned up. An interrupt ends it early, and stays set.
+     * Blocks until the warm-up has ended and cleaned up. An interrupt ends it early, and stays set. A failure, also of a supplier, is only
+     * logged: a cold node is better than none.
      *
-     * @throws IllegalStateException if it fails, or the JVM shuts down meanwhile
+     * @throws IllegalStateException if the JVM shuts down meanwhile, or after a {@link SharedStateMachineException}
      */
-    public void run() {
+    public static void run(
+            Supplier<BalsaConfig> real,
+            BooleanSupplier usesTls,
+            Workload workload,
+            Supplier<Participant.Factory> participants) {
+        WarmUpRun run;
+        try {
+            Participant.Factory factory = participants.get();
+            run = new WarmUpRun(real.get(), usesTls.getAsBoolean(), workload, factory);
+        } catch (RuntimeException | LinkageError | ServiceConfigurationError e) {
+            report(e);
+            return;
+        }
+        run.execute();
+    }
+
+    /** The warm-up was given what may be the real state machine, so it is not safe to go on. */
+    public static final class SharedStateMachineException extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        public SharedStateMachineException() {
+            super("the supplier given to WarmUp.of must return a new state machine at each call");
+        }
+    }
+
+    private static void report(Throwable failure) {
+        String message = "the warm-up failed: " + Objects.requireNonNullElse(failure.getMessage(), failure);
+        if (failure instanceof SharedStateMachineException) {
+            throw new IllegalStateException(message, failure);
+        }
+        LOG.log(System.Logger.Level.WARNING, message + ". Starting without it", failure);
+    }
+
+    private void execute() {
         long startNs = System.nanoTime();
         LOG.log(
                 System.Logger.Level.INFO,
@@ -85,10 +125,8 @@ public final class WarmUpRun {
         }
         Throwable failure = deadline.failure();
         if (failure != null) {
-            throw new IllegalStateException(
-                    "the warm-up failed: " + Objects.requireNonNullElse(failure.getMessage(), failure), failure);
-        }
-        if (!load.hasRun()) {
+            report(failure);
+        } else if (!load.hasRun()) {
             LOG.log(System.Logger.Level.WARNING, "the warm-up ended before a cluster took load; give it more time");
         }
         LOG.log(System.Logger.Level.INFO, "warm-up ended after {0} s", (System.nanoTime() - startNs) / 1e9);

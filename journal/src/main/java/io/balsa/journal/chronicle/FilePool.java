@@ -49,6 +49,8 @@ final class FilePool {
         if (Files.isDirectory(folder)) {
             try (Stream<Path> paths = Files.list(folder)) {
                 paths.filter(file -> file.toString().endsWith(SUFFIX)).sorted().forEach(files::add);
+            } catch (IOException unreadable) {
+                notDeleted.report(unreadable);
             }
         }
     }

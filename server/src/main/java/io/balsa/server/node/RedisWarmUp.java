@@ -35,7 +35,7 @@ final class RedisWarmUp implements Participant.Factory {
 
     static void run(BalsaConfig config) {
         RedisWarmUp warmUp = new RedisWarmUp();
-        new WarmUpRun(config, new Workload(List.of(), List.of(), warmUp::call), warmUp).run();
+        WarmUpRun.run(config, new Workload(List.of(), List.of(), warmUp::call), () -> warmUp);
     }
 
     private void call(ReplicatedStateMachine node) {

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.balsa.RaftClient;
 import io.balsa.RaftHost;
 import io.balsa.RaftHostClient;
@@ -47,12 +50,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** The warm-up over real UDP and journals. To be independent of speed, a test interrupts a long warm-up when it has seen enough. */
 class WarmUpTest {
@@ -75,6 +80,8 @@ class WarmUpTest {
     private final List<Sum> throwaways = new CopyOnWriteArrayList<>();
     private final Set<Member> throwawayMembers = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean hasSeenEnough = new AtomicBoolean();
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.warmup");
+    private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private final int port = FreePorts.udp(1).getFirst();
 
     WarmUpTest() throws IOException {}
@@ -110,6 +117,17 @@ class WarmUpTest {
         protected Long apply(Add add, Command entry) {
             throw new ArithmeticException("a bug");
         }
+    }
+
+    @BeforeEach
+    void captureLog() {
+        lines.start();
+        logger.addAppender(lines);
+    }
+
+    @AfterEach
+    void stopCapturing() {
+        logger.detachAppender(lines);
     }
 
     @AfterEach
@@ -240,33 +258,59 @@ class WarmUpTest {
 
     @Test
     @Tag("thorough")
-    void aFailingStateMachineFailsTheStartOfAHost() {
+    void aFailingStateMachineDoesNotKeepAHostDown() {
         RaftHost.Builder builder = RaftHost.builder(config(""))
                 .journal(ChronicleJournal::open)
                 .transport(AeronTransport::open)
                 .stateMachines(_ -> new Sum())
                 .warmUp(WarmUp.of(Failing::new, COMMANDS));
-        assertThatThrownBy(() -> builder.start().close()).hasRootCauseMessage("a bug");
+        try (RaftHost host = builder.start()) {
+            assertThat(host.groups().join()).isEmpty();
+        }
+        assertWarned("a bug");
         assertThat(scratch).isEmptyDirectory();
     }
 
     @Test
-    void aFailingCallerFailsTheStart() {
+    void aFailingCallerDoesNotKeepANodeDown() {
         RuntimeException bug = new ArithmeticException("a bug");
         WarmUp warmUp = WarmUp.of(Sum::new, COMMANDS).withCaller(_ -> {
             throw bug;
         });
-        assertThatThrownBy(node(config(""), new Sum()).warmUp(warmUp)::start).hasCause(bug);
-        assertThat(scratch).isEmptyDirectory();
-        assertThat(directory).isEmptyDirectory();
+        assertStartsAndWarns(node(config(""), new Sum()).warmUp(warmUp), "a bug");
     }
 
     @Test
     @Tag("thorough")
-    void aFailingStateMachineFailsTheStart() {
-        assertThatThrownBy(node(config(""), new Sum()).warmUp(WarmUp.of(Failing::new, COMMANDS))::start)
-                .hasRootCauseMessage("a bug");
+    void aFailingStateMachineDoesNotKeepANodeDown() {
+        assertStartsAndWarns(node(config(""), new Sum()).warmUp(WarmUp.of(Failing::new, COMMANDS)), "a bug");
+    }
+
+    @Test
+    void anUnusableDirectoryDoesNotKeepANodeDown() {
+        assertStartsAndWarns(
+                node(config("balsa.warm-up.directory = \"%s/none\"".formatted(scratch)), new Sum()),
+                "balsa.warm-up.directory");
+    }
+
+    @Test
+    void aSampleThatIsTooLongDoesNotKeepANodeDown() {
+        assertStartsAndWarns(
+                node(config(""), new Sum()).warmUp(WarmUp.of(Sum::new, List.of(new byte[2 << 20]))),
+                "use shorter samples");
+    }
+
+    private void assertStartsAndWarns(RaftNode.Builder builder, String cause) {
+        try (RaftNode node = builder.start()) {
+            assertThat(add(node)).isOne();
+        }
+        assertWarned(cause);
         assertThat(scratch).isEmptyDirectory();
+    }
+
+    private void assertWarned(String cause) {
+        assertThat(lines.list)
+                .anySatisfy(line -> assertThat(line.getFormattedMessage()).contains("the warm-up failed", cause));
     }
 
     @Test
@@ -274,10 +318,7 @@ class WarmUpTest {
         Sum real = new Sum();
         assertThatThrownBy(node(config(""), real).warmUp(WarmUp.of(() -> real, COMMANDS))::start)
                 .hasMessageContaining("a new state machine at each call");
-        assertThatThrownBy(node(config(""), real).warmUp(WarmUp.of(Sum::new, List.of(new byte[2 << 20])))::start)
-                .hasMessageContaining("use shorter samples");
-        assertThatThrownBy(node(config("balsa.warm-up.directory = \"%s/none\"".formatted(scratch)), real)::start)
-                .hasMessageContaining("balsa.warm-up.directory");
+
         assertThatThrownBy(() -> WarmUp.of(Sum::new, List.of())).hasMessageContaining("at least one sample");
         assertThatThrownBy(() -> RaftClient.builder(List.of()).warmUp(Duration.ofSeconds(-1)))
                 .hasMessageContaining("between zero and an hour");

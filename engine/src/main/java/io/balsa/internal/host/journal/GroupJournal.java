@@ -383,9 +383,7 @@ final class GroupJournal implements Journal {
     void delete() {
         isDeleted = true;
         close();
-        // Its damage listener leads to the state machine.
-        snapshots = null;
-        shared.compactor().onDeleted();
+        snapshots = null; // Its damage listener leads to the state machine.
         countLiveBytes();
     }
 

@@ -165,11 +165,24 @@ public final class SharedJournal implements AutoCloseable {
         try {
             for (int groupId : snapshots.openGroups()) {
                 if (isDeleted(groupId) || isVacant(groupId)) {
-                    snapshots.deleteGroup(groupId);
+                    deleteLeftovers(snapshots, groupId);
                 }
             }
         } catch (IOException cause) {
             throw new JournalException("the snapshots of the groups could not be opened: " + cause.getMessage(), cause);
+        }
+    }
+
+    /** They only take space: a replica that returns must delete them first. */
+    private static void deleteLeftovers(SnapshotStore snapshots, int groupId) {
+        try {
+            snapshots.deleteGroup(groupId);
+        } catch (IOException cause) {
+            System.getLogger("io.balsa.host")
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "the old snapshots of group " + groupId + " could not be deleted (" + cause
+                                    + "); delete them by hand");
         }
     }
 
@@ -265,6 +278,7 @@ public final class SharedJournal implements AutoCloseable {
         GroupJournal group = groups.remove(groupId);
         if (group != null) {
             group.delete();
+            compactor.onDeleted();
         }
     }
 

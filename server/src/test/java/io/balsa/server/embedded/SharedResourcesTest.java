@@ -1,0 +1,225 @@
+package io.balsa.server.embedded;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.RaftHost;
+import io.balsa.RaftNode;
+import io.balsa.api.Command;
+import io.balsa.api.ResultWriter;
+import io.balsa.api.StateMachine;
+import io.balsa.api.StateSnapshot;
+import io.balsa.config.BalsaConfig;
+import io.balsa.journal.ChronicleJournal;
+import io.balsa.server.cluster.FreePorts;
+import io.balsa.testing.BusyScheduler;
+import io.balsa.transport.aeron.AeronTransport;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.ref.WeakReference;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.agrona.DirectBuffer;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Busy application threads, deleted groups and failing optional steps do not stop replication. Over real UDP and journals. */
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class SharedResourcesTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final byte[] COMMAND = new byte[8 * 1024];
+
+    @TempDir
+    Path directory;
+
+    private final List<Integer> ports = FreePorts.udp(3);
+    private final List<AutoCloseable> opened = new CopyOnWriteArrayList<>();
+    private final List<WeakReference<Count>> groupStates = new CopyOnWriteArrayList<>();
+
+    SharedResourcesTest() throws IOException {}
+
+    private static final class Count implements StateMachine {
+        final AtomicLong value = new AtomicLong();
+
+        @Override
+        public void apply(Command command, ResultWriter result) {
+            result.putLong(value.incrementAndGet());
+        }
+
+        @Override
+        public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
+            result.putLong(value.get());
+        }
+
+        @Override
+        public StateSnapshot snapshot() {
+            long saved = value.get();
+            return out -> new DataOutputStream(out).writeLong(saved);
+        }
+
+        @Override
+        public Runnable restore(InputStream state) throws IOException {
+            long saved = new DataInputStream(state).readLong();
+            return () -> value.set(saved);
+        }
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        for (AutoCloseable each : opened) {
+            each.close();
+        }
+    }
+
+    @Test
+    void aFollowerCatchesUpFromTheJournalWhileVirtualThreadsAreBusy() throws Exception {
+        RaftNode first = node(config(1, 3), new Count());
+        RaftNode second = node(config(2, 3), new Count());
+        RaftNode third = node(config(3, 3), new Count());
+        assertThat(third.submitAndWait(COMMAND, TIMEOUT).asLong()).isOne();
+        third.close();
+        IntStream.range(1, 400)
+                .mapToObj(_ -> first.submit(COMMAND))
+                .toList()
+                .forEach(call -> call.join().asLong());
+        second.close();
+
+        try (BusyScheduler _ = new BusyScheduler()) {
+            Count restarted = new Count();
+            node(config(3, 3), restarted);
+            var _ = first.submit(COMMAND);
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(restarted.value).hasValue(401));
+        }
+    }
+
+    @Test
+    void aHostStartsAndTakesSnapshotsWhileVirtualThreadsAreBusy() throws Exception {
+        try (RaftHost host = host(config(1, 1))) {
+            createAndWrite(host, "g");
+        }
+        try (BusyScheduler _ = new BusyScheduler()) {
+            FutureTask<RaftHost> start = new FutureTask<>(() -> host(config(1, 1)));
+            Thread.ofPlatform().start(start);
+            var _ = start.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).takeSnapshots(TIMEOUT);
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .untilAsserted(
+                            () -> assertThat(directory.resolve("1/groups/1")).isNotEmptyDirectory());
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void aReplicaMovesAndReleasesItsStateWhileVirtualThreadsAreBusy() throws Exception {
+        RaftHost first = host(config(1, 2));
+        host(config(2, 2));
+        createAndWrite(first, "g");
+        first.evacuate(1).join();
+
+        try (BusyScheduler _ = new BusyScheduler()) {
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(groupStates)
+                            .hasSize(2)
+                            .last()
+                            .matches(state -> requireNonNull(state.get()).value.get() == 1));
+        }
+        awaitCollected(groupStates.subList(0, 1));
+    }
+
+    @Test
+    void aHostReleasesTheStatesOfDeletedGroups() {
+        RaftHost host = host(config(1, 1));
+        for (int i = 0; i < 5; i++) {
+            createAndWrite(host, "g" + i);
+            assertThat(host.takeSnapshots(TIMEOUT).join()).isEmpty();
+            host.deleteGroup("g" + i).join();
+        }
+        assertThat(groupStates).hasSize(5);
+        awaitCollected(groupStates);
+    }
+
+    @Test
+    void aHostStartsAlthoughTheSnapshotsOfADeletedGroupCannotBeDeleted() throws IOException {
+        try (RaftHost host = host(config(1, 1))) {
+            createAndWrite(host, "deleted");
+            Files.createDirectories(directory.resolve("1/groups/1/not/empty"));
+            host.deleteGroup("deleted").join();
+            createAndWrite(host, "kept");
+        }
+        assertThat(host(config(1, 1)).node("kept").join().submit(COMMAND).join().asLong())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void aNodeRunsUnpinnedIfItsProcessorDoesNotExist() {
+        RaftNode node = node(config(1, 1).with("balsa.loop { profile = low-latency, cpu = 1023 }"), new Count());
+        assertThat(node.submitAndWait(COMMAND, TIMEOUT).asLong()).isOne();
+    }
+
+    private static void awaitCollected(List<? extends WeakReference<?>> references) {
+        Awaitility.await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500)).until(() -> {
+            System.gc();
+            return references.stream().allMatch(reference -> reference.refersTo(null));
+        });
+    }
+
+    private static void createAndWrite(RaftHost host, String group) {
+        host.createGroup(group, "count", List.of(1)).join();
+        assertThat(host.node(group).join().submit(COMMAND).join().asLong()).isOne();
+    }
+
+    private RaftNode node(BalsaConfig config, Count state) {
+        RaftNode node = RaftNode.builder(config)
+                .journal(ChronicleJournal::open)
+                .transport(AeronTransport::open)
+                .stateMachine(state)
+                .start();
+        opened.add(node);
+        return node;
+    }
+
+    private RaftHost host(BalsaConfig config) {
+        RaftHost host = RaftHost.builder(config)
+                .journal(ChronicleJournal::open)
+                .transport(AeronTransport::open)
+                .stateMachines(_ -> {
+                    Count state = new Count();
+                    groupStates.add(new WeakReference<>(state));
+                    return state;
+                })
+                .start();
+        opened.add(host);
+        return host;
+    }
+
+    private BalsaConfig config(int id, int size) {
+        String members = IntStream.range(0, size)
+                .mapToObj(i -> "{ id = %d, address = \"127.0.0.1:%d\" }".formatted(i + 1, ports.get(i)))
+                .collect(Collectors.joining(", "));
+        return BalsaConfig.parse("""
+            balsa.cluster { name = shared, members = [%s] }
+            balsa.node.id = %d
+            balsa.journal { directory = "%s/%d", reserve-size = 4MiB, durability = page-cache }
+            balsa.limits { submit-timeout = 1m, close-timeout = 2s, max-command-length = 16KiB }
+            balsa.raft { tail-bytes = 1MiB, max-append-bytes = 64KiB }
+            balsa.host.move-delay = 1s
+            """.formatted(members, id, directory, id), "test");
+    }
+}
