@@ -3,11 +3,14 @@ package io.balsa.server.cli;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.demo.Demo;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
@@ -23,6 +26,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true)
 final class DemoCommand implements Callable<Integer> {
     private static final int NODES = 3;
+    private static final int SIGNAL_GRACE_SECONDS = 2;
     private static final List<String> NODE_FLAGS = List.of("-Xmx1g");
 
     @Option(names = "--exit", description = "Exit after the checks, with 0 if all passed.")
@@ -52,23 +56,61 @@ final class DemoCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         Given.requirePositive("--commands", commands);
         String settings = Given.durability(durability);
-        PrintStream out = System.out;
+        PrintStream out = progressStream();
         try (LocalCluster cluster = LocalCluster.create("balsa-demo", NODES, settings, NODE_FLAGS, secure)) {
             if (keep) {
                 // Before the run: the journals matter most when it breaks off.
                 cluster.keepFolder();
             }
-            boolean held = new Demo(out, cluster, commands).run();
-            out.println(held ? "result     all checks passed" : "result     FAILED");
+            boolean held = run(out, cluster);
             if (keep) {
                 out.println("watch      once the nodes have ended: " + cluster.watch());
             }
             if (!exit) {
                 invite(out, cluster);
-                new CountDownLatch(1).await();
+                awaitExit();
             }
             return held ? ExitCode.OK : ExitCode.SOFTWARE;
         }
+    }
+
+    /** Runs the demo. From now on Ctrl-C closes {@code progress}, and prints the summary. */
+    private boolean run(PrintStream progress, LocalCluster cluster) throws IOException, InterruptedException {
+        Demo demo = new Demo(progress, cluster, commands);
+        CountDownLatch interrupted = new CountDownLatch(1);
+        cluster.onShutdown(() -> {
+            progress.close();
+            System.out.println();
+            demo.summary().forEach(System.out::println);
+            interrupted.countDown();
+        });
+        try {
+            return demo.run();
+        } catch (IOException e) {
+            // A terminal sends Ctrl-C to the nodes too, and their end can be noticed before the signal.
+            if (interrupted.await(SIGNAL_GRACE_SECONDS, TimeUnit.SECONDS)) {
+                awaitExit();
+            }
+            throw e;
+        }
+    }
+
+    private static void awaitExit() throws InterruptedException {
+        new CountDownLatch(1).await();
+    }
+
+    /** Writes to the standard output, which stays open when this is closed. */
+    private static PrintStream progressStream() {
+        OutputStream shared = new FilterOutputStream(System.out) {
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                out.write(bytes, offset, length);
+            }
+
+            @Override
+            public void close() {}
+        };
+        return new PrintStream(shared, true, System.out.charset());
     }
 
     private void invite(PrintStream out, LocalCluster cluster) {

@@ -36,6 +36,7 @@ public final class LocalCluster implements AutoCloseable {
     private final Common common;
     private final Thread cleanUp = new Thread(this::endEarly, "local-cluster-clean-up");
     private volatile boolean keepsFolder;
+    private volatile Runnable shutdownAction = () -> {};
     private boolean closed;
     /** Null for plain text. */
     private @Nullable LocalCertificates certificates;
@@ -316,8 +317,14 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
+    /** Sets what runs before the nodes are killed, if this process is told to end while the cluster is open. */
+    public void onShutdown(Runnable action) {
+        shutdownAction = action;
+    }
+
     /** The end of this process came first, by Ctrl-C for instance: say that nothing is left behind. */
     private void endEarly() {
+        shutdownAction.run();
         if (endAndDelete()) {
             System.out.println(keepsFolder ? "cluster ended" : "cluster ended, journals deleted");
         }

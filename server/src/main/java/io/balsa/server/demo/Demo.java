@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -18,7 +19,7 @@ import org.HdrHistogram.Histogram;
 
 /**
  * The demo, act by act: elect, load, kill the leader, recover, restart it, compare states, look for lost writes, sum up.
- * Every act either holds or throws. One thread.
+ * Every act either holds or throws. One thread, except for {@link #summary}.
  */
 public final class Demo {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -33,6 +34,7 @@ public final class Demo {
     private final PrintStream out;
     private final LocalCluster cluster;
     private final Load.Plan plan;
+    private final Summary summary = new Summary();
 
     /** @param commands that are loaded */
     public Demo(PrintStream out, LocalCluster cluster, int commands) {
@@ -48,18 +50,23 @@ public final class Demo {
      */
     public boolean run() throws IOException, InterruptedException {
         NodeProcess leader = elect();
-        Histogram single = oneAtATime(leader);
+        summary.onSingleClient(oneAtATime(leader));
         Load load = new Load(cluster.nodes(), plan);
+        summary.onLoadStarted(load);
         LeaderKill kill = new LeaderKill(cluster, load, new ProgressBar(out, "load      ", plan.total()));
-        long elapsedNs = loadAndKill(load, kill);
+        summary.onLoadEnded(loadAndKill(load, kill), plan, load.calmLatencies());
         NodeProcess killed = kill.finish();
         String hash = awaitEqualState();
         say("state", "equal on all %d nodes: hash %s", cluster.nodes().size(), hash);
         LossCheck check = LossCheck.of(load, killed, new ProgressBar(out, "read back ", plan.total()));
-        say("loss", "%s", check);
-        say("failover", "%.0f ms from the kill of the leader to the next commit", kill.recoveredNs() / 1e6);
-        summarize(load, elapsedNs, single);
+        summary.onChecked(check);
+        summary().forEach(out::println);
         return check.isClean();
+    }
+
+    /** The results so far, as lines. */
+    public List<String> summary() {
+        return summary.lines();
     }
 
     private NodeProcess elect() throws IOException {
@@ -166,29 +173,7 @@ public final class Demo {
         return String.format(Locale.ROOT, "%,d acknowledged", load.acknowledged.sum());
     }
 
-    private void summarize(Load load, long elapsedNs, Histogram single) {
-        long done = load.acknowledged.sum();
-        say(
-                "throughput",
-                "%,.0f acknowledged writes/s over the whole load, failover included (%,d in %.1f s)",
-                done * 1e9 / elapsedNs,
-                done,
-                elapsedNs / 1e9);
-        latency(String.format(Locale.ROOT, "%d clients, %d at a time each", WRITERS, BATCH), load.calmLatencies());
-        latency("1 client, one at a time", single);
-    }
-
-    private void latency(String what, Histogram latencies) {
-        say(
-                "latency",
-                "p50 %,d us   p99 %,d us   p99.9 %,d us   (%s)",
-                latencies.getValueAtPercentile(50),
-                latencies.getValueAtPercentile(99),
-                latencies.getValueAtPercentile(99.9),
-                what);
-    }
-
     private void say(String title, String format, Object... values) {
-        out.println(String.format(Locale.ROOT, "%-10s ", title) + String.format(Locale.ROOT, format, values));
+        out.println(Summary.line(title, format, values));
     }
 }

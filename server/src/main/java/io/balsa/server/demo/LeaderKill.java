@@ -63,11 +63,6 @@ final class LeaderKill {
         return killed;
     }
 
-    /** From the kill to the next acknowledged command that was sent after it. */
-    long recoveredNs() {
-        return recoveredNs;
-    }
-
     private void kill() throws InterruptedException {
         NodeProcess leader = cluster.leader();
         if (leader == null) {

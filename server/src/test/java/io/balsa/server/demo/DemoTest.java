@@ -2,8 +2,10 @@ package io.balsa.server.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.server.client.RedisClient;
+import io.balsa.server.cluster.JavaCommand;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.TestNodes;
 import java.io.ByteArrayOutputStream;
@@ -14,8 +16,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class DemoTest {
     private static final int COMMANDS = 40_000;
@@ -64,6 +68,34 @@ class DemoTest {
                     .isThrownBy(new Demo(out, cluster, 10_000_000)::run)
                     .withMessageContainingAll("node 1 exited unexpectedly under load", "starts in term");
         }
+    }
+
+    /** As a terminal does, this signals the nodes too. SIGTERM stands in for SIGINT, which a background job ignores. */
+    @Tag("thorough")
+    @Test
+    void aSignalDuringTheLoadEndsTheDemoWithItsSummary(@TempDir Path folder) throws Exception {
+        Path output = folder.resolve("output");
+        List<String> command = JavaCommand.of(
+                "io.balsa.server.Main",
+                List.of(),
+                List.of("demo", "--commands", "10000000", "--durability", "page-cache"));
+        Process demo = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            await().atMost(Duration.ofMinutes(3))
+                    .until(() -> Files.readString(output).contains("acknowledged"));
+            demo.children().forEach(ProcessHandle::destroy);
+        } finally {
+            demo.destroy();
+            demo.waitFor();
+        }
+        assertThat(output)
+                .content()
+                .containsSubsequence("throughput ", "latency ", "result     interrupted")
+                .endsWith("cluster ended, journals deleted\n")
+                .doesNotContain("unexpectedly");
     }
 
     private static boolean isOf(ProcessHandle child, LocalCluster cluster) {
