@@ -5,62 +5,73 @@ import { titleOf } from './ring.js';
 
 const make = (name, text) => Object.assign(document.createElement(name), { textContent: text });
 
+function keepFirst(parent, count) {
+  while (parent.children.length > count) parent.lastChild.remove();
+}
+
 /** Damage, which can be done whether the node is up or down. */
 const toDisk = (node) => [
-  ...(node.last ? [['Damage journal', `corrupt ${node.id}`]] : []),
-  ...(node.snapshots.length ? [['Damage snapshots', `damage-snapshots ${node.id}`]] : []),
+  ...(node.last ? [['Corrupt journal', `corrupt ${node.id}`]] : []),
+  ...(node.snapshots.length ? [['Corrupt snapshots', `damage-snapshots ${node.id}`]] : []),
 ];
 
-/** What can be done to a node: words, and the command of a scenario. */
+/** The actions on a node, by group: a label, and the command of a scenario. */
 const toNode = (node, leader) =>
   node.up
-    ? [
-        ['Crash', `crash ${node.id}`],
-        ['Cut off', `isolate ${node.id}`],
-        ['Pause 2 s', `pause ${node.id} 2s`],
-        ['Campaign now', `campaign ${node.id}`],
-        ['Write', `write ${node.id} r1=${Date.now() % 1000}`],
-        ['Read', `read ${node.id} r1`],
-        ['Take a snapshot', `take-snapshot ${node.id}`],
-        ['Power cut', `powercut ${node.id} lost`],
-        ['Stall disk 2 s', `stall ${node.id} 2s`],
-        ['Slow disk', `slow ${node.id} 200ms`],
-        node.full ? ['Make room on disk', `free-space ${node.id}`] : ['Fill disk', `run-out-of-space ${node.id}`],
-        ['Fail next write', `fail ${node.id} write`],
-        ['Clock leaps 1 s', `leap ${node.id} 1s`],
-        ['Stop', `stop ${node.id}`],
-        ['Lose all data', `wipe ${node.id}`],
-        ['Hand leadership to it', `transfer ${leader} ${node.id}`],
-        ['Remove it from the cluster', `change ${leader} remove=${node.id}`],
-        ...toDisk(node),
-        ['Scrub disk', `scrub ${node.id}`],
-        ...(node.trouble ? [] : [['Diverge', `diverge ${node.id}`]]),
-      ]
-    : [
-        ['Start', `start ${node.id}`],
-        ['Make room on disk', `${node.full ? 'free-space' : 'empty'} ${node.id}`],
-        ...toDisk(node),
-      ];
+    ? {
+        Faults: [
+          ['Crash', `crash ${node.id}`],
+          ['Partition', `isolate ${node.id}`],
+          ['Pause 2 s', `pause ${node.id} 2s`],
+          ['Power cut', `powercut ${node.id} lost`],
+          ['Clock jump 1 s', `leap ${node.id} 1s`],
+          ...(node.trouble ? [] : [['Diverge', `diverge ${node.id}`]]),
+        ],
+        Disk: [
+          ['Stall 2 s', `stall ${node.id} 2s`],
+          ['Slow', `slow ${node.id} 200ms`],
+          node.full ? ['Free space', `free-space ${node.id}`] : ['Fill', `run-out-of-space ${node.id}`],
+          ['Fail next write', `fail ${node.id} write`],
+          ['Wipe', `wipe ${node.id}`],
+          ...toDisk(node),
+        ],
+        Operator: [
+          ['Stop', `stop ${node.id}`],
+          ['Snapshot', `take-snapshot ${node.id}`],
+          ['Scrub', `scrub ${node.id}`],
+          ['Campaign', `campaign ${node.id}`],
+          ['Transfer leadership', `transfer ${leader} ${node.id}`],
+          ['Remove member', `change ${leader} remove=${node.id}`],
+        ],
+        Client: [
+          ['Write', `write ${node.id} r1=${Date.now() % 1000}`],
+          ['Read', `read ${node.id} r1`],
+        ],
+      }
+    : {
+        Operator: [['Start', `start ${node.id}`]],
+        Disk: [['Free space', `${node.full ? 'free-space' : 'empty'} ${node.id}`], ...toDisk(node)],
+      };
 
 const toLink = ({ from, to }, cuts) => {
   const isCut = (a, b) => cuts.some(([sender, receiver]) => sender === a && receiver === b);
-  const direction = (a, b) => [`${isCut(a, b) ? 'Mend' : 'Cut'} ${a} to ${b}`, `${isCut(a, b) ? 'heal' : 'cut'} ${a}>${b}`];
+  const direction = (a, b) => [`${isCut(a, b) ? 'Heal' : 'Cut'} ${a} to ${b}`, `${isCut(a, b) ? 'heal' : 'cut'} ${a}>${b}`];
   return [direction(from, to), direction(to, from)];
 };
 
 const toMessage = ({ id, heldSince }) => [
-  heldSince === undefined ? ['Hold', `hold ${id}`] : ['Let go', `release ${id}`],
+  heldSince === undefined ? ['Hold', `hold ${id}`] : ['Release', `release ${id}`],
   ['Deliver now', `deliver ${id}`],
-  ['Lose', `drop ${id}`],
-  ['Repeat', `duplicate ${id}`],
+  ['Drop', `drop ${id}`],
+  ['Duplicate', `duplicate ${id}`],
 ];
 
 const list = (values) => (values.length ? values.join(', ') : 'none');
 
 function factsOf(node) {
   const facts = [
-    ['Part', node.role === 'PRE_VOTE' ? 'candidate in a pre-vote' : node.role.toLowerCase()],
-    ['Term, vote', `${node.term}, ${node.vote ? `node ${node.vote}` : 'nobody'}`],
+    ['Role', node.role === 'PRE_VOTE' ? 'candidate in a pre-vote' : node.role.toLowerCase()],
+    ['Term, vote', `${node.term}, ${node.vote ? `node ${node.vote}` : 'none'}`],
     ['Leader', node.leader ? `node ${node.leader}` : 'none known'],
     ['Log', `${node.first} to ${node.last}`],
     ['On disk, committed, applied', `${node.durable}, ${node.commit}, ${node.applied}`],
@@ -94,7 +105,10 @@ export class Details {
   /** Returns what to ask the server why it is so; empty for nothing. */
   show(state, chosen, run) {
     const { title, actions: all, facts, question } = this.#describe(state, chosen);
-    const actions = all.filter(([, command]) => typeof command !== 'string' || run.can(command));
+    const isPossible = ([, command]) => typeof command !== 'string' || run.can(command);
+    const actions = Object.entries(all)
+      .map(([name, group]) => [name, group.filter(isPossible)])
+      .filter(([, group]) => group.length);
     const key = JSON.stringify([title, actions, facts]);
     // What somebody presses must not change below the mouse.
     if (key !== this.#shown && !this.#parts.actions.matches(':active')) {
@@ -107,26 +121,30 @@ export class Details {
   }
 
   /** A button stays as long as there is one at its place, so that the keyboard's focus does. */
-  #offer(actions) {
-    this.#commands = actions.map(([, command]) => command);
-    const { children } = this.#parts.actions;
-    while (children.length > actions.length) children[children.length - 1].remove();
-    actions.forEach(([text], at) => {
-      const button = children[at] ?? this.#addButton(at);
-      if (button.textContent !== text) button.textContent = text;
+  #offer(groups) {
+    this.#commands = groups.map(([, actions]) => actions.map(([, command]) => command));
+    const panel = this.#parts.actions;
+    keepFirst(panel, groups.length);
+    groups.forEach(([name, actions], row) => {
+      const group = panel.children[row] ?? panel.appendChild(Object.assign(make('div', ''), { className: 'actions', role: 'group' }));
+      group.setAttribute('aria-label', name);
+      keepFirst(group, actions.length);
+      actions.forEach(([text], at) => {
+        const button = group.children[at] ?? group.appendChild(this.#button(row, at));
+        if (button.textContent !== text) button.textContent = text;
+      });
     });
   }
 
-  #addButton(at) {
+  #button(row, at) {
     const button = Object.assign(make('button', ''), { type: 'button' });
-    this.#parts.actions.append(button);
     // A message in the list may have arrived before the button is released. A finger is not :active yet: other buttons would come below it.
     button.addEventListener('pointerdown', (event) => {
-      const command = this.#commands[at];
+      const command = this.#commands[row][at];
       if (event.pointerType === 'mouse' && event.button === 0 && typeof command !== 'string') this.#choose(command);
     });
     button.addEventListener('click', () => {
-      const command = this.#commands[at];
+      const command = this.#commands[row][at];
       if (typeof command === 'string') this.#act(command);
       else this.#choose(command);
     });
@@ -147,17 +165,17 @@ export class Details {
         const choices = messages.slice(0, 8).map((message) => [titleOf(message), { kind: 'message', id: message.id }]);
         return {
           title: `Link between node ${chosen.from} and node ${chosen.to}`,
-          actions: [...toLink(chosen, state.cuts), ...choices],
-          facts: [['Under way', `${messages.length} messages`]],
+          actions: { Link: [...toLink(chosen, state.cuts), ...choices] },
+          facts: [['In flight', `${messages.length} messages`]],
           question: '',
         };
       }
       case 'message': {
         const message = state.messages.get(chosen.id);
-        if (!message) return { title: 'A message that is under way no more', actions: [], facts: [], question: '' };
+        if (!message) return { title: 'A message that is no longer in flight', actions: {}, facts: [], question: '' };
         return {
           title: titleOf(message),
-          actions: toMessage(message),
+          actions: { Message: toMessage(message) },
           facts: [['Number', `${message.id}`], ['Term', `${message.term}`]],
           question: `message ${message.id}`,
         };
@@ -165,14 +183,14 @@ export class Details {
       case 'entry':
         return {
           title: `Entry ${chosen.index} of node ${chosen.node}`,
-          actions: [],
+          actions: {},
           facts: [['It says', state.logs.get(chosen.node)?.get(chosen.index)?.[1] ?? 'nothing any more: it was removed, or is too long ago to be shown']],
           question: `entry ${chosen.node} ${chosen.index}`,
         };
     }
     return {
       title: 'Choose a node, a link, a message or an entry',
-      actions: [],
+      actions: {},
       facts: [],
       question: '',
     };

@@ -12,8 +12,8 @@ export function write(element, text) {
 
 const element = (name, attributes = {}) => Object.assign(document.createElement(name), attributes);
 
-/** A colour for each term, far from those of its neighbours. */
-export const hueOf = (term) => `hsl(${(term * 137 + 200) % 360} 65% 50%)`;
+/** A colour for each term, far from those of its neighbours. The hues run from yellow to violet, because red means a fault. */
+export const hueOf = (term) => `hsl(${50 + ((term * 142 + 20) % 230)} 65% 50%)`;
 
 export class Logs {
   #place;

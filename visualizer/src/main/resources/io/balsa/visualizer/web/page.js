@@ -22,7 +22,7 @@ const WHY_EVERY = 1000;
 const AHEAD_SECONDS = 5;
 
 const HINT = 'Then the page says why it is so, and offers what can be done to it.';
-const HINT_TO_SPLIT = ' A line drawn through the ring splits the cluster.';
+const HINT_TO_SPLIT = ' A line drawn through the ring partitions the cluster.';
 
 const $ = (id) => document.getElementById(id);
 
@@ -384,10 +384,10 @@ async function begin() {
     root.dataset.theme = (root.dataset.theme ?? (isDark ? 'dark' : 'light')) === 'dark' ? 'light' : 'dark';
   });
   const inCluster = {
-    'Write through the leader': (leader) => `write ${leader} r1=${page.film.length % 1000}`,
-    'Split 1,2 from the rest': () => 'partition 1,2',
-    'Add a node': (leader, next) => `join ${next}\nchange ${leader} add=${next}`,
-    'Mend all links': () => 'heal',
+    Write: (leader) => `write ${leader} r1=${page.film.length % 1000}`,
+    'Partition 1,2': () => 'partition 1,2',
+    'Add node': (leader, next) => `join ${next}\nchange ${leader} add=${next}`,
+    Heal: () => 'heal',
   };
   for (const [words, command] of Object.entries(inCluster)) {
     const button = Object.assign(document.createElement('button'), { type: 'button', textContent: words });

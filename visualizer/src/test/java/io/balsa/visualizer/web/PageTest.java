@@ -81,6 +81,8 @@ class PageTest {
         awaitText(browser, "#story", "is LEADER in term 1");
         browser.choose("#speed", "3");
         browser.click(".node.LEADER");
+        assertThat(browser.run("return [...document.querySelectorAll('#actions [role=group]')].map(g => g.ariaLabel)"))
+                .isEqualTo(List.of("Faults", "Disk", "Operator", "Client"));
         browser.click("#actions button:nth-child(2)");
         awaitText(browser, "#story", "is LEADER in term 2");
         assertThat(browser.run("return document.querySelectorAll('.link.cut').length"))
@@ -120,10 +122,10 @@ class PageTest {
         awaitText(browser, "#story", "is LEADER in term 1");
         browser.choose("#speed", "3");
         browser.click(".node.LEADER");
-        press("Take a snapshot");
-        press("Damage snapshots");
+        press("Snapshot");
+        press("Corrupt snapshots");
         awaitText(browser, "#facts", "bad snapshot");
-        press("Scrub disk");
+        press("Scrub");
         awaitText(browser, "#facts", "Damage repaired");
         await("the repair").atMost(PATIENCE).until(() -> !browser.text("#facts").contains("bad snapshot"));
 
@@ -132,14 +134,14 @@ class PageTest {
                 .atMost(PATIENCE)
                 .pollInterval(Duration.ofSeconds(3))
                 .until(() -> {
-                    press("Damage journal");
-                    press("Scrub disk");
+                    press("Corrupt journal");
+                    press("Scrub");
                     return browser.text("#facts").contains("journal: ");
                 });
 
-        press("Fill disk");
+        press("Fill");
         awaitText(browser, "#facts", "disk full");
-        press("Make room on disk");
+        press("Free space");
 
         press("Diverge");
         awaitText(browser, "#facts", "state: 1 of 1");
@@ -345,7 +347,7 @@ class PageTest {
         browser.click("#actions button:nth-child(3)");
         awaitText(browser, "#story", "--- drop");
         assertThat(browser.run(requests)).isEqualTo(1L);
-        assertThat(browser.text("#details-title")).isEqualTo("A message that is under way no more");
+        assertThat(browser.text("#details-title")).isEqualTo("A message that is no longer in flight");
     }
 
     /** Whether there was one. The mouse would have to be faster than the message. */
