@@ -139,6 +139,22 @@ class NodeConnectionTest {
         assertThat(transport.connects).contains("n5:1").doesNotContain("n4:1");
     }
 
+    @Test
+    void configuredAddressesOfFormerMembersAreTriedOnlyAfterAllMembersAndBetweenThem() {
+        transport.reachable.add("n4:1");
+        client.turn();
+        client.turn();
+        welcome(1, 4, List.of(4, 5, 6));
+        client.turn();
+        welcome(4, 4, List.of(4, 5, 6));
+        transport.reachable.clear();
+        transport.connects.clear();
+
+        client.pass(2_000);
+
+        assertThat(transport.connects).startsWith("n5:1", "n6:1", "n2:1", "n4:1", "n1:1");
+    }
+
     private void welcome(int nodeId, int leaderId, List<Integer> members) {
         transport.deliver(
                 new NodeFrames(nodeId).welcome(client.lastNonce(), leaderId, 1, TurnedClient.ns(500), members));

@@ -38,6 +38,7 @@ public final class ClientLoop implements Loop {
     private final FrameSink sink = new ToNode();
     private final NodeAddresses addresses;
     private final LeaderSearch search;
+    private final Greeting greeting;
     private final NodeConnection connection;
     private final RemoteFetches fetches;
     private final IncomingFrames incoming;
@@ -74,9 +75,9 @@ public final class ClientLoop implements Loop {
         addresses = new NodeAddresses(settings.addresses());
         own = new OwnSession(pendingCalls);
         sender = new Sender(pendingCalls, own, envelope, session, settings.limits());
-        search = new LeaderSearch(addresses);
-        connection = new NodeConnection(
-                transport, settings.times(), search, new Greeting(envelope, session, messages), sender);
+        search = new LeaderSearch(addresses, transport instanceof SharedLinks shared ? shared : SharedLinks.NONE);
+        greeting = new Greeting(envelope, session, messages);
+        connection = new NodeConnection(transport, settings.times(), search, greeting, sender);
         fetches = new RemoteFetches(pendingCalls.forms().feeds(), envelope);
         incoming = new IncomingFrames(envelope, connection, addresses, sender, messages, own, pendingCalls, fetches);
         taker = this::take;
@@ -173,7 +174,22 @@ public final class ClientLoop implements Loop {
         return !isGroupDeleted() && (own.isKeptAlive() || messages.session() != 0);
     }
 
-    /** Another address at which to look for the leader. */
+    /** Whether it has no node yet that serves its calls. */
+    public boolean isSearching() {
+        return !connection.isAtLeader() && !connection.staysWithFollower();
+    }
+
+    /** How long a node may be silent before it is abandoned. */
+    public long answerTimeoutNs() {
+        return connection.answerNs();
+    }
+
+    /** Sends a hello on any link, only to make the other end answer. */
+    public void probe(ClientTransport link) {
+        greeting.sayHello(link);
+    }
+
+    /** Another address at which to look for the leader, if the known members do not lead to it. */
     public void addAddress(String address) {
         addresses.add(address);
     }

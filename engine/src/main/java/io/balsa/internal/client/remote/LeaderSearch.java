@@ -2,12 +2,16 @@ package io.balsa.internal.client.remote;
 
 import io.balsa.spi.Plausible;
 import io.balsa.spi.RestoredTerms;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Where to go: to the leader when somebody knows it, else to one node after the other. Loop thread. */
+/**
+ * Chooses the next address: the leader's if it is known, else that of one member after the other. A dead address costs a timeout, so
+ * {@linkplain NodeAddresses fallbacks} are tried only when the members are unreachable or have long been without a leader. Loop thread.
+ */
 final class LeaderSearch {
     /** How long an address that could not be reached is not tried in its turn. */
     private static final long AVOID_NS = TimeUnit.SECONDS.toNanos(2);
@@ -16,18 +20,33 @@ final class LeaderSearch {
     /** No node is waited for longer, whatever one tells. */
     private static final long LONGEST_ELECTION_NS = TimeUnit.HOURS.toNanos(1);
 
+    /** Election timeouts that a failover may take, with a split vote. */
+    private static final int FAILOVER_TIMEOUTS = 4;
+    /** After so long among fallbacks a member is tried again. */
+    private static final long FALLBACK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final NodeAddresses addresses;
+    private final SharedLinks shared;
     private final Map<String, Avoided> avoided = new HashMap<>();
     private String aimedAt = "";
     private int nodeId;
     private int leaderId;
     private long term;
     private long electionNs = USUAL_ELECTION_NS;
+    /** Since the last node that served this client. */
+    private boolean isSearching;
+
+    private long searchBeganNs;
+    private boolean isAtFallback;
+    private long fallbacksBeganNs;
+    /** Whether the address was known to be down when it was chosen, for lack of a better one. */
+    private boolean isLastResort;
 
     /** An address that could not be reached. @param term known then: who is elected in a later one can be reached by somebody */
     private record Avoided(long sinceNs, long term) {}
 
-    LeaderSearch(NodeAddresses addresses) {
+    LeaderSearch(NodeAddresses addresses, SharedLinks shared) {
+        this.shared = shared;
         this.addresses = addresses;
     }
 
@@ -53,6 +72,7 @@ final class LeaderSearch {
 
     /** The address to try next; not the one before, if there is another. */
     String aim(long nowNs) {
+        begin(nowNs);
         String leader = isLeaderElsewhere(nowNs) ? addresses.of(leaderId) : null;
         return aimAt(leader != null ? leader : next(nowNs));
     }
@@ -60,6 +80,7 @@ final class LeaderSearch {
     /** As {@link #aim}, for a given address. */
     String aimAt(String address) {
         aimedAt = address;
+        isLastResort = shared.isDown(address);
         nodeId = 0;
         leaderId = 0;
         return aimedAt;
@@ -70,20 +91,77 @@ final class LeaderSearch {
         return aimedAt;
     }
 
-    /** Where all are avoided, the one that is so for longest. */
-    private String next(long nowNs) {
-        String oldest = aimedAt;
-        for (int i = addresses.size(); i > 0; i--) {
-            String address = addresses.next();
-            if (address.equals(aimedAt)) {
-                continue;
-            }
-            if (ageNs(address, nowNs) >= AVOID_NS) {
-                return address;
-            }
-            oldest = oldest.equals(aimedAt) || ageNs(address, nowNs) > ageNs(oldest, nowNs) ? address : oldest;
+    /** Whether the present address has turned out to be down since it was chosen or last answered. */
+    boolean hasGoneDown() {
+        return !isLastResort && shared.isDown(aimedAt);
+    }
+
+    /** How many clients on the same links are searching. */
+    int concurrentSearches() {
+        return shared.searches();
+    }
+
+    private void begin(long nowNs) {
+        if (!isSearching) {
+            isSearching = true;
+            isAtFallback = false;
+            searchBeganNs = nowNs;
         }
-        return oldest;
+    }
+
+    /** The node at the other end serves this client. */
+    void end() {
+        isSearching = false;
+    }
+
+    private String next(long nowNs) {
+        String member = best(addresses.members(), nowNs);
+        String fallback = null;
+        if (isFallbackDue(nowNs)) {
+            shared.addFallbacks();
+            fallback = best(addresses.fallbacks(), nowNs);
+        }
+        boolean takesFallback =
+                fallback != null && (member == null || shared.isDown(member) || !shared.isDown(fallback));
+        fallbacksBeganNs = isAtFallback ? fallbacksBeganNs : nowNs;
+        isAtFallback = takesFallback;
+        String address = takesFallback ? fallback : member;
+        if (address == null) {
+            return aimedAt;
+        }
+        addresses.moveToEnd(address);
+        return address;
+    }
+
+    private boolean isFallbackDue(long nowNs) {
+        if (addresses.members().stream().allMatch(shared::isDown) && !isLastResort) {
+            return true;
+        }
+        if (isAtFallback && nowNs - fallbacksBeganNs >= FALLBACK_NS) {
+            return false;
+        }
+        return nowNs - searchBeganNs >= Math.max(AVOID_NS, FAILOVER_TIMEOUTS * electionNs)
+                || addresses.members().stream().allMatch(member -> hasFailed(member) || shared.isDown(member));
+    }
+
+    /** The first that is not avoided, or else the one that is so for longest; one that is down only if all are. Never the present one. */
+    private @Nullable String best(Collection<String> candidates, long nowNs) {
+        String best = null;
+        long bestAgeNs = Long.MIN_VALUE;
+        for (String address : candidates) {
+            long ageNs = shared.isDown(address) ? -1 : Math.min(ageNs(address, nowNs), AVOID_NS);
+            if (ageNs > bestAgeNs && !address.equals(aimedAt)) {
+                best = address;
+                bestAgeNs = ageNs;
+            }
+        }
+        return best;
+    }
+
+    /** Whether that address has failed in the present search, and not answered since. */
+    boolean hasFailed(String address) {
+        Avoided known = avoided.get(address);
+        return isSearching && known != null && known.sinceNs - searchBeganNs >= 0;
     }
 
     /** For how long that address is avoided by now; endless when it is not. */
@@ -104,7 +182,11 @@ final class LeaderSearch {
 
     /** A node told who it is and whom it follows. One that lags behind what is known already says nothing of the leader. */
     void arrived(int nodeId, int leaderId, long term, long electionNs) {
+        if (this.nodeId != nodeId) {
+            addresses.onAnswer(aimedAt, nodeId);
+        }
         this.nodeId = nodeId;
+        isLastResort = false;
         this.electionNs = Math.min(electionNs, LONGEST_ELECTION_NS);
         avoided.remove(aimedAt);
         avoided.remove(addresses.of(nodeId));
@@ -112,6 +194,9 @@ final class LeaderSearch {
         long known = Plausible.isTerm(this.term, term) ? this.term : 0;
         this.leaderId = term < known ? 0 : leaderId;
         this.term = Math.max(term, known);
+        if (this.leaderId != 0 || term > known) {
+            addresses.adoptReport();
+        }
     }
 
     /** Whether another node leads and may be reached directly. */
@@ -121,7 +206,9 @@ final class LeaderSearch {
         }
         String address = addresses.of(leaderId);
         Avoided known = avoided.get(address);
-        return address != null && (known == null || nowNs - known.sinceNs >= avoidLeaderNs() || known.term < term);
+        return address != null
+                && !shared.isDown(address)
+                && (known == null || nowNs - known.sinceNs >= avoidLeaderNs() || known.term < term);
     }
 
     /** How long a node is avoided even when others name it as the leader: as long as they may take to notice its death and elect. */
@@ -138,7 +225,9 @@ final class LeaderSearch {
 
     /** The node arrived at will close. */
     void leave(long nowNs) {
+        begin(nowNs);
         avoid(aimedAt, nowNs);
+        addresses.aliasesOf(nodeId).forEach(alias -> avoid(alias, nowNs));
         avoid(addresses.of(nodeId), nowNs);
     }
 

@@ -3,8 +3,11 @@ package io.balsa.internal.client.remote;
 import io.balsa.codec.WelcomeDecoder;
 import io.balsa.codec.WelcomeDecoder.MemberDecoder;
 import io.balsa.config.Address;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
 import org.agrona.DirectBuffer;
@@ -13,35 +16,62 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where nodes can be reached: the members that nodes reported, and the addresses the client began with. Only the leader's
- * report removes an address, because any other node may have been removed itself and know none of today's members. Loop
- * thread.
+ * Where nodes can be reached. The <em>members</em> are those of the latest report that is up to date, and at first the configured addresses.
+ * All others are <em>fallbacks</em>: former members, and what lagging nodes reported. Only the leader's report removes an address, because any
+ * other node may have been removed itself. A configured address is never removed, because the cluster may be restored there. Loop thread.
  */
 final class NodeAddresses {
     private final List<String> configured;
     private final Int2ObjectHashMap<String> byId = new Int2ObjectHashMap<>();
     private final UnsafeBuffer learnedFrom = new UnsafeBuffer(0, 0);
-    /** In the order in which to try them. No report changes the order of known ones, so each gets its turn. */
-    private final SequencedSet<String> addresses;
+    /** The nodes that have answered at configured addresses, which may be spelled in another way than the members report them. */
+    private final Map<String, Integer> answeredBy = new HashMap<>();
+
+    // In the order in which to try them. No report changes the order within either, so each address gets its turn.
+    private final SequencedSet<String> members;
+    private final SequencedSet<String> fallbacks = new LinkedHashSet<>();
 
     private List<String> reported = List.of();
+    private boolean isReportAdopted;
     private boolean hasFormer;
 
     NodeAddresses(List<String> configured) {
         this.configured = configured;
-        this.addresses = new LinkedHashSet<>(configured);
+        this.members = new LinkedHashSet<>(configured);
     }
 
-    /** One more to try, until a leader reports the members. */
+    /** One more fallback, until a leader reports the members. */
     void add(String address) {
-        hasFormer |= addresses.add(address);
+        if (!members.contains(address) && !fallbacks.contains(address)) {
+            fallbacks.addFirst(address);
+            hasFormer = true;
+        }
     }
 
-    /** Every known address in turn. */
-    String next() {
-        String address = addresses.getFirst();
-        addresses.addLast(address);
-        return address;
+    Collection<String> members() {
+        return members;
+    }
+
+    Collection<String> fallbacks() {
+        return fallbacks;
+    }
+
+    /** A known address has had its turn. */
+    void moveToEnd(String address) {
+        (members.contains(address) ? members : fallbacks).addLast(address);
+    }
+
+    void onAnswer(String address, int nodeId) {
+        if (configured.contains(address)) {
+            answeredBy.put(address, nodeId);
+        }
+    }
+
+    /** The configured addresses at which that node has answered. */
+    List<String> aliasesOf(int nodeId) {
+        return configured.stream()
+                .filter(address -> answeredBy.getOrDefault(address, -1) == nodeId)
+                .toList();
     }
 
     /** Where a node can be reached, or null when nobody told. */
@@ -58,11 +88,6 @@ final class NodeAddresses {
         return reported.contains(address);
     }
 
-    /** How many addresses there are to try. */
-    int size() {
-        return addresses.size();
-    }
-
     /** Learns the members of a frame that was found whole, whose group of members begins there. Usually they are the same again. */
     void learn(WelcomeDecoder welcome, DirectBuffer frame, int offset, int length) {
         if (length == learnedFrom.capacity() && isLearned(frame, offset)) {
@@ -71,18 +96,37 @@ final class NodeAddresses {
         byte[] copy = new byte[length];
         frame.getBytes(offset, copy);
         learnedFrom.wrap(copy);
-        Set<String> members = new LinkedHashSet<>();
+        Set<String> named = new LinkedHashSet<>();
         for (MemberDecoder member : welcome.member()) {
             int id = member.id();
             String address = member.address();
             if (id > 0 && isAddress(address)) {
                 byId.put(id, address);
-                members.add(address);
+                named.add(address);
             }
         }
-        reported = List.copyOf(members);
-        addresses.addAll(members);
+        reported = List.copyOf(named);
+        reported.forEach(this::add);
+        isReportAdopted = false;
         hasFormer = true;
+    }
+
+    /** The last report is up to date: it names the members, and all other addresses become fallbacks. */
+    void adoptReport() {
+        if (isReportAdopted || reported.isEmpty()) {
+            return;
+        }
+        isReportAdopted = true;
+        Set<String> present = new LinkedHashSet<>(reported);
+        for (String address : configured) {
+            if (present.contains(of(answeredBy.getOrDefault(address, 0)))) {
+                present.add(address);
+            }
+        }
+        members.reversed().forEach(fallbacks::addFirst);
+        fallbacks.removeAll(present);
+        members.retainAll(present);
+        members.addAll(present);
     }
 
     /** The last report came from the leader: nodes that it does not name are members no more. */
@@ -90,7 +134,7 @@ final class NodeAddresses {
         if (hasFormer) {
             hasFormer = false;
             byId.values().removeIf(address -> !reported.contains(address));
-            addresses.removeIf(address -> !reported.contains(address) && !configured.contains(address));
+            fallbacks.removeIf(address -> !reported.contains(address) && !configured.contains(address));
         }
     }
 

@@ -33,6 +33,8 @@ final class NodeConnection implements Sender.Listener {
     private static final int TRIES = 20;
     /** Nodes that are left for the next, or tries that fail, in a row, before a search has taken longer than an election may. */
     private static final int FAST_DETOURS = 5;
+    /** Clients on shared links together ask about as often as so many would alone. */
+    private static final int FAST_SEARCHES = 16;
     /** How long a move waits for answers that a node owes which does not lead, and requests for the move. */
     private static final long MOVE_PATIENCE_NS = 250 * MS;
     /** No restored cluster is there in less time after the one before. */
@@ -111,6 +113,9 @@ final class NodeConnection implements Sender.Listener {
         }
         isWelcomed = false;
         drivenNs = nowNs;
+        if (state != State.DOWN && search.hasGoneDown()) {
+            return lose(nowNs);
+        }
         return switch (state) {
             case DOWN -> nowNs - pausedUntilNs >= 0 ? connect(nowNs) : 0;
             case CONNECTING -> connecting(nowNs);
@@ -237,13 +242,15 @@ final class NodeConnection implements Sender.Listener {
         }
         search.arrived(nodeId, leaderId, term, electionNs);
         if (search.isAtLeader()) {
+            search.end();
             detours = 0;
         } else if (staysWithFollower()) {
+            search.end();
             detours = 0;
             uselessTries = 0;
             home = search.aimedAt();
         } else {
-            uselessTries++;
+            uselessTries += Math.min(slowdown(), TRIES / 4);
         }
     }
 
@@ -365,11 +372,16 @@ final class NodeConnection implements Sender.Listener {
     /** A group without a leader for longer than an election takes is asked no more often than one that has one. */
     private long retryNs() {
         int doublings = Math.clamp(detours - FAST_DETOURS, 0, MOST_DOUBLINGS);
-        return Math.min(RETRY_NS << doublings, times.keepAliveNs());
+        return Math.min(slowdown() * RETRY_NS << doublings, times.keepAliveNs());
+    }
+
+    /** Each hello costs a host a turn, so those of many groups would delay their elections. A node announces a new leader unasked. */
+    private int slowdown() {
+        return isAtLeader() ? 1 : 1 + search.concurrentSearches() / FAST_SEARCHES;
     }
 
     /** Unless told otherwise a little less patient than followers are, so that this is elsewhere before they elect. */
-    private long answerNs() {
+    long answerNs() {
         return times.answerNs() > 0 ? times.answerNs() : Math.max(search.electionNs() / 5 * 4, 2 * times.keepAliveNs());
     }
 
@@ -401,12 +413,15 @@ final class NodeConnection implements Sender.Listener {
     }
 
     private int lose(long nowNs) {
+        boolean isRepeated = search.hasFailed(search.aimedAt());
         search.failed(nowNs);
         requests.loseSentBefore(Long.MAX_VALUE);
         // A node that served for a while may just have died, and another is there: no pause before the first try.
         boolean served = state == State.OPEN && nowNs - sinceNs >= times.keepAliveNs();
         failures = served ? 0 : failures + 1;
-        pausedUntilNs = served ? nowNs : nowNs + (FIRST_PAUSE_NS << Math.min(failures - 1, MOST_DOUBLINGS));
+        // The back-off begins once addresses fail again, so that it does not grow with their number.
+        int doublings = isRepeated || state == State.OPEN ? Math.min(failures - 1, MOST_DOUBLINGS) : 0;
+        pausedUntilNs = served ? nowNs : nowNs + (FIRST_PAUSE_NS << doublings);
         state = State.DOWN;
         return 1;
     }

@@ -1,5 +1,7 @@
 package io.balsa.internal.host.client;
 
+import io.balsa.internal.client.remote.ClientLoop;
+import io.balsa.internal.client.remote.ClientSettings.Times;
 import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.spi.Arrivals;
 import io.balsa.spi.ClientTransport;
@@ -10,7 +12,10 @@ import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A client's links, one for each host that it talks to, shared by all groups. Loop thread, except {@link #wake}. */
+/**
+ * A client's links, one for each host that it talks to, shared by all groups. A link detects the failure of its host once for all of them.
+ * Loop thread, except {@link #wake}.
+ */
 final class ClientLinks implements Arrivals {
     private static final int FRAMES_PER_POLL = 256;
 
@@ -23,6 +28,7 @@ final class ClientLinks implements Arrivals {
     private final Supplier<? extends ClientTransport> opener;
     private final Receiver receiver;
     private final long connectNs;
+    private final long keepAliveNs;
     private final int maxFrameLength;
     /** Opened before any address is known, to learn the longest frame. The first link takes it. */
     private @Nullable ClientTransport spare;
@@ -52,20 +58,58 @@ final class ClientLinks implements Arrivals {
         private long connectAtNs;
         private int backoff = 1;
 
+        /** Whether nothing has arrived since a frame was sent, or since the link was lost or opened. */
+        private boolean isUnanswered = true;
+        /** How long that has lasted, as far as this client was listening. */
+        private long silenceNs;
+
+        private long probedAtNs;
+        private boolean isDown;
+
         private Link(String address, ClientTransport transport, long nowNs) {
             this.address = address;
             this.transport = transport;
             this.connectAtNs = nowNs;
+            this.polledAtNs = nowNs;
+            this.probedAtNs = nowNs;
+        }
+
+        boolean send(DirectBuffer frame, int offset, int length) {
+            isUnanswered = true;
+            return transport.send(frame, offset, length);
+        }
+
+        /** Whether the host has answered no group and no probe for a timeout. */
+        boolean isDown() {
+            return isDown;
+        }
+
+        private void onHeard() {
+            isUnanswered = false;
+            isDown = false;
+            silenceNs = 0;
+        }
+
+        private void watch(ClientLoop prober) {
+            long connectTimeoutNs = connectNs * (transport.isHandshaking() ? Times.HANDSHAKE_FACTOR : 1);
+            isDown |= silenceNs >= (wasConnected ? prober.answerTimeoutNs() : connectTimeoutNs);
+            // One replica that hangs must not make its host count as down.
+            if (wasConnected && silenceNs >= keepAliveNs && polledAtNs - probedAtNs >= keepAliveNs) {
+                probedAtNs = polledAtNs;
+                prober.probe(transport);
+            }
         }
 
         @Override
         public void onFrame(DirectBuffer frame, int offset, int length) {
+            onHeard();
             isInFrame = false;
             receiver.onFrame(this, frame, offset, length);
         }
 
         @Override
         public void onProgress() {
+            onHeard();
             if (!isInFrame) {
                 isInFrame = true;
                 frameBeganNs = polledAtNs;
@@ -75,14 +119,20 @@ final class ClientLinks implements Arrivals {
         }
 
         private int poll(long nowNs) {
+            silenceNs += isUnanswered ? Math.clamp(nowNs - polledAtNs, 0, keepAliveNs) : 0;
             polledAtNs = nowNs;
             boolean isConnected = transport.isConnected();
             if (wasConnected && !isConnected) {
                 generation++;
+                isUnanswered = true;
+                isDown = true;
+            } else if (isConnected && !wasConnected) {
+                onHeard();
             }
             wasConnected = isConnected;
             backoff = isConnected ? 1 : backoff;
-            if (!isConnected && users > 0 && nowNs - connectAtNs >= 0) {
+            // Also without users: no group chooses a link while it is down.
+            if (!isConnected && nowNs - connectAtNs >= 0) {
                 connectAtNs = nowNs + backoff * connectNs;
                 backoff = Math.min(2 * backoff, MAX_BACKOFF);
                 transport.connect(address);
@@ -91,10 +141,10 @@ final class ClientLinks implements Arrivals {
         }
     }
 
-    /** @param connectNs after which a link that is not up is first begun anew */
-    ClientLinks(Supplier<? extends ClientTransport> opener, long connectNs, Receiver receiver) {
+    ClientLinks(Supplier<? extends ClientTransport> opener, Times times, Receiver receiver) {
         this.opener = opener;
-        this.connectNs = connectNs;
+        this.connectNs = times.connectNs();
+        this.keepAliveNs = times.keepAliveNs();
         this.receiver = receiver;
         ClientTransport first = opener.get();
         this.spare = first;
@@ -105,12 +155,21 @@ final class ClientLinks implements Arrivals {
         return maxFrameLength;
     }
 
-    /** The link to an address, opened if there is none. */
-    Link to(String address, long nowNs) {
+    @Nullable
+    Link find(String address) {
         for (int i = 0; i < links.size(); i++) {
             if (links.get(i).address.equals(address)) {
                 return links.get(i);
             }
+        }
+        return null;
+    }
+
+    /** The link to an address, opened if there is none. */
+    Link to(String address, long nowNs) {
+        Link known = find(address);
+        if (known != null) {
+            return known;
         }
         Link link = new Link(address, spare != null ? spare : opener.get(), nowNs);
         spare = null;
@@ -140,6 +199,15 @@ final class ClientLinks implements Arrivals {
             work += links.get(i).poll(nowNs);
         }
         return work;
+    }
+
+    /** After {@link #poll}: probes silent hosts through the client of the catalogue, of which every host has a replica. */
+    void watch(ClientLoop catalogue) {
+        for (int i = 0; i < links.size(); i++) {
+            if (links.get(i).isUnanswered) {
+                links.get(i).watch(catalogue);
+            }
+        }
     }
 
     int flush() {

@@ -42,15 +42,17 @@ public final class ClientShard implements Loop {
     private static final long LIVELY_NS = 20_000_000;
     private static final long TIDY_NS = 1_000_000_000;
 
-    /** How long the catalogue's client stays connected to learn the present hosts. */
-    private static final long REFRESH_NS = 1_000_000_000;
     /** Close timeouts that {@link #close} waits: for calls in flight, the links, and one more. */
     private static final int STEPS_OF_CLOSE = 3;
 
-    final NanoClock clock = SystemNanoClock.INSTANCE;
-    final Executor completers = Thread::startVirtualThread;
+    final NanoClock clock;
+    final Executor completers;
+    final boolean hasThreads;
     final BufferPool pool;
     final RunQueue<GroupClient> queue;
+
+    /** The groups that get turns and have not found their leader. */
+    int searches;
 
     private final Int2ObjectHashMap<GroupClient> groups = new Int2ObjectHashMap<>();
     private final ConcurrentLinkedQueue<Runnable> posted = new ConcurrentLinkedQueue<>();
@@ -69,14 +71,26 @@ public final class ClientShard implements Loop {
     private long workedAtNs;
     private long tidiedAtNs;
 
-    private ClientShard(ClientSettings settings, Supplier<? extends ClientTransport> transports) {
+    /** Without threads: the caller turns it, and those turns also complete futures. */
+    public ClientShard(ClientSettings settings, Supplier<? extends ClientTransport> transports, NanoClock clock) {
+        this(settings, transports, clock, false);
+    }
+
+    private ClientShard(
+            ClientSettings settings,
+            Supplier<? extends ClientTransport> transports,
+            NanoClock clock,
+            boolean hasThreads) {
+        this.clock = clock;
+        this.hasThreads = hasThreads;
+        completers = hasThreads ? Thread::startVirtualThread : this::post;
         this.settings = settings;
         workedAtNs = clock.nanoTime();
         tidiedAtNs = workedAtNs;
         pool = new BufferPool(settings.limits().submitRingBytes());
         queue = new RunQueue<>(1, workedAtNs);
         reports = new ReportQuestions(settings.clusterName(), completers);
-        links = new ClientLinks(transports, settings.times().connectNs(), this::onFrame);
+        links = new ClientLinks(transports, settings.times(), this::onFrame);
         try {
             catalogue = add(new ClientSettings(
                     settings.clusterName(),
@@ -101,7 +115,7 @@ public final class ClientShard implements Loop {
 
     /** @param transports opens a link's transport; called on the loop for all but the first */
     public static ClientShard start(ClientSettings settings, Supplier<? extends ClientTransport> transports) {
-        ClientShard shard = new ClientShard(settings, transports);
+        ClientShard shard = new ClientShard(settings, transports, SystemNanoClock.INSTANCE, true);
         shard.runner.start();
         return shard;
     }
@@ -201,19 +215,28 @@ public final class ClientShard implements Loop {
         return client;
     }
 
-    /** A group looks for its leader. Its replicas may have moved, even to hosts that joined while this client was idle. */
+    /** A group looks for its leader. Its replicas may have moved to any host while its client was idle. */
     void onSearch(GroupClient client) {
         if (client.groupId != Catalogue.GROUP_ID) {
-            catalogue.stayAwakeUntil(clock.nanoTime() + REFRESH_NS);
             catalogue.loop.memberIds().forEach(host -> client.loop.addAddress(memberAddress(host)));
         }
     }
 
     /** The link to an address, or to the host that a group's member is named after. Null for a host that the catalogue has not reported. */
     ClientLinks.@Nullable Link linkTo(String member) {
-        int host = GroupSpec.hostOf(member);
-        String address = host == 0 ? member : catalogue.loop.addressOf(host);
+        String address = addressOf(member);
         return address == null ? null : links.to(address, clock.nanoTime());
+    }
+
+    /** Also true for a host that has left the catalogue. Opens no link. */
+    boolean isDown(String member) {
+        String address = addressOf(member);
+        return address == null || (links.find(address) instanceof ClientLinks.Link link && link.isDown());
+    }
+
+    private @Nullable String addressOf(String member) {
+        int host = GroupSpec.hostOf(member);
+        return host == 0 ? member : catalogue.loop.addressOf(host);
     }
 
     int maxFrameLength() {
@@ -260,6 +283,7 @@ public final class ClientShard implements Loop {
     public int turn() {
         long nowNs = clock.nanoTime();
         int work = links.poll(nowNs) + runPosted() + reports.poll(nowNs);
+        links.watch(catalogue.loop);
         if (nowNs - tidiedAtNs >= TIDY_NS) {
             tidiedAtNs = nowNs;
             links.closeUnused(catalogue.loop::isMemberAddress);

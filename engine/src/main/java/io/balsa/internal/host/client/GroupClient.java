@@ -9,9 +9,11 @@ import io.balsa.internal.client.SessionTerms;
 import io.balsa.internal.client.remote.ClientHandle;
 import io.balsa.internal.client.remote.ClientLoop;
 import io.balsa.internal.client.remote.ClientSettings;
+import io.balsa.internal.client.remote.SharedLinks;
 import io.balsa.internal.eventloop.Wakeup;
 import io.balsa.internal.host.FrameInbox;
 import io.balsa.internal.host.RunQueue;
+import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.spi.ClientTransport;
 import java.util.concurrent.CountDownLatch;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The client of one group within a {@link ClientShard}: an ordinary client loop on the shared links. While it has no calls it gets no turns
  * and sends nothing, and it remembers its leader and its session. With a session timeout or a message listener it sends keep-alives.
+ * So does the client of the catalogue, which would otherwise miss that the hosts are replaced.
  */
 final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
     private static final long TICK_NS = 1_000_000;
@@ -45,7 +48,7 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
     /** Between the turns of a client that has no calls, but must stay connected. */
     private final long idleTickNs;
 
-    private long awakeUntilNs;
+    private boolean isSearching;
     private volatile boolean mustStop;
     private boolean isStopping;
     private long stopByNs;
@@ -62,7 +65,7 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
                 calls.completions(),
                 shard.completers,
                 settings.limits().backlogs().maxCompleterThreads(),
-                true);
+                shard.hasThreads);
         inbox = new FrameInbox(shard.pool, settings.limits().submitRingBytes());
         loop = new ClientLoop(settings, new SharedLink(), calls, shard.clock, id);
         calls.connect(this, completer);
@@ -71,7 +74,6 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
         hasSessionTimeout = kept != null;
         long sessionTimeoutNs = kept == null ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(kept.timeoutMs());
         idleTickNs = Math.min(settings.times().keepAliveNs() / 2, sessionTimeoutNs / TICKS_PER_SESSION_TIMEOUT);
-        awakeUntilNs = shard.clock.nanoTime();
         ClientSettings.Messages wanted = settings.messages();
         messages = wanted == null
                 ? null
@@ -80,11 +82,6 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
             loop.deliverTo(messages);
             messages.start("balsa-client-messages-" + groupId);
         }
-    }
-
-    void stayAwakeUntil(long untilNs) {
-        awakeUntilNs = untilNs;
-        shard.queue.add(this);
     }
 
     void onFrame(ClientLinks.Link from, DirectBuffer frame, int offset, int length) {
@@ -96,6 +93,7 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
     /** @return false after the last turn */
     boolean turn(long nowNs) {
         int work = loop.turn();
+        countSearch(loop.isSearching());
         if (mustStop && !isStopping) {
             isStopping = true;
             stopByNs = nowNs + closeTimeoutNs;
@@ -116,14 +114,23 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
 
     private void rest(long nowNs) {
         loop.releaseBuffers();
-        if (loop.needsConnection() || nowNs - awakeUntilNs < 0) {
+        if (loop.needsConnection() || groupId == Catalogue.GROUP_ID) {
             shard.queue.addAt(this, nowNs + (loop.isLively() ? TICK_NS : idleTickNs));
         } else {
+            countSearch(false);
             shard.queue.cancelTimer(this);
         }
     }
 
+    private void countSearch(boolean searches) {
+        if (searches != isSearching) {
+            isSearching = searches;
+            shard.searches += searches ? 1 : -1;
+        }
+    }
+
     void finish(boolean inGoodOrder) {
+        countSearch(false);
         shard.queue.cancelTimer(this);
         try {
             loop.refuseCalls();
@@ -190,21 +197,33 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
     }
 
     /** The group's view of whichever link it uses. */
-    private final class SharedLink implements ClientTransport {
-        private boolean hasConnected;
+    private final class SharedLink implements ClientTransport, SharedLinks {
+        private @Nullable String linkedTo;
         private long progress;
 
         @Override
         public void connect(String address) {
-            if (hasConnected) {
-                shard.onSearch(GroupClient.this);
-            }
-            hasConnected = true;
+            linkedTo = address;
             close();
             link = shard.linkTo(address);
             if (link != null) {
                 link.users++;
             }
+        }
+
+        @Override
+        public boolean isDown(String address) {
+            return link != null && address.equals(linkedTo) ? link.isDown() : shard.isDown(address);
+        }
+
+        @Override
+        public void addFallbacks() {
+            shard.onSearch(GroupClient.this);
+        }
+
+        @Override
+        public int searches() {
+            return shard.searches;
         }
 
         @Override
@@ -242,7 +261,7 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
 
         @Override
         public boolean send(DirectBuffer frame, int offset, int length) {
-            return isConnected() && link != null && link.transport.send(frame, offset, length);
+            return isConnected() && link != null && link.send(frame, offset, length);
         }
 
         @Override

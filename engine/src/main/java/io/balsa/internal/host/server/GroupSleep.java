@@ -37,6 +37,7 @@ final class GroupSleep {
     private int formerLeader;
 
     private long busyAtNs;
+    private long awaitedUntilNs;
     // Follower: what the leader said when it went to sleep. 0 for no leader.
     private int leader;
     private long leaderIncarnation;
@@ -50,6 +51,7 @@ final class GroupSleep {
         this.hosts = hosts;
         this.sleepAfterNs = sleepAfterNs;
         this.busyAtNs = nowNs;
+        this.awaitedUntilNs = nowNs;
     }
 
     /** A frame from a member is put into the inbox. */
@@ -73,6 +75,17 @@ final class GroupSleep {
                     CheckReportDecoder.TEMPLATE_ID -> {}
             default -> isCalled = true;
         }
+    }
+
+    /** A remote client, or a candidate that cannot win, may be waiting for this replica's campaign. */
+    void onAwaited(long electionTimeoutNs) {
+        // Its timer may have begun just now, and have jitter and a lower priority on top.
+        awaitedUntilNs = hosts.nowNs() + 2 * electionTimeoutNs;
+    }
+
+    /** Whether a campaign at that time overtakes the paced ones. */
+    boolean isAwaited(long atNs) {
+        return atNs - awaitedUntilNs < 0;
     }
 
     /** A leader says that it sleeps. Frames that it sent before may still be in the inbox. */

@@ -10,6 +10,8 @@ import io.balsa.codec.HostReportRequestDecoder;
 import io.balsa.codec.MembershipAnswerDecoder;
 import io.balsa.codec.MembershipQueryDecoder;
 import io.balsa.codec.ReadmissionRequestDecoder;
+import io.balsa.codec.VoteRequestDecoder;
+import io.balsa.core.Raft;
 import io.balsa.internal.request.Principal;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.FrameReceiver;
@@ -32,6 +34,7 @@ final class HostRouter implements FrameReceiver {
     private final ReceivedFrame header = new ReceivedFrame();
     private final AppendEntriesDecoder append = new AppendEntriesDecoder();
     private final AppendReplyDecoder reply = new AppendReplyDecoder();
+    private final VoteRequestDecoder vote = new VoteRequestDecoder();
     private final GroupSleepDecoder asleep = new GroupSleepDecoder();
     private final Long2ObjectHashMap<Client> clients = new Long2ObjectHashMap<>();
 
@@ -128,11 +131,25 @@ final class HostRouter implements FrameReceiver {
         GroupSleep sleep = replica.sleep();
         if (sleep != null) {
             sleep.onFrame(header.template(), header.sender());
+            if (isFromLaggingCandidate(replica, frame, length)) {
+                sleep.onAwaited(shard.groupConfig.electionTimeoutNs());
+            }
         }
         if (!(shard.load.isBusy() && replica.isWaiting() && canWait(replica, frame, length))) {
             shard.queue.add(replica);
         }
         return true;
+    }
+
+    private boolean isFromLaggingCandidate(Replica replica, DirectBuffer frame, int length) {
+        if (header.template() != VoteRequestDecoder.TEMPLATE_ID
+                || !HostLinks.hasBlock(header, VoteRequestDecoder.BLOCK_LENGTH, length)) {
+            return false;
+        }
+        vote.wrap(frame, header.bodyOffset(), header.blockLength(), header.version());
+        Raft raft = Objects.requireNonNull(replica.loop()).raft();
+        long lastTerm = raft.termAt(raft.lastIndex());
+        return vote.lastLogTerm() == lastTerm ? vote.lastLogIndex() < raft.lastIndex() : vote.lastLogTerm() < lastTerm;
     }
 
     /** Whether a frame needs no turn of its own: a divergence check, or the acknowledgement of what is committed already. */
@@ -211,7 +228,9 @@ final class HostRouter implements FrameReceiver {
                 && client.groups.size() > 2 * shard.replicas().size()) {
             client.groups.removeIfInt(groupId -> shard.find(groupId) == null);
         }
-        replica.hasClientFrame = true;
+        if (replica.sleep() instanceof GroupSleep sleep) {
+            sleep.onAwaited(shard.groupConfig.electionTimeoutNs());
+        }
         shard.queue.add(replica);
     }
 

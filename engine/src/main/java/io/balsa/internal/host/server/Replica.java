@@ -100,8 +100,6 @@ public final class Replica extends RunQueue.Item {
     long longBlocks;
     /** Has asked this leader for its readmission since the last turn; 0 for none. */
     int hostToReadmit;
-    /** Set by the router until the next turn. */
-    boolean hasClientFrame;
 
     Replica(
             Shard shard,
@@ -295,8 +293,8 @@ public final class Replica extends RunQueue.Item {
 
     private void turn(NodeLoop running, GroupSleep sleeping, long nowNs) {
         // If each frame could begin a campaign or a probe, whose frames begin others, a busy host would never catch up.
-        boolean isHeld = shard.queue.overtakes(this) && !isCatalogue() && !hasClientFrame && running.isIdle();
-        hasClientFrame = false;
+        boolean isHeld =
+                shard.queue.overtakes(this) && !isCatalogue() && !sleeping.isAwaited(nowNs) && running.isIdle();
         isWaiting = false;
         storableBytes = 0;
         sleeping.beforeTurn(nowNs, isHeld, shard.load.isBusy() && !isCatalogue());
@@ -436,7 +434,7 @@ public final class Replica extends RunQueue.Item {
             return false;
         }
         tickNs = 0;
-        if (leads || isCatalogue()) {
+        if (leads || isCatalogue() || Objects.requireNonNull(sleep).isAwaited(nowNs + restNs)) {
             shard.queue.addAt(this, nowNs + restNs);
         } else {
             // No caller waits, so a campaign begins only when the host has time to finish it.

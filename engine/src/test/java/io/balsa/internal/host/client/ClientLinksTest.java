@@ -2,6 +2,7 @@ package io.balsa.internal.host.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.internal.client.remote.ClientSettings.Times;
 import io.balsa.spi.ClientTransport;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -12,7 +13,8 @@ class ClientLinksTest {
     private static final long CONNECT_NS = 500;
 
     private final SlowHost host = new SlowHost();
-    private final ClientLinks links = new ClientLinks(() -> host, CONNECT_NS, (link, frame, offset, length) -> {});
+    private final ClientLinks links =
+            new ClientLinks(() -> host, new Times(CONNECT_NS, 100, 0), (link, frame, offset, length) -> {});
     private long nowNs;
 
     /** Every attempt costs a host new buffers, so clients that give up too early keep it too busy to answer in time. */

@@ -67,6 +67,9 @@ final class TurnedHosts {
     /** Wraps the journal of each replica that is created from now on, by the id of its group. */
     BiFunction<Integer, Journal, Journal> aroundJournals = (groupId, journal) -> journal;
 
+    /** Turns the clients. */
+    Runnable afterRound = () -> {};
+
     private final ReplicaObserver observer = new ReplicaObserver() {
         @Override
         public Journal observe(GroupSpec group, Journal journal) {
@@ -326,6 +329,7 @@ final class TurnedHosts {
         for (int i = 0; i < ms; i++) {
             nowNs += 1_000_000;
             up.values().forEach(Host::turn);
+            afterRound.run();
         }
     }
 

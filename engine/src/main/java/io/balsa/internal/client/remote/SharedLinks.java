@@ -1,0 +1,20 @@
+package io.balsa.internal.client.remote;
+
+/** What a client knows from the clients of other groups that use the same links. Loop thread. */
+public interface SharedLinks {
+    /** For a client with a link of its own. */
+    SharedLinks NONE = new SharedLinks() {};
+
+    /** Whether that address is known to be unreachable, so that this client need not wait for its own timeout. */
+    default boolean isDown(String address) {
+        return false;
+    }
+
+    /** Called before the client chooses among its fallbacks, to add those that it does not know. */
+    default void addFallbacks() {}
+
+    /** How many clients are looking for their leaders. */
+    default int searches() {
+        return 0;
+    }
+}
