@@ -4,6 +4,7 @@ import io.balsa.api.Effects;
 import io.balsa.api.StateMachineSchema;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -11,13 +12,15 @@ import org.jspecify.annotations.Nullable;
 final class EchoedEffects {
     private final Simulation simulation;
     private final Effects real;
+    private final Consumer<String> onSchema;
     private final Transcript transcript;
     private final Deque<Boolean> answers = new ArrayDeque<>();
     // Hashes of all that each instance has done.
     private long ofFirst;
     private long ofSecond;
 
-    EchoedEffects(Simulation simulation, Effects real, Transcript transcript) {
+    EchoedEffects(Simulation simulation, Effects real, Transcript transcript, Consumer<String> onSchema) {
+        this.onSchema = onSchema;
         this.simulation = simulation;
         this.real = real;
         this.transcript = transcript;
@@ -99,7 +102,11 @@ final class EchoedEffects {
     private abstract class WithSchema implements Effects {
         @Override
         public boolean declareSchema(StateMachineSchema schema) {
-            return real.declareSchema(schema);
+            boolean isStored = real.declareSchema(schema);
+            if (isStored) {
+                onSchema.accept(schema.text());
+            }
+            return isStored;
         }
 
         @Override

@@ -47,6 +47,9 @@ abstract class Host implements Caller {
     boolean wasMadeToDiverge;
     int lives;
 
+    /** That the state machine of its last start declared; empty for none. */
+    String schema = "";
+
     @Nullable
     RuntimeException failure;
 
@@ -126,6 +129,7 @@ abstract class Host implements Caller {
 
     final void beforeStart() {
         lives++;
+        schema = "";
         failure = null;
         process = null;
         replica = null;

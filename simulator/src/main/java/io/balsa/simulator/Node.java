@@ -245,6 +245,15 @@ public final class Node {
         return host.snapshots.list();
     }
 
+    /**
+     * The schema that its state machine declared at the last attempt to start; empty for none.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public String declaredSchema() {
+        return host.schema;
+    }
+
     /** Its current options, or those of its last run. */
     public NodeOptions options() {
         return options;

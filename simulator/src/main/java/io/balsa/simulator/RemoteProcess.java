@@ -116,6 +116,10 @@ final class RemoteProcess implements Caller {
         return simulation.isHosted() && kept == null && hearer == null && own.isIdle() && !transport.hasWaiting();
     }
 
+    int dialedNode() {
+        return transport.node();
+    }
+
     /** The session that it keeps alive; null for none. */
     SessionCalls.@Nullable Name keptSession() {
         return kept == null ? null : own.session();

@@ -110,7 +110,7 @@ final class Replica implements StateMachine {
 
     @Override
     public void attach(Effects effects) {
-        echoed = new EchoedEffects(simulation, effects, transcript);
+        echoed = new EchoedEffects(simulation, effects, transcript, text -> node.host().schema = text);
         first.attach(echoed.first());
         second.attach(echoed.second());
     }

@@ -31,6 +31,7 @@ public final class SimClient implements OutcomeHandler {
     private boolean usesStream;
     private @Nullable Stream stream;
     private int resumes;
+    private int operationsOfEarlierProcesses;
 
     private record Stream(CallForms process, CallStream state, CallForms calls) {}
 
@@ -66,6 +67,29 @@ public final class SimClient implements OutcomeHandler {
         }
     }
 
+    /**
+     * The node that a remote client is linked or connecting to; 0 for none.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public int dialedNode() {
+        return caller instanceof RemoteProcess process ? process.dialedNode() : 0;
+    }
+
+    /**
+     * When the newest applied command of its present process was submitted; 0 for none.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public long lastServedNs() {
+        return operations.stream()
+                .skip(operationsOfEarlierProcesses)
+                .filter(call -> call.kind() == Operation.Kind.COMMAND && call.isApplied())
+                .mapToLong(Operation::invokedNs)
+                .max()
+                .orElse(0);
+    }
+
     Caller caller() {
         return caller;
     }
@@ -77,6 +101,7 @@ public final class SimClient implements OutcomeHandler {
 
     void moveTo(RemoteProcess process) {
         caller = process;
+        operationsOfEarlierProcesses = operations.size();
     }
 
     /** Submits in a node's process from now on; what is open stays where it is. */

@@ -1,10 +1,14 @@
 package io.balsa.simulator.check;
 
+import io.balsa.codec.EntryType;
 import io.balsa.internal.statemachine.StoredSchemas;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.RepairLimits;
 import io.balsa.simulator.Storage;
+import io.balsa.spi.EntryFrame;
 import io.balsa.spi.JournalException;
+import java.util.HashSet;
+import java.util.Set;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
@@ -21,6 +25,21 @@ final class StopsOnlyOnFaults extends Checker {
     /** Faults that had hit a node's disk when its last life ended, or did not begin. */
     private final Long2LongHashMap known = new Long2LongHashMap(NONE);
 
+    /** The schemas of the nodes that have appended one as leaders. */
+    private final Set<String> appendedSchemas = new HashSet<>();
+
+    private final Set<Long> termsWithSchema = new HashSet<>();
+
+    @Override
+    void onAppend(NodeView view, EntryFrame entry) {
+        // The leader is the first node that writes an entry of its term.
+        if (entry.type() == EntryType.SCHEMA
+                && termsWithSchema.add(entry.term())
+                && view.node() instanceof Node leader) {
+            appendedSchemas.add(leader.declaredSchema());
+        }
+    }
+
     @Override
     void onRefused(NodeView node) {
         requireFault(node, "refuses to start");
@@ -31,7 +50,12 @@ final class StopsOnlyOnFaults extends Checker {
         requireFault(node, "stops");
     }
 
-    /** Rule 57: the cause is the release that the test started, not the disk. */
+    /** Rule 57: a node may refuse its data only if a leader with another schema has written to the log. */
+    private boolean isOfOtherRelease(Node node, Throwable failure) {
+        return hasIncompatibleTypes(failure)
+                && appendedSchemas.stream().anyMatch(schema -> !schema.equals(node.declaredSchema()));
+    }
+
     private static boolean hasIncompatibleTypes(Throwable failure) {
         return failure instanceof StoredSchemas.IncompatibleException
                 || (failure.getCause() instanceof Throwable cause && hasIncompatibleTypes(cause));
@@ -47,7 +71,7 @@ final class StopsOnlyOnFaults extends Checker {
                 || RepairLimits.hasStoppedAtHole(node)
                 || storage.faultsInjected() > Math.max(0, known.get(view.id()));
         known.put(view.id(), storage.faultsInjected());
-        if (node.failure() instanceof JournalException failure && !hadFault && !hasIncompatibleTypes(failure)) {
+        if (node.failure() instanceof JournalException failure && !hadFault && !isOfOtherRelease(node, failure)) {
             String why = storage.isDamaged() ? " although it must repair its damage: " : " although its disk is well: ";
             require(false, view, what + why + failure.getMessage());
         }

@@ -51,7 +51,8 @@ public final class SimClientTransport implements ClientTransport {
         return id;
     }
 
-    int node() {
+    /** That it is linked or connecting to; 0 for none. */
+    public int node() {
         return node;
     }
 

@@ -21,6 +21,8 @@ public enum Demand {
     A_READ_ANSWERED,
     /** A call whose request or answer is lost under the same leader ends long before its timeout. */
     A_LOST_CALL_RECOVERED,
+    /** A remote client that knows the members tries no former one while they elect a leader. */
+    A_FAILOVER_AMONG_MEMBERS,
     /** Whoever did not hear the newest message to its session was told that it missed some. */
     EVERY_GAP_TOLD,
     /** The state machine hears the end of each session whose client kept it alive and is gone. */

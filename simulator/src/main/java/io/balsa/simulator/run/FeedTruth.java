@@ -14,7 +14,6 @@ import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +31,8 @@ final class FeedTruth implements NodeObserver, StepObserver {
     private final Checksum checksum = new Checksum();
     private final TreeMap<Long, Seen> applied = new TreeMap<>();
     private final Map<Integer, Log> logs = new TreeMap<>();
-    private final TreeSet<Long> restored = new TreeSet<>();
+    /** By the id of each snapshot: the {@link Log#unservableIndex} of the node that took it. */
+    private final Map<Long, Long> inherited = new TreeMap<>();
 
     /** A node that has applied this index knows the cursor. */
     private long cursorKnownAt = Long.MAX_VALUE;
@@ -54,8 +54,11 @@ final class FeedTruth implements NodeObserver, StepObserver {
         boolean hasTurned;
         /** Of the last snapshot that its state came from. */
         long restoredIndex;
-        /** Of the newest snapshot from before the cursor that any node had restored by then. */
-        long inheritedIndex;
+        /**
+         * A snapshot from before the cursor does not record what was applied, so no feed can use the log up to it. A later snapshot inherits
+         * that from the node that took it.
+         */
+        long unservableIndex;
     }
 
     FeedTruth(Simulation simulation, Jury jury) {
@@ -143,10 +146,22 @@ final class FeedTruth implements NodeObserver, StepObserver {
 
     @Override
     public void onRestore(Node node, long index) {
+        recordSnapshots(node);
         log(node).restoredIndex = index;
-        restored.add(index);
-        Long beforeCursor = restored.lower(cursorKnownAt);
-        log(node).inheritedIndex = beforeCursor == null ? 0 : beforeCursor;
+        log(node).unservableIndex = index < cursorKnownAt
+                ? index
+                : node.snapshots().stream()
+                        .filter(head -> head.index() == index)
+                        .mapToLong(head -> inherited.getOrDefault(head.id(), 0L))
+                        .max()
+                        .orElse(0);
+    }
+
+    /** A snapshot appears first on the disk of the node that took it. One that was being written at a crash may appear after the restart. */
+    private void recordSnapshots(Node node) {
+        for (SnapshotHead head : node.snapshots()) {
+            inherited.putIfAbsent(head.id(), log(node).unservableIndex);
+        }
     }
 
     @Override
@@ -183,7 +198,9 @@ final class FeedTruth implements NodeObserver, StepObserver {
 
     @Override
     public void onEnd(Node node) {
-        logs.remove(node.id());
+        Log next = new Log();
+        next.unservableIndex = log(node).unservableIndex;
+        logs.put(node.id(), next);
     }
 
     @Override
@@ -194,10 +211,11 @@ final class FeedTruth implements NodeObserver, StepObserver {
         }
         Log log = log(node);
         long firstIndex = node.firstIndex();
-        // A snapshot from before the cursor does not record what was applied, so no feed can use the log before it.
-        // A later snapshot inherits that from the node that took it.
-        long unservable = log.restoredIndex < cursorKnownAt ? log.restoredIndex : log.inheritedIndex;
-        if (firstIndex > Math.max(log.firstIndex, Math.max(node.holesUpTo(), unservable) + 1)
+        recordSnapshots(node);
+        if (log.restoredIndex == 0) {
+            log.unservableIndex = 0;
+        }
+        if (firstIndex > Math.max(log.firstIndex, Math.max(node.holesUpTo(), log.unservableIndex) + 1)
                 && firstIndex > cursorAtMost
                 && log.appliedIndex >= cursorKnownAt) {
             require(

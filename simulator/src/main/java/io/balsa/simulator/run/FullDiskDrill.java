@@ -8,6 +8,7 @@ import io.balsa.simulator.Registers;
 import io.balsa.simulator.Seconds;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
+import io.balsa.simulator.StepObserver;
 import io.balsa.simulator.nemesis.Demand;
 import io.balsa.simulator.nemesis.DiskAction;
 import io.balsa.simulator.nemesis.LivenessException;
@@ -85,7 +86,7 @@ final class FullDiskDrill {
         minority.subList((minority.size() - 1) / 2, minority.size()).clear();
         minority.forEach(node -> node.storage().runOutOfSpace(RESERVE_BYTES));
         Demand demand = Demand.A_FULL_MINORITY_STOPS_NOBODY;
-        if (leader.isHosted()) {
+        if (leader.isHosted() && minority.contains(leader) && sleepsOn(leader, demand)) {
             // The leader of a sleeping group hands over when a call wakes it.
             until(demand, () -> judge.write(clients.getFirst(), OWN_KEY), Operation::isApplied);
         }
@@ -96,6 +97,18 @@ final class FullDiskDrill {
         for (SimClient client : clients) {
             until(demand, () -> judge.read(client, OWN_KEY), Operation::isApplied);
         }
+    }
+
+    /** Waits until the leader has handed over, or has sent its followers nothing for an election timeout. @return whether it still leads */
+    private boolean sleepsOn(Node leader, Demand demand) {
+        long[] sentNs = {simulation.nowNs()};
+        simulation.observe((StepObserver) (watched, step) -> {
+            if (step.turned() == leader && step.sent().stream().anyMatch(message -> message.to() > 0)) {
+                sentNs[0] = watched.nowNs();
+            }
+        });
+        within(demand, () -> !leader.isLeader() || simulation.nowNs() - sentNs[0] > electionNs);
+        return leader.isLeader();
     }
 
     private void serve(List<SimClient> clients) {

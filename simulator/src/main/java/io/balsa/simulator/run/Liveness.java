@@ -36,8 +36,6 @@ final class Liveness {
      * was dead until now.
      */
     static final long REMOTE_NS = Duration.ofSeconds(4).toNanos();
-    /** And for each former member, whose address it may try first: the timeout of a connection, and the pause after it. */
-    private static final long FORMER_ADDRESS_NS = Duration.ofSeconds(1).toNanos();
     /** Every call that was open is answered: so long after the patience of the node that has it. */
     static final int CALLS_WITHIN = 4;
     /** No change of the members is under way: so long after the time that a new member may take to catch up. */
@@ -60,6 +58,7 @@ final class Liveness {
     private final Judge judge;
     private final Backlog backlog;
     private final Electorate electorate;
+    private final FormerMembers former;
     private final int keys;
     private final long electionNs;
     private final long submitNs;
@@ -67,7 +66,8 @@ final class Liveness {
     private final JournalRepairs repairs;
     private final long checkNs;
 
-    Liveness(Stage stage, Load load, Judge judge, Parameters parameters) {
+    Liveness(Stage stage, Load load, Judge judge, Parameters parameters, FormerMembers former) {
+        this.former = former;
         this.simulation = stage.simulation();
         this.stage = stage;
         this.load = load;
@@ -128,10 +128,9 @@ final class Liveness {
         for (Node node : up()) {
             callThrough(simulation.client(node.id()), 0);
         }
-        int former = simulation.nodes().size() - electorate.members().size();
         for (SimClient client : simulation.clients()) {
             if (client.isRemote()) {
-                callThrough(client, REMOTE_NS + former * FORMER_ADDRESS_NS);
+                callThrough(client, REMOTE_NS + former.allowanceNs(client, electorate.inForce()));
             }
         }
         recoverLostCalls();

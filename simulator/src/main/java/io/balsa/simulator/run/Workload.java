@@ -21,6 +21,7 @@ final class Workload {
     private final Plan plan;
     private final Judge judge;
     private final Load load;
+    private final FormerMembers former;
     private final FeedReaders readers;
     private final ClientChurn churn;
     private final @Nullable ReplayTruth replays;
@@ -34,6 +35,7 @@ final class Workload {
         replays = jury.includes(ReplayTruth.NAME) ? ReplayTruth.watch(simulation) : null;
         judge = new Judge(simulation, jury);
         simulation.observe(tally);
+        former = new FormerMembers(simulation);
         load = new Load(simulation, judge, parameters, new Chance(seed).branch(LOAD));
         load.begin();
         Bursts bursts = new Bursts(simulation, judge, plan, new Chance(seed).branch(BURSTS));
@@ -63,12 +65,13 @@ final class Workload {
 
     /** After the healing. @return false if the group is damaged beyond repair */
     boolean checkLiveness() {
-        if (!new Liveness(stage, load, judge, stage.slowest()).check()) {
+        if (!new Liveness(stage, load, judge, stage.slowest(), former).check()) {
             return false;
         }
         readers.check(stage);
         churn.awaitEndOfSessions();
         new FullDiskDrill(stage, judge).checkAfter(plan);
+        former.checkFailover(stage, judge);
         return true;
     }
 
