@@ -38,6 +38,7 @@
     <module>transport-aeron</module>
     <module>simulator</module>
     <module>typed</module>
+    <module>admin</module>
     <module>visualizer</module>
     <module>redis</module>
     <module>server</module>
@@ -145,6 +146,11 @@
       <dependency>
         <groupId>io.balsa</groupId>
         <artifactId>balsa-typed</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>balsa-admin</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -413,7 +419,7 @@
           <version>3.4.0</version>
         </plugin>
         <plugin>
-          <!-- mvn -B -DskipTests -pl typed,transport-aeron -am compile javadoc:javadoc-no-fork -->
+          <!-- mvn -B -DskipTests -pl admin,typed,transport-aeron -am compile javadoc:javadoc-no-fork -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
@@ -421,6 +427,7 @@
             <!-- The API: the public types of these files, less those marked @hidden. ReleasedNamesTest reads this list. -->
             <sourceFileIncludes>
               <sourceFileInclude>io/balsa/*.java</sourceFileInclude>
+              <sourceFileInclude>io/balsa/admin/*.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/api/*.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/config/*.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/metrics/*.java</sourceFileInclude>

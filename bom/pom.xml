@@ -64,6 +64,11 @@
         <artifactId>balsa-typed</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>balsa-admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -33,6 +33,10 @@
       <groupId>io.balsa</groupId>
       <artifactId>balsa-typed</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-admin</artifactId>
+    </dependency>
     <!-- Reads the logs and snapshots that the examples wrote as JSON in earlier releases. -->
     <dependency>
       <groupId>tools.jackson.core</groupId>

@@ -25,6 +25,13 @@
     <!-- The typed layer, with its binary codec. For JSON (Protocol.of), also add tools.jackson.core:jackson-databind. -->
     <dependency><groupId>io.balsa</groupId><artifactId>balsa-typed</artifactId></dependency>
 
+    <!-- The admin port: /livez, /readyz, and /metrics for Prometheus. -->
+    <dependency><groupId>io.balsa</groupId><artifactId>balsa-admin</artifactId></dependency>
+
+    <!-- Balsa logs through System.Logger. These send it to Logback, which src/main/resources/logback.xml configures. -->
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk-platform-logging</artifactId><version>2.0.18</version><scope>runtime</scope></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.6.6</version><scope>runtime</scope></dependency>
+
     <!-- For testing your state machine under simulated faults. -->
     <dependency><groupId>io.balsa</groupId><artifactId>balsa-simulator</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>6.1.3</version><scope>test</scope></dependency>

@@ -19,6 +19,14 @@ groups:
           summary: "{{ $labels.instance }} does not answer"
           action: "Read its log and start it again. The cluster keeps working while a majority is running."
 
+      - alert: BalsaLoopStalled
+        expr: balsa_loop_stalled > 0
+        for: 15s
+        labels: { severity: critical }
+        annotations:
+          summary: "the event loop of {{ $labels.instance }} is stalled, and its other metrics are out of date"
+          action: "Its log or a thread dump shows where the state machine waits. Restart the node if it is deadlocked."
+
       - alert: BalsaMemberSilent
         expr: min by (job, member) (balsa_member_answers and on (job, instance) balsa_leader > 0) < 1
         for: 1m
@@ -142,6 +150,16 @@ groups:
         annotations:
           summary: "{{ $labels.job }} refuses commands, because no majority has room on its disk"
           action: "Make room on the disks that balsa status names. Writes resume by themselves."
+
+      # A backup moves its cursor at every tenth sync. Raise the limit if its --sync-interval is above 10s.
+      - alert: BalsaBackupBehind
+        # A member that is cut off does not see the cursor move.
+        expr: max by (job, cursor) (balsa_cursor_lag_seconds{cursor=~"backup-.*"} and on (job, instance) balsa_leader_known > 0) > 120
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.cursor }} of {{ $labels.job }} lacks the commands of the last {{ $value | humanizeDuration }}"
+          action: "Start balsa backup --follow again. If that backup is retired, run balsa cursor delete."
 
       - alert: BalsaMemoryNearlyFull
         expr: balsa_redis_memory_used_bytes / balsa_redis_memory_limit_bytes > 0.9

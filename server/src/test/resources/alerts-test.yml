@@ -193,3 +193,19 @@ tests:
         exp_alerts: [ { exp_labels: { job: balsa, instance: a, severity: critical }, exp_annotations: {
           summary: "a has not repaired its journal for 10 minutes",
           action: "Its log names the entries, and the members that it waits for: see docs/repair.md." } } ]
+
+  - name: one backup is dead, and a member that is cut off misjudges another
+    interval: 1m
+    input_series:
+      - { series: 'balsa_leader_known{job="balsa", instance="a"}', values: "1x5" }
+      - { series: 'balsa_leader_known{job="balsa", instance="b"}', values: "0x5" }
+      - { series: 'balsa_cursor_lag_seconds{job="balsa", instance="a", cursor="backup-1"}', values: "0+60x5" }
+      - { series: 'balsa_cursor_lag_seconds{job="balsa", instance="a", cursor="backup-2"}', values: "10x5" }
+      - { series: 'balsa_cursor_lag_seconds{job="balsa", instance="b", cursor="backup-2"}', values: "0+60x5" }
+      - { series: 'balsa_cursor_lag_seconds{job="balsa", instance="a", cursor="reports"}', values: "0+60x5" }
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: BalsaBackupBehind
+        exp_alerts: [ { exp_labels: { job: balsa, cursor: backup-1, severity: critical }, exp_annotations: {
+          summary: "backup-1 of balsa lacks the commands of the last 5m 0s",
+          action: "Start balsa backup --follow again. If that backup is retired, run balsa cursor delete." } } ]

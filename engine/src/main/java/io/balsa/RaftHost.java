@@ -19,6 +19,7 @@ import io.balsa.internal.host.server.HostSummary;
 import io.balsa.internal.host.server.HostThreads;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.JvmFlags;
+import io.balsa.internal.runtime.AdminModule;
 import io.balsa.metrics.NodeMetrics;
 import io.balsa.spi.Journal;
 import io.balsa.spi.NodeIdentity;
@@ -93,7 +94,7 @@ public final class RaftHost implements AutoCloseable {
 
     private RaftHost(HostThreads threads, BalsaConfig config) {
         this.threads = threads;
-        this.catalogueNode = new RaftNode(threads.catalogue());
+        this.catalogueNode = new RaftNode(threads.catalogue(), config);
         this.catalogue = new CatalogueCalls(catalogueNode::submit, catalogueNode::query);
         this.config = config.section(HostConfig.class);
         this.id = config.cluster().nodeId();
@@ -261,6 +262,15 @@ public final class RaftHost implements AutoCloseable {
         return threads.isStalled();
     }
 
+    /**
+     * This host's replica of the catalogue, whose members are the hosts.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public RaftNode catalogueNode() {
+        return catalogueNode;
+    }
+
     /** Whether the host has stopped, because it was closed or has failed. */
     public boolean isStopped() {
         return catalogueNode.isStopped();
@@ -367,6 +377,7 @@ public final class RaftHost implements AutoCloseable {
             var factory = required(stateMachines, "stateMachines");
             var openJournal = required(journal, "journal");
             var openTransport = required(transport, "transport");
+            AdminModule.warnIfMissing(config);
             WarmUpParticipants.warmMember(WarmUpParticipants.Kind.HOSTS, config, warmUp, null);
             var eventsOf = groupListeners;
             var messagesOf = messages;

@@ -16,11 +16,13 @@ import io.balsa.internal.platform.DirectMemory;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.JvmFlags;
 import io.balsa.internal.platform.WaitingThreads;
+import io.balsa.internal.runtime.AdminModule;
 import io.balsa.internal.runtime.ListenerThread;
 import io.balsa.internal.runtime.NodeHandle;
 import io.balsa.internal.runtime.NodeThreads;
 import io.balsa.internal.runtime.ReplicaAssembly;
 import io.balsa.internal.runtime.ShardThreads;
+import io.balsa.internal.runtime.StatusDetails;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.metrics.NodeMetrics;
 import io.balsa.node.Counters;
@@ -46,10 +48,17 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
     private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
 
     private final NodeHandle threads;
+    private final @Nullable BalsaConfig config;
 
+    /** A replica on a host. */
     RaftNode(NodeHandle threads) {
+        this(threads, null);
+    }
+
+    RaftNode(NodeHandle threads, @Nullable BalsaConfig config) {
         super(threads.calls());
         this.threads = threads;
+        this.config = config;
     }
 
     /**
@@ -62,7 +71,28 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
         return new Builder(config);
     }
 
-    /** The node's status, captured consistently during the call. After the node has stopped, its last status. */
+    /**
+     * What the node was started with; null for a group's replica on a host.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public @Nullable BalsaConfig config() {
+        return config;
+    }
+
+    /**
+     * What was captured with the last {@link #status}.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public StatusDetails statusDetails() {
+        return threads.details();
+    }
+
+    /**
+     * The node's status, captured consistently during the call. After the node has stopped, its last status. If the event loop does not
+     * answer within a second, the last one known, marked as {@linkplain NodeStatus#isStalled stalled}.
+     */
     public NodeStatus status() {
         return threads.status();
     }
@@ -192,6 +222,7 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
             Service service = Service.of(required(stateMachine, "stateMachine"), config.sessions());
             var openJournal = required(journal, "journal");
             var openTransport = required(transport, "transport");
+            AdminModule.warnIfMissing(config);
             DirectMemory.check(config);
             WarmUpParticipants.warmMember(WarmUpParticipants.Kind.NODES, config, warmUp, stateMachine);
             try {
@@ -241,7 +272,7 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
                         "this state machine has the state of the node that its builder started before, and the whole"
                                 + " log is applied to it again: give .stateMachine(...) a new one before each start()");
             }
-            return new RaftNode(NodeThreads.start(config, setup, events, messages));
+            return new RaftNode(NodeThreads.start(config, setup, events, messages), config);
         }
 
         private static <T> T required(@Nullable T part, String name) {

@@ -24,6 +24,8 @@ import java.util.TreeMap;
  * @param members the health of every member, including this node, as far as it is known here
  * @param security which of its links are not protected by TLS, and what it refused
  * @param divergence whether its state machine agrees with those of the other members
+ * @param isStalled whether the event loop did not answer within a second, usually because the state machine blocks it. The other
+ *     components are then the last ones known, and may be out of date
  */
 public record NodeStatus(
         int nodeId,
@@ -41,7 +43,8 @@ public record NodeStatus(
         List<PeerStatus> peers,
         List<MemberStatus> members,
         Security security,
-        Divergence divergence) {
+        Divergence divergence,
+        boolean isStalled) {
     /**
      * The result of comparing this node's state machine with those of the other members.
      *
@@ -97,6 +100,44 @@ public record NodeStatus(
     public NodeStatus {
         peers = List.copyOf(peers);
         members = List.copyOf(members);
+    }
+
+    /** A status that is not stalled. */
+    public NodeStatus(
+            int nodeId,
+            RoleName role,
+            long term,
+            int votedFor,
+            int leaderId,
+            long firstIndex,
+            long lastIndex,
+            long durableIndex,
+            long commitIndex,
+            long appliedIndex,
+            String durability,
+            Membership membership,
+            List<PeerStatus> peers,
+            List<MemberStatus> members,
+            Security security,
+            Divergence divergence) {
+        this(
+                nodeId,
+                role,
+                term,
+                votedFor,
+                leaderId,
+                firstIndex,
+                lastIndex,
+                durableIndex,
+                commitIndex,
+                appliedIndex,
+                durability,
+                membership,
+                peers,
+                members,
+                security,
+                divergence,
+                false);
     }
 
     /** A status with {@link Divergence#NONE}. */
@@ -199,5 +240,31 @@ public record NodeStatus(
                 membership,
                 peers,
                 List.of());
+    }
+
+    /**
+     * A copy that is marked as stalled.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public NodeStatus asStalled() {
+        return new NodeStatus(
+                nodeId,
+                role,
+                term,
+                votedFor,
+                leaderId,
+                firstIndex,
+                lastIndex,
+                durableIndex,
+                commitIndex,
+                appliedIndex,
+                durability,
+                membership,
+                peers,
+                members,
+                security,
+                divergence,
+                true);
     }
 }

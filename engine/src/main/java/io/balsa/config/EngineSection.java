@@ -19,6 +19,7 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
             new EngineSection<>("balsa.divergence", DivergenceConfig.class),
             new EngineSection<>("balsa.security", SecurityConfig.class),
             new EngineSection<>("balsa.warm-up", WarmUpConfig.class),
+            new EngineSection<>("balsa.admin", AdminConfig.class),
             new EngineSection<>("balsa.host", HostConfig.class));
 
     private static final long US = 1_000;
@@ -42,6 +43,7 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
         return type.cast(
                 switch (path) {
                     case "balsa" -> cluster(in);
+                    case "balsa.admin" -> AdminConfig.read(in);
                     case "balsa.raft" -> raft(in);
                     case "balsa.limits" -> limits(in);
                     case "balsa.loop" -> loop(in);

@@ -15,7 +15,7 @@ import java.util.ServiceLoader;
  * merges them. So each of Balsa's jars has a copy of both under a name of its own, which the root {@code pom.xml} adds.
  */
 final class ModuleFiles {
-    private static final List<String> MODULES = List.of("engine", "journal", "transport-aeron", "redis", "server");
+    private static final List<String> MODULES = List.of("engine", "journal", "transport-aeron", "redis");
 
     private ModuleFiles() {}
 

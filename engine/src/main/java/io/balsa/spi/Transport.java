@@ -92,7 +92,7 @@ public interface Transport extends Arrivals, AutoCloseable {
     }
 
     /**
-     * Named values for {@code balsa status}. Must not block.
+     * Named values for {@code balsa status} and the metrics. Any thread. Must not block.
      *
      * @hidden Internal, not part of the API.
      */

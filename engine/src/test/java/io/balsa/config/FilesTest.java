@@ -97,7 +97,7 @@ class FilesTest {
         String absent = "is not a known key; remove it, or put the module that has it on the class path";
         assertThatExceptionOfType(ConfigException.class)
                 .isThrownBy(() -> BalsaConfig.load(node))
-                .withMessageMatching(Stream.of("journal", "server", "admin")
+                .withMessageMatching(Stream.of("journal", "server")
                         .map(section -> "\\Q" + node + "\\E:\\d+: balsa\\." + section + ": " + absent)
                         .collect(Collectors.joining("\n")));
     }

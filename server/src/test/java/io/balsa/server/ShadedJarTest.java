@@ -28,7 +28,7 @@ class ShadedJarTest {
     void everySettingIsTheSameWhicheverFileSurvives() throws Exception {
         String expected = BalsaConfig.parse(FILE, "node.conf").settings().toString();
         List<URL> references = Collections.list(getClass().getClassLoader().getResources(REFERENCE));
-        assertThat(references).hasSizeGreaterThanOrEqualTo(5);
+        assertThat(references).hasSizeGreaterThanOrEqualTo(4);
         for (URL survivor : references) {
             assertThat(settings(survivor)).as("%s", survivor).isEqualTo(expected);
             assertThat(ConfigFactory.parseURL(survivor).resolve().isResolved())

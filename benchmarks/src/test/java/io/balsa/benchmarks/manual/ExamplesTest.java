@@ -26,6 +26,7 @@ class ExamplesTest {
     private static final String FRAGMENT = """
         package examples;
         import io.balsa.*;
+        import io.balsa.admin.*;
         import io.balsa.api.*;
         import io.balsa.config.*;
         import io.balsa.journal.*;

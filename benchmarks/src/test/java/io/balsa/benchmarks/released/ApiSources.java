@@ -30,7 +30,8 @@ import javax.tools.ToolProvider;
 
 /** The source files that the root pom passes to Javadoc, and the declarations that {@code @hidden} marks as internal. */
 final class ApiSources {
-    private static final List<String> MODULES = List.of("engine", "journal", "transport-aeron", "simulator", "typed");
+    private static final List<String> MODULES =
+            List.of("engine", "journal", "transport-aeron", "simulator", "typed", "admin");
     private static final Pattern INCLUDE = Pattern.compile("<sourceFileInclude>(.*?)<");
     private static final Pattern MARK = Pattern.compile("^\\s*@hidden\\b", Pattern.MULTILINE);
 

@@ -56,7 +56,7 @@ public final class StatusBoard {
 
     /**
      * The status at some time between this call and its return. The last one known when the loop has ended, or after a
-     * second when it does not turn. Any thread.
+     * second, marked as stalled, when it does not turn. Any thread.
      */
     public NodeStatus ask(Wakeup wakeup) {
         // A thread that is interrupted does not park, and would keep the loop from its processor.
@@ -70,7 +70,8 @@ public final class StatusBoard {
         while (answer.number < wanted && !ended && clock.nanoTime() - deadlineNs < 0) {
             LockSupport.parkNanos(this, PAUSE_NS);
         }
-        return answer.status;
+        Answer last = answer;
+        return last.number < wanted && !ended ? last.status.asStalled() : last.status;
     }
 
     private synchronized long next() {

@@ -18,6 +18,10 @@ public final class CatchUp {
         this.listener = listener;
     }
 
+    public boolean isBehind() {
+        return isBehind;
+    }
+
     /** Once a turn. {@code committedIndex}: as the leader tells it. */
     public void look(long appliedIndex, long committedIndex, long nowNs) {
         boolean isLate = nowNs - targetAtNs >= PATIENCE_NS;

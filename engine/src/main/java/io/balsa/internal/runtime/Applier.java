@@ -286,6 +286,8 @@ final class Applier implements LoopPart {
         Reason refusal = machine.begin(entry);
         if (refusal != null || machine.isRepeated()) {
             service.feed().skip(entry);
+        } else if (entry.isCommand() || entry.isOnce()) {
+            service.feed().onCommands(entry);
         }
         if (refusal != null) {
             quota--;

@@ -6,6 +6,7 @@ import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.api.Reason;
 import io.balsa.api.RoleName;
 import io.balsa.internal.divergence.DivergenceMetrics;
+import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.metrics.Durations;
 import io.balsa.metrics.Metric;
 import io.balsa.metrics.NodeMetrics;
@@ -13,6 +14,7 @@ import io.balsa.metrics.Stage;
 import io.balsa.node.Counter;
 import io.balsa.node.Counters;
 import io.balsa.node.DropReason;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -43,9 +45,13 @@ final class MetricList {
         log();
         status.members().forEach(this::member);
         values.addAll(SecurityMetrics.of(status.security()));
+        values.addAll(
+                SecurityMetrics.ofCertificate(loop.parts.context.transport().statusValues()));
+        values.addAll(loop.details.gauges().metrics());
         snapshots();
         divergence();
         disk();
+        freeSpace();
         scrub();
         clocks();
         turns();
@@ -180,6 +186,29 @@ final class MetricList {
                 Counter.QUERIES_FORWARDED);
     }
 
+    /** Left out where the store does not know it. */
+    private void freeSpace() {
+        SnapshotSetup disk = loop.parts.router.status.disk;
+        if (disk == null) {
+            return;
+        }
+        long free;
+        try {
+            free = disk.store().freeBytes();
+        } catch (IOException e) {
+            return;
+        }
+        if (free != Long.MAX_VALUE) {
+            gauge("balsa.disk.free", "bytes", "Free space on the disk of the data directory.", NO_TAGS, free);
+            gauge(
+                    "balsa.disk.free.limit",
+                    "bytes",
+                    "Free space below which the disk counts as low.",
+                    NO_TAGS,
+                    disk.config().minFreeBytes());
+        }
+    }
+
     private void scrub() {
         count("balsa.scrub.passes", "Completed passes of the scrub.", NO_TAGS, loop.parts.journal.scrubPasses());
         String help = "Read by the scrub from the journal and the snapshots.";
@@ -188,6 +217,7 @@ final class MetricList {
     }
 
     private void turns() {
+        gauge("balsa.loop.stalled", "", "1 while the loop does not answer.", NO_TAGS, status.isStalled() ? 1 : 0);
         count("balsa.loop.turns", "Turns of the loop.", Counter.TURNS);
         count("balsa.loop.turns.idle", "Turns that found nothing to do.", Counter.IDLE_TURNS);
         double longest = counters.get(Counter.MAX_TURN_NS) / NS_PER_SECOND;

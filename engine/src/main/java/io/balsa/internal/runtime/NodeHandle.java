@@ -59,6 +59,11 @@ public final class NodeHandle {
         return loop.statusBoard().ask(control);
     }
 
+    /** At least as recent as the last {@link #status} that returned. */
+    public StatusDetails details() {
+        return loop.details;
+    }
+
     /** The numbers of this moment. Asks the loop, as {@link #status} does. */
     public NodeMetrics metrics() {
         return loop.metrics(status());

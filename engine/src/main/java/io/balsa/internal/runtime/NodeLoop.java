@@ -53,6 +53,9 @@ public final class NodeLoop implements Loop, JournalEvents {
     private final LimitsConfig limits;
     private final StatusBoard statusBoard;
 
+    /** As of the last status that was published. Any thread. */
+    volatile StatusDetails details;
+
     /** In this turn: commands and reads that moved. */
     private int work;
 
@@ -72,7 +75,8 @@ public final class NodeLoop implements Loop, JournalEvents {
         journal = setup.journal;
         transport = setup.transport;
         limits = setup.limits;
-        statusBoard = new StatusBoard(this::status, setup.clocks.monotonic());
+        statusBoard = new StatusBoard(this::publishStatus, setup.clocks.monotonic());
+        details = StatusDetails.INITIAL;
     }
 
     /**
@@ -311,6 +315,11 @@ public final class NodeLoop implements Loop, JournalEvents {
     /** The status between two turns. Loop thread. */
     public NodeStatus status() {
         return NodeStatuses.of(parts.context, journal, parts.applier, parts.failureDetector);
+    }
+
+    private NodeStatus publishStatus() {
+        details = StatusDetails.of(this);
+        return status();
     }
 
     /** The named values of a {@code StatusReply}, in a new map. Between two turns. */

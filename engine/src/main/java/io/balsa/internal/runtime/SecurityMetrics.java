@@ -1,7 +1,9 @@
 package io.balsa.internal.runtime;
 
 import io.balsa.api.NodeStatus;
+import io.balsa.internal.security.Credentials;
 import io.balsa.metrics.Metric;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,26 @@ public final class SecurityMetrics {
         failed.forEach((cause, count) -> metrics.add(counter(
                 "balsa.tls.handshakes.failed", "Failed TLS handshakes.", "cause", cause.replace(' ', '_'), count)));
         return metrics;
+    }
+
+    /** @param transport its status values */
+    static List<Metric> ofCertificate(Map<String, Object> transport) {
+        double expiry = transport.get(Credentials.EXPIRY) instanceof String time
+                ? (double) Instant.parse(time).getEpochSecond()
+                : Double.POSITIVE_INFINITY;
+        return List.of(
+                new Metric(
+                        Metric.Kind.GAUGE,
+                        "balsa.certificate.expiry.timestamp",
+                        "seconds",
+                        "When the certificate in use or its authority expires, in Unix time; infinite with TLS off.",
+                        Map.of(),
+                        expiry),
+                gauge(
+                        "balsa.certificate.reload.failed",
+                        "1 while changed security settings or files cannot be used; see the log for the cause.",
+                        Map.of(),
+                        transport.containsKey(Credentials.RELOAD_FAILURE) ? 1 : 0));
     }
 
     private static Metric gauge(String name, String help, Map<String, String> tags, double value) {

@@ -30,7 +30,7 @@ final class StatusAnswers {
     private final NodeLoop loop;
     private final LoopContext context;
     private final Refusals refusals;
-    private final @Nullable SnapshotSetup disk;
+    final @Nullable SnapshotSetup disk;
 
     private volatile long freeBytes = UNKNOWN;
     private volatile boolean isMeasuring;
@@ -63,6 +63,10 @@ final class StatusAnswers {
         if (length <= context.transport().maxFrameLength()) {
             context.transport().reply(link, frame, 0, length);
         }
+    }
+
+    boolean isRejected() {
+        return refusals.refusedBy() != null;
     }
 
     private boolean waitsForDisk() {

@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
  * the mode is off and there is no configuration file.
  */
 public final class Credentials implements AutoCloseable {
+    // Names in statusValues().
+    public static final String EXPIRY = "tls_certificate_expiry";
+    public static final String RELOAD_FAILURE = "tls_reload_failure";
+
     private static final System.Logger LOG = System.getLogger("io.balsa.security");
     private static final Map<Key, Watcher> OPEN = new HashMap<>();
 
@@ -116,10 +120,10 @@ public final class Credentials implements AutoCloseable {
         values.put("tls_mode", view.mode());
         String failure = reloadFailure();
         if (failure != null) {
-            values.put("tls_reload_failure", failure.replaceAll("\\p{Cc}", " "));
+            values.put(RELOAD_FAILURE, failure.replaceAll("\\p{Cc}", " "));
         }
         if (view.mode() != Mode.OFF) {
-            values.put("tls_certificate_expiry", String.valueOf(view.expiry()));
+            values.put(EXPIRY, String.valueOf(view.expiry()));
             values.put("tls_authorities", view.authorities().size());
         }
         return values;

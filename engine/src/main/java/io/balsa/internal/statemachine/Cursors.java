@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class Cursors {
     private final TreeMap<String, Cursor> byName = new TreeMap<>();
     private final LongHashSet owners = new LongHashSet();
+    private final CommandTimes commandTimes = new CommandTimes();
     private long lowest = Long.MAX_VALUE;
     private String lowestName = "";
     private boolean hasOwners;
@@ -52,6 +53,16 @@ public final class Cursors {
 
     public @Nullable Cursor find(String name) {
         return byName.get(name);
+    }
+
+    void onCommands(EntryFrame entry) {
+        commandTimes.onCommands(entry.lastIndex(), TimeStamps.millis(entry.clusterTimeMs()), lowest);
+    }
+
+    Map<String, Long> oldestUnreadMs() {
+        Map<String, Long> times = new TreeMap<>();
+        byName.forEach((name, cursor) -> times.put(name, commandTimes.firstFrom(cursor.index())));
+        return times;
     }
 
     public int size() {

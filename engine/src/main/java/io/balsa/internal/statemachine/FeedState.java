@@ -12,6 +12,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -201,6 +202,18 @@ public final class FeedState {
             holdableBytes -= stretches.second(0);
             stretches.removeFirst(1);
         }
+    }
+
+    /** The commands of an entry are being applied. */
+    public void onCommands(EntryFrame entry) {
+        if (cursors != null) {
+            cursors.onCommands(entry);
+        }
+    }
+
+    /** For each cursor, the cluster time of the oldest command that it has not passed; {@link Long#MAX_VALUE} if there is none. */
+    public Map<String, Long> oldestUnreadMs() {
+        return cursors == null ? Map.of() : cursors.oldestUnreadMs();
     }
 
     /** The lowest index from which readers may hold the log. */

@@ -367,6 +367,10 @@ public final class Service {
         sessions.releaseBuffers();
     }
 
+    public int pendingTimers() {
+        return timers.size();
+    }
+
     /** How many sessions are open. */
     public int sessions() {
         return sessions.size();

@@ -35,6 +35,10 @@ final class Timers {
         }
     }
 
+    int size() {
+        return byId.size();
+    }
+
     void schedule(long id, long atMs) {
         add(new Timer(id, atMs, ++lastNumber));
     }

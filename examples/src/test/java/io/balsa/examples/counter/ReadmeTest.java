@@ -24,7 +24,7 @@ class ReadmeTest {
     private static final Path ROOT = Path.of(System.getProperty("repository.root"));
     private static final Path SOURCES = ROOT.resolve("examples/src/main/java/io/balsa/examples/counter");
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Pattern PROPERTY = Pattern.compile("<([a-z.-]+\\.version)>(.*?)</");
+    private static final Pattern PROPERTY = Pattern.compile("<([a-z0-9.-]+\\.version)>(.*?)</");
     private static final Pattern VERSIONED =
             Pattern.compile("<artifactId>(?!my-service)[^<]*</artifactId>\\s*<version>[^<]*</version>");
     private static final int PROMISED_LINES = 25;
@@ -75,7 +75,7 @@ class ReadmeTest {
                 .map(match -> match.group().replace("junit-jupiter", "junit-bom"))
                 .toList();
         assertThat(versioned)
-                .hasSize(7)
+                .hasSize(9)
                 .allSatisfy(artifact -> assertThat(build).containsIgnoringWhitespaces(artifact));
     }
 
@@ -94,6 +94,7 @@ class ReadmeTest {
         }
         for (Path output : outputs) {
             await(output, "added 5, which makes ");
+            await(output, "metrics on http://127.0.0.1:");
         }
         String[] addresses = ports.stream().map(ReadmeTest::address).toArray(String[]::new);
         Path client = start("@" + ROOT.resolve("jvm.args"), CounterClient.class, addresses);

@@ -1,13 +1,13 @@
 package io.balsa.server.doctor;
 
 import io.balsa.api.Member;
+import io.balsa.config.AdminConfig;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.SecurityConfig;
 import io.balsa.config.SecurityConfig.Mode;
 import io.balsa.internal.security.Credentials;
 import io.balsa.internal.security.TlsFailures.Failure;
 import io.balsa.redis.ServerConfig;
-import io.balsa.server.admin.AdminConfig;
 import io.balsa.transport.aeron.AeronConfig;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,9 +1,9 @@
 package io.balsa.server.doctor;
 
 import io.balsa.api.Member;
+import io.balsa.config.AdminConfig;
 import io.balsa.config.BalsaConfig;
 import io.balsa.redis.ServerConfig;
-import io.balsa.server.admin.AdminConfig;
 import io.balsa.transport.aeron.AeronConfig;
 import java.io.IOException;
 import java.net.DatagramSocket;

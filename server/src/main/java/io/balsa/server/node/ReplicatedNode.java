@@ -13,8 +13,6 @@ import io.balsa.redis.store.Draft;
 import io.balsa.redis.store.KeyValueStore;
 import io.balsa.redis.store.Subscribers;
 import io.balsa.redis.store.Users;
-import io.balsa.server.admin.Home;
-import io.balsa.server.admin.NodeNews;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.DirectBuffer;

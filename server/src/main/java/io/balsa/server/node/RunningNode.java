@@ -1,6 +1,7 @@
 package io.balsa.server.node;
 
 import io.balsa.RaftNode;
+import io.balsa.admin.AdminServer;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.Rules;
@@ -13,10 +14,6 @@ import io.balsa.redis.RedisServer;
 import io.balsa.redis.Replicated;
 import io.balsa.redis.ServerConfig;
 import io.balsa.redis.store.KeyValueStore;
-import io.balsa.server.admin.AdminConfig;
-import io.balsa.server.admin.AdminServer;
-import io.balsa.server.admin.Home;
-import io.balsa.server.admin.NodeNews;
 import io.balsa.transport.aeron.AeronConfig;
 import io.balsa.transport.aeron.AeronTransport;
 import java.io.IOException;
@@ -32,16 +29,12 @@ public final class RunningNode implements AutoCloseable {
 
     private final RaftNode node;
     private final RedisServer server;
-    private final @Nullable AdminServer admin;
+    private final AdminServer admin;
     private final Credentials credentials;
     private final Duration closeLimit;
 
     private RunningNode(
-            RaftNode node,
-            RedisServer server,
-            @Nullable AdminServer admin,
-            Credentials credentials,
-            Duration closeLimit) {
+            RaftNode node, RedisServer server, AdminServer admin, Credentials credentials, Duration closeLimit) {
         this.credentials = credentials;
         this.node = node;
         this.server = server;
@@ -94,7 +87,7 @@ public final class RunningNode implements AutoCloseable {
             ServerConfig fitted = serverConfig.with(serverConfig.memory().of(heapBytes(limits)));
             RedisServer server =
                     RedisServer.open(fitted, replicated, store::keyspace, store::roster, store.occupancy());
-            AdminServer admin = openAdmin(config, node, news, home, server);
+            AdminServer admin = openAdmin(node, server);
             introduce(config, node, server);
             long closeNs = serverConfig.longestFarewellNs()
                     + serverConfig.closeTimeoutNs()
@@ -106,19 +99,9 @@ public final class RunningNode implements AutoCloseable {
         }
     }
 
-    private static @Nullable AdminServer openAdmin(
-            BalsaConfig config, RaftNode node, NodeNews news, Home home, RedisServer server) throws IOException {
-        AdminConfig adminConfig = config.section(AdminConfig.class);
-        if (!adminConfig.enabled()) {
-            return null;
-        }
+    private static AdminServer openAdmin(RaftNode node, RedisServer server) throws IOException {
         try {
-            AdminServer admin = AdminServer.open(config, node, news, registry -> {
-                server.meters().bindTo(registry);
-                home.bindTo(registry);
-            });
-            LOG.log(System.Logger.Level.INFO, "metrics on {0}", admin.metricsUrl());
-            return admin;
+            return AdminServer.open(node, server.meters());
         } catch (IOException e) {
             server.close();
             throw e;
@@ -190,7 +173,7 @@ public final class RunningNode implements AutoCloseable {
 
     /** Where monitoring asks; null when there is no such port. */
     public @Nullable InetSocketAddress adminAddress() {
-        return admin == null ? null : admin.address();
+        return admin.address();
     }
 
     /** Most that {@link #close} should take. */
@@ -212,9 +195,7 @@ public final class RunningNode implements AutoCloseable {
         server.leave();
         node.close();
         server.close();
-        if (admin != null) {
-            admin.close();
-        }
+        admin.close();
         credentials.close();
     }
 }

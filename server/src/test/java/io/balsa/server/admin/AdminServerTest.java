@@ -103,6 +103,8 @@ class AdminServerTest {
         exported.add("balsa_member_round_trip_seconds");
         // Only while a cursor holds the log.
         exported.add("balsa_cursor_held_entries");
+        // Only while a cursor exists; EmbeddedAdminTest has one.
+        exported.add("balsa_cursor_lag_seconds");
         exported.removeIf(name -> name.endsWith("_seconds_max"));
         assertThat(documented).isEqualTo(exported);
     }
@@ -114,6 +116,8 @@ class AdminServerTest {
         Set<String> exported = names(SAMPLE, get("/metrics"));
         // Only a leader of several knows it.
         exported.add("balsa_member_round_trip_seconds");
+        // Only while a cursor exists; EmbeddedAdminTest has one.
+        exported.add("balsa_cursor_lag_seconds");
         String dashboard = String.join(
                 "\n",
                 new JsonMapper()

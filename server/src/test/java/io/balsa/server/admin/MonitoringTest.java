@@ -2,11 +2,18 @@ package io.balsa.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.RaftClient;
+import io.balsa.api.CommandFeed;
+import io.balsa.api.Member;
+import io.balsa.config.BalsaConfig;
+import io.balsa.config.ClusterConfig;
 import io.balsa.server.SaysWhySkipped;
+import io.balsa.server.cli.Operator;
 import io.balsa.server.client.RedisClient;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;
+import io.balsa.transport.aeron.AeronClientTransport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +63,8 @@ class MonitoringTest {
                     .toList();
             try (Prometheus prometheus = Prometheus.start(folder, ALERTS, targets)) {
                 NodeProcess leader = cluster.awaitLeader(PATIENCE);
+                openBackupCursor(
+                        BalsaConfig.load(Path.of(Operator.file(cluster, 1))).cluster());
                 List<String> open = expressions();
                 assertThat(open).hasSizeGreaterThan(30);
                 Awaitility.await().atMost(PATIENCE).untilAsserted(() -> {
@@ -69,6 +78,18 @@ class MonitoringTest {
                                 .isNotEmpty()
                                 .containsOnly("ok"));
             }
+        }
+    }
+
+    private static void openBackupCursor(ClusterConfig cluster) {
+        List<String> addresses =
+                cluster.initialMembers().all().stream().map(Member::address).toList();
+        try (RaftClient client = RaftClient.builder(addresses)
+                        .cluster(cluster.name())
+                        .transport(AeronClientTransport::open)
+                        .start();
+                CommandFeed feed = client.tail("backup-1", 1)) {
+            feed.commit(1).join();
         }
     }
 

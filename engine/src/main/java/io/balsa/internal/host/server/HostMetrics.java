@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The metrics of a host. None has a tag for a group, so their number is fixed. */
+/** The metrics of a host. None has a tag for a group. */
 public final class HostMetrics {
     /** Prefixes of the metrics of the catalogue's replica that describe the host, and keep their names, so that the alerts for nodes work. */
     private static final List<String> OF_CATALOGUE = List.of(
@@ -18,6 +18,8 @@ public final class HostMetrics {
             "balsa.clock.",
             "balsa.cluster.time.",
             "balsa.tls.",
+            "balsa.certificate.",
+            "balsa.disk.free",
             "balsa.scrub.");
 
     private HostMetrics() {}
@@ -26,6 +28,7 @@ public final class HostMetrics {
         List<Metric> all = new ArrayList<>(gauges(host));
         all.add(gauge("stalled", "1 while no group gets a turn.", isStalled ? 1 : 0));
         all.addAll(counters(host));
+        all.addAll(host.gauges().metrics());
         all.addAll(StorageMetrics.of(host.storage().counters()));
         all.addAll(DivergenceMetrics.gauges(host.fenced(), host.disputed()));
         all.addAll(DivergenceMetrics.counters(

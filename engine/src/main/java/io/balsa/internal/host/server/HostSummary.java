@@ -4,6 +4,7 @@ import io.balsa.api.Member;
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.internal.host.HostReport;
 import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.StateGauges;
 import io.balsa.node.Counter;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +34,8 @@ public record HostSummary(
         Totals totals,
         int fenced,
         int disputed,
-        HostStorage storage) {
+        HostStorage storage,
+        StateGauges gauges) {
 
     /** Counters summed over all replicas since the start, also over those that are gone. */
     public record Totals(long commands, long applied, long elections, long divergences, long repairs) {
@@ -56,6 +58,7 @@ public record HostSummary(
         Tally tally = new Tally(shard, replicas.erased());
         for (Replica replica : shard.replicas()) {
             tally.addDivergence(replica);
+            tally.addGauges(replica);
             if (!replica.isCatalogue()) {
                 tally.add(replica, replica.hasEnded() && replicas.isLeaving(replica));
             }
@@ -80,7 +83,8 @@ public record HostSummary(
                 tally.totals,
                 tally.fenced,
                 tally.disputed,
-                new HostStorage(shard));
+                new HostStorage(shard),
+                tally.gauges);
     }
 
     private static final class Tally {
@@ -89,6 +93,7 @@ public record HostSummary(
         final List<String> leaderless = new ArrayList<>();
         final List<String> blocked = new ArrayList<>();
         final List<String> stopped = new ArrayList<>();
+        final StateGauges gauges = new StateGauges();
         final Shard shard;
         final boolean isAnyReplaced;
         Totals totals;
@@ -104,6 +109,13 @@ public record HostSummary(
             this.isAnyReplaced = !shard.catalogue.successors().isEmpty()
                     || shard.catalogue.moves().isUsed();
             this.totals = erased;
+        }
+
+        void addGauges(Replica replica) {
+            NodeLoop loop = replica.loop();
+            if (loop != null && !replica.hasEnded()) {
+                gauges.add(loop);
+            }
         }
 
         /** The catalogue counts here too. */

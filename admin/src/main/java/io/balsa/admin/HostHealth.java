@@ -1,6 +1,7 @@
-package io.balsa.server.admin;
+package io.balsa.admin;
 
 import io.balsa.RaftHost;
+import io.balsa.RaftNode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -17,17 +18,15 @@ final class HostHealth implements Health {
             "the host's shard is stalled by a state machine or an overloaded machine; its log has the stack trace";
 
     private final RaftHost host;
-    private final NodeNews news;
     private final ReentrantLock lock = new ReentrantLock();
     private @Nullable CompletableFuture<RaftHost.Status> question;
 
-    HostHealth(RaftHost host, NodeNews news) {
+    HostHealth(RaftHost host) {
         this.host = host;
-        this.news = news;
     }
 
     @Override
-    public @Nullable String whyDead() {
+    public @Nullable String whyNotLive() {
         if (host.isStopped()) {
             return STOPPED;
         }
@@ -43,11 +42,14 @@ final class HostHealth implements Health {
         if (status == null) {
             return STANDS_STILL;
         }
-        if (news.refusedBy() != null) {
+        RaftNode catalogue = host.catalogueNode();
+        if (catalogue.statusDetails().isRejected()) {
             return "the other hosts reject this one; see its log for the cause";
         }
         if (status.replicas() == 0) {
-            return news.hasLeader() ? null : "the catalogue has no leader, or this host cannot reach it";
+            return catalogue.status().leaderId() != 0
+                    ? null
+                    : "the catalogue has no leader, or this host cannot reach it";
         }
         int unhealthy = status.leaderless().size()
                 + status.blocked().size()

@@ -1,4 +1,4 @@
-package io.balsa.server.admin;
+package io.balsa.server.node;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
@@ -9,13 +9,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The latest of what a node only tells as events. Any thread reads. */
-public final class NodeNews implements RaftListener {
+final class NodeNews implements RaftListener {
     private final Map<Integer, Refusal> refused = new ConcurrentHashMap<>();
     private volatile @Nullable Refusal refusedBy;
-    private volatile boolean isCatchingUp;
-    private volatile boolean hasLeader;
     private final int nodeId;
-    private volatile @Nullable Membership members;
     private boolean wasMember;
     private volatile boolean isLeaving;
 
@@ -34,22 +31,6 @@ public final class NodeNews implements RaftListener {
         return refusedBy;
     }
 
-    /** Whether the state machine is more than a second behind what is committed. */
-    public boolean isCatchingUp() {
-        return isCatchingUp;
-    }
-
-    /** Whether a leader is known. */
-    boolean hasLeader() {
-        return hasLeader;
-    }
-
-    /** Whether a voter or learner has this id. */
-    boolean isMember(int id) {
-        Membership known = members;
-        return known == null ? id == nodeId : known.find(id) != null;
-    }
-
     /** Whether the node was removed from its cluster, or is about to be. */
     public boolean isLeaving() {
         return isLeaving;
@@ -58,7 +39,6 @@ public final class NodeNews implements RaftListener {
     /** A node that joins is no member yet, and does not leave. */
     @Override
     public void onMembership(Membership membership) {
-        members = membership;
         boolean isMember = membership.voters().stream().map(Member::id).anyMatch(id -> id == nodeId);
         isLeaving = wasMember && !isMember;
         wasMember |= isMember;
@@ -66,7 +46,6 @@ public final class NodeNews implements RaftListener {
 
     @Override
     public void onLeader(int leaderId, long term) {
-        hasLeader = leaderId != 0;
         if (leaderId != 0) {
             refusedBy = null;
         }
@@ -87,15 +66,5 @@ public final class NodeNews implements RaftListener {
     @Override
     public void onRefusedBy(int nodeId, Refusal why) {
         refusedBy = why;
-    }
-
-    @Override
-    public void onCatchingUp(long appliedIndex, long committedIndex) {
-        isCatchingUp = true;
-    }
-
-    @Override
-    public void onCaughtUp(long appliedIndex) {
-        isCatchingUp = false;
     }
 }

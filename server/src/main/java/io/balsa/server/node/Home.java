@@ -1,10 +1,7 @@
-package io.balsa.server.admin;
+package io.balsa.server.node;
 
 import io.balsa.config.BalsaConfig;
 import io.balsa.journal.JournalConfig;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.binder.MeterBinder;
 import java.io.File;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.SystemEpochClock;
 
 /** Where a node lives: its cluster, its clock, and the disk that holds its data. Any thread but the node's loop. */
-public final class Home implements MeterBinder {
+final class Home {
     /** Clients may ask for INFO all the time. */
     private static final long FRESH_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -40,18 +37,6 @@ public final class Home implements MeterBinder {
         facts.put("disk_free", freeBytes());
         facts.put("disk_free_limit", limitBytes);
         return facts;
-    }
-
-    @Override
-    public void bindTo(MeterRegistry registry) {
-        Gauge.builder("balsa.disk.free", this, Home::freeBytes)
-                .baseUnit("bytes")
-                .description("Free space on the disk of the data directory.")
-                .register(registry);
-        Gauge.builder("balsa.disk.free.limit", this, home -> home.limitBytes)
-                .baseUnit("bytes")
-                .description("Free space below which the disk counts as low.")
-                .register(registry);
     }
 
     private long freeBytes() {

@@ -1,4 +1,4 @@
-package io.balsa.server.admin;
+package io.balsa.admin;
 
 import io.balsa.micrometer.BalsaMetrics;
 import io.micrometer.core.instrument.binder.MeterBinder;

@@ -1,4 +1,4 @@
-package io.balsa.server.admin;
+package io.balsa.admin;
 
 import com.sun.net.httpserver.Headers;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.balsa.server.admin;
+package io.balsa.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.balsa.server.admin;
+package io.balsa.admin;
 
 import io.balsa.api.Identity;
 import io.balsa.config.SecurityConfig.Mode;
@@ -7,14 +7,10 @@ import io.balsa.internal.security.Credentials;
 import io.balsa.internal.security.TlsFailures;
 import io.balsa.internal.security.TlsFailures.Cause;
 import io.balsa.internal.security.TlsFailures.Failure;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.binder.MeterBinder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
 import java.security.cert.Certificate;
-import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +21,8 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
-/** TLS and roles on the admin port, by the node's credentials. Also exports the state of those as metrics. Any thread. */
-final class AdminAccess implements MeterBinder, AutoCloseable {
+/** TLS and roles on the admin port, by the node's credentials. Any thread. */
+final class AdminAccess implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger("io.balsa.server");
     private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
@@ -141,23 +137,6 @@ final class AdminAccess implements MeterBinder, AutoCloseable {
             warnedAtNs.put(cause, System.nanoTime());
         }
         return isDue;
-    }
-
-    @Override
-    public void bindTo(MeterRegistry registry) {
-        Gauge.builder("balsa.certificate.expiry.timestamp", this, AdminAccess::expirySeconds)
-                .baseUnit("seconds")
-                .description(
-                        "When the certificate in use or its authority expires, in Unix time; infinite with TLS off.")
-                .register(registry);
-        Gauge.builder("balsa.certificate.reload.failed", credentials, keys -> keys.reloadFailure() == null ? 0 : 1)
-                .description("1 while changed security settings or files cannot be used; see the log for the cause.")
-                .register(registry);
-    }
-
-    private double expirySeconds() {
-        Instant expiry = credentials.current().expiry();
-        return expiry == null ? Double.POSITIVE_INFINITY : (double) expiry.getEpochSecond();
     }
 
     @Override

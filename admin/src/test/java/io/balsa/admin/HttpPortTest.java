@@ -1,12 +1,13 @@
-package io.balsa.server.admin;
+package io.balsa.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.CapturedLog;
+import io.balsa.admin.HttpPort.Answer;
+import io.balsa.config.AdminConfig;
 import io.balsa.config.SecurityConfig;
 import io.balsa.internal.security.Credentials;
-import io.balsa.redis.LoggedLines;
-import io.balsa.server.admin.HttpPort.Answer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -32,7 +33,7 @@ class HttpPortTest {
     private final List<AutoCloseable> opened = new ArrayList<>();
     private final CompletableFuture<Boolean> slowHasBegun = new CompletableFuture<>();
     private final CompletableFuture<String> slowAnswer = new CompletableFuture<>();
-    private final LoggedLines log = new LoggedLines();
+    private final CapturedLog log = new CapturedLog("io.balsa.server");
 
     private HttpPort open(Duration timeout) throws IOException {
         AdminConfig config = new AdminConfig(true, "127.0.0.1", 0, List.of(), MOST, timeout.toNanos());

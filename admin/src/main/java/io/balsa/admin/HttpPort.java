@@ -1,10 +1,11 @@
-package io.balsa.server.admin;
+package io.balsa.admin;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.Headers;
-import io.balsa.server.admin.AdminAccess.Caller;
+import io.balsa.admin.AdminAccess.Caller;
+import io.balsa.config.AdminConfig;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -272,7 +273,9 @@ final class HttpPort implements AutoCloseable {
         }
         try {
             // The port stays taken until the thread that waits for clients has noticed.
-            acceptor.join(Duration.ofNanos(config.requestTimeoutNs()));
+            if (acceptor.isAlive()) {
+                acceptor.join(Duration.ofNanos(config.requestTimeoutNs()));
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

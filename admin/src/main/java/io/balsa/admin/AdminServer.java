@@ -1,23 +1,32 @@
-package io.balsa.server.admin;
+package io.balsa.admin;
 
-import static io.balsa.server.admin.HttpPort.TEXT;
+import static io.balsa.admin.HttpPort.TEXT;
 
 import io.balsa.RaftHost;
 import io.balsa.RaftNode;
+import io.balsa.admin.HttpPort.Answer;
 import io.balsa.api.Identity;
+import io.balsa.config.AdminConfig;
 import io.balsa.config.BalsaConfig;
 import io.balsa.internal.security.Credentials;
 import io.balsa.micrometer.BalsaMetrics;
-import io.balsa.server.admin.HttpPort.Answer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Answers {@code /metrics}, {@code /livez} and {@code /readyz}. Health checks are open to everyone, because probes have no certificate. Any thread. */
+/**
+ * The admin port of a node or host: {@code /metrics} for Prometheus, and the probes {@code /livez} and {@code /readyz}. Thread safe.
+ *
+ * <p>It is configured by {@code balsa.admin}, and uses the member's TLS settings. The probes are open to everyone, because their callers have
+ * no certificate. It keeps answering after the node has stopped, until it is closed.
+ */
 public final class AdminServer implements AutoCloseable {
+    // Released: the level of this logger can be set by its name.
+    private static final System.Logger LOG = System.getLogger("io.balsa.server");
     private static final int BACKLOG = 128;
     private static final Set<String> METHODS = Set.of("GET", "HEAD");
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
@@ -38,36 +47,37 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /**
-     * Starts to listen.
+     * Starts to listen, unless {@code balsa.admin.enabled} is false.
      *
-     * @param news   hears the events of the node
-     * @param others what the process measures besides
-     * @throws IOException when the address or port cannot be had; the message says what to do
+     * @param meters the application's own, which {@code /metrics} shows too. They are bound at the first scrape
+     * @throws IOException if the address or port cannot be bound; the message says what to do
+     * @throws IllegalArgumentException if the node is a group's replica on a host
      */
-    public static AdminServer open(BalsaConfig config, RaftNode node, NodeNews news, MeterBinder others)
-            throws IOException {
-        return open(config, news, new BalsaMetrics(node), others, new NodeHealth(node, news));
+    public static AdminServer open(RaftNode node, MeterBinder... meters) throws IOException {
+        return open(node, new BalsaMetrics(node), List.of(meters), Health.of(node));
     }
 
-    /** The same for a host. The events are those of its catalogue. */
-    public static AdminServer open(BalsaConfig config, RaftHost host, NodeNews news, MeterBinder others)
-            throws IOException {
-        return open(config, news, new BalsaMetrics(host), others, new HostHealth(host, news));
+    /** As {@link #open(RaftNode, MeterBinder...)}, for a host and all its groups. */
+    public static AdminServer open(RaftHost host, MeterBinder... meters) throws IOException {
+        return open(host.catalogueNode(), new BalsaMetrics(host), List.of(meters), Health.of(host));
     }
 
-    private static AdminServer open(
-            BalsaConfig config, NodeNews news, BalsaMetrics engine, MeterBinder others, Health health)
+    private static AdminServer open(RaftNode member, BalsaMetrics engine, List<MeterBinder> meters, Health health)
             throws IOException {
+        BalsaConfig config = member.config();
+        if (config == null) {
+            throw new IllegalArgumentException("the groups of a host share one admin port: pass the RaftHost");
+        }
         AdminConfig own = config.section(AdminConfig.class);
-        AdminAccess access = new AdminAccess(Credentials.open(config), news::isMember);
+        AdminAccess access = new AdminAccess(
+                Credentials.open(config), id -> member.status().membership().find(id) != null);
         try {
-            ServerSocket listener = listen(own);
-            MetricsPage metrics = new MetricsPage(engine, registry -> {
-                others.bindTo(registry);
-                access.bindTo(registry);
-            });
+            MetricsPage metrics = new MetricsPage(engine, registry -> meters.forEach(each -> each.bindTo(registry)));
+            ServerSocket listener = own.enabled() ? listen(own) : new ServerSocket();
             AdminServer opened = new AdminServer(listener, own, access, metrics, health);
-            opened.port.start();
+            if (own.enabled()) {
+                opened.start();
+            }
             return opened;
         } catch (IOException | RuntimeException e) {
             access.close();
@@ -95,15 +105,18 @@ public final class AdminServer implements AutoCloseable {
         }
     }
 
-    /** Where it listens. */
-    public InetSocketAddress address() {
+    /** Where it listens; null if {@code balsa.admin.enabled} is false. */
+    public @Nullable InetSocketAddress address() {
         return port.address();
     }
 
-    /** Where the metrics are, in the present security mode. */
-    public String metricsUrl() {
-        return access.scheme() + "://" + address().getHostString() + ":"
-                + address().getPort() + "/metrics";
+    private void start() {
+        port.start();
+        InetSocketAddress address = port.address();
+        LOG.log(
+                System.Logger.Level.INFO,
+                "metrics on " + access.scheme() + "://" + address.getHostString() + ":" + address.getPort()
+                        + "/metrics");
     }
 
     private Answer answer(HttpPort.Request request) {
@@ -116,7 +129,7 @@ public final class AdminServer implements AutoCloseable {
         }
         return switch (request.path()) {
             case "/metrics" -> metricsFor(request.caller());
-            case "/livez" -> ofHealth(health.whyDead());
+            case "/livez" -> ofHealth(health.whyNotLive());
             case "/readyz" -> ofHealth(health.whyNotReady());
             default -> new Answer(404, TEXT, "there are /metrics, /livez and /readyz\n");
         };
@@ -133,7 +146,7 @@ public final class AdminServer implements AutoCloseable {
         return trouble == null ? new Answer(200, TEXT, "ok\n") : new Answer(503, TEXT, trouble + "\n");
     }
 
-    /** Gives up what is under way. Idempotent. */
+    /** Closes the port and its connections, but not the node. Idempotent. */
     @Override
     public void close() {
         port.close();

@@ -1,0 +1,5 @@
+/** Probes and Prometheus metrics for a node or host: over HTTP with {@link io.balsa.admin.AdminServer}, or as {@link io.balsa.admin.Health}. */
+@NullMarked
+package io.balsa.admin;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,43 @@
+package io.balsa.internal.runtime;
+
+import io.balsa.internal.statemachine.Service;
+import io.balsa.metrics.Metric;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The gauges of sessions, timers and cursors, for one replica or for all of a host. Filled on the loop's thread, and then only read. */
+public final class StateGauges {
+    private final Map<String, Long> oldestUnreadMs = new TreeMap<>();
+    private long sessions;
+    private long timers;
+
+    /** Of cursors with the same name, the one that is furthest behind counts. */
+    public void add(NodeLoop loop) {
+        Service service = loop.parts.service;
+        sessions += service.sessions();
+        timers += service.pendingTimers();
+        service.feed().oldestUnreadMs().forEach((cursor, timeMs) -> oldestUnreadMs.merge(cursor, timeMs, Math::min));
+    }
+
+    /** Reads the system clock, because the cluster time stands still while nothing is logged. */
+    public List<Metric> metrics() {
+        long nowMs = System.currentTimeMillis();
+        List<Metric> metrics = new ArrayList<>();
+        metrics.add(count("balsa.sessions.open", "Open sessions of clients and members.", sessions));
+        metrics.add(count("balsa.timers.pending", "Timers that are scheduled and have not fired.", timers));
+        oldestUnreadMs.forEach((cursor, timeMs) -> metrics.add(new Metric(
+                Metric.Kind.GAUGE,
+                "balsa.cursor.lag",
+                "seconds",
+                "Age of the oldest command that the cursor has not passed.",
+                Map.of("cursor", cursor),
+                Math.max(0, nowMs - timeMs) / 1e3)));
+        return metrics;
+    }
+
+    private static Metric count(String name, String help, long value) {
+        return new Metric(Metric.Kind.GAUGE, name, "", help, Map.of(), (double) value);
+    }
+}

@@ -1,0 +1,19 @@
+package io.balsa.internal.runtime;
+
+/**
+ * What probes and metrics need besides the status. The loop publishes both together.
+ *
+ * @param isRejected whether the other members drop this one's frames
+ * @param isCatchingUp whether the state machine is more than a second behind what is committed
+ */
+public record StatusDetails(boolean isRejected, boolean isCatchingUp, StateGauges gauges) {
+    /** Shared, because most replicas of a host are never asked. */
+    static final StatusDetails INITIAL = new StatusDetails(false, false, new StateGauges());
+
+    /** Loop thread. */
+    static StatusDetails of(NodeLoop loop) {
+        StateGauges gauges = new StateGauges();
+        gauges.add(loop);
+        return new StatusDetails(loop.parts.router.status.isRejected(), loop.parts.catchUp.isBehind(), gauges);
+    }
+}
