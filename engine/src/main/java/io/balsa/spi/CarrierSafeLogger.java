@@ -15,7 +15,7 @@ public final class CarrierSafeLogger implements System.Logger {
     private final System.Logger delegate;
 
     public CarrierSafeLogger(String name) {
-        delegate = System.getLogger(name);
+        delegate = new WarmUpAwareLogger(name);
     }
 
     @Override

@@ -26,8 +26,8 @@ class ArchitectureTest {
         codec, ''
         config, api
         spi, api codec
-        internal.platform, config spi
-        internal.security, api config
+        internal.platform, config spi spi
+        internal.security, api config spi
         internal.warmup, api config spi internal.platform internal.security
         internal.host.journal, api codec spi
         internal.eventloop, api config spi internal.platform

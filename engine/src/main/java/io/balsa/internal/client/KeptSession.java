@@ -5,6 +5,7 @@ import io.balsa.api.Reason;
 import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionReplyDecoder;
 import io.balsa.internal.wire.Features;
+import io.balsa.spi.WarmUpAwareLogger;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * a time. Loop thread.
  */
 final class KeptSession implements OutcomeHandler {
-    private static final System.Logger LOG = System.getLogger("io.balsa.client");
+    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.client");
 
     /** Keep-alives in one timeout. */
     private static final int KEEP_ALIVES = 4;

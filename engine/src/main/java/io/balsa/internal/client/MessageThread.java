@@ -2,6 +2,7 @@ package io.balsa.internal.client;
 
 import io.balsa.api.MessageListener;
 import io.balsa.internal.platform.BoundedBuffer;
+import io.balsa.spi.WarmUpAwareLogger;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * in the ring between them is missed.
  */
 public final class MessageThread implements MessageTaker {
-    private static final System.Logger LOG = System.getLogger("io.balsa.message.MessageThread");
+    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.message.MessageThread");
     private static final int MESSAGE = 1;
     private static final int MISSED = 2;
     private static final int HEADER_LENGTH = 2 * Long.BYTES;

@@ -1,12 +1,14 @@
 package io.balsa.internal.platform;
 
+import io.balsa.spi.WarmUpAwareLogger;
+
 /** Logs the 1st, the 10th, the 100th failure of a kind and so on: a log that is full of one failure hides the others. */
 public final class FailureLog {
     private final System.Logger log;
 
     /** @param name of the logger */
     public FailureLog(String name) {
-        log = System.getLogger(name);
+        log = new WarmUpAwareLogger(name);
     }
 
     /** Returns at once: a logger may wait for a disk. {@code number}: of failures of this kind, this one included. */

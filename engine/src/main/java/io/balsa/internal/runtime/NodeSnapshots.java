@@ -61,7 +61,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, SnapshotOffers.Permis
     private final LongSupplier ids;
     private final MemberVersions versions;
     private final BackgroundTasks tasks;
-    private final SnapshotTaker taker;
+    final SnapshotTaker taker;
     private final SnapshotSource source;
     private final SnapshotOffers offers;
     private final SnapshotFetch fetch;

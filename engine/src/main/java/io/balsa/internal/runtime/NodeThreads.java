@@ -9,14 +9,15 @@ import io.balsa.internal.client.Completer;
 import io.balsa.internal.client.Completions;
 import io.balsa.internal.client.MessageThread;
 import io.balsa.internal.eventloop.SingleLoopShard;
+import io.balsa.spi.WarmUpAwareLogger;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
 
 /** Starts the threads of a {@code RaftNode}: one replica with its own journal and transport. */
 public final class NodeThreads {
     // Released: the levels of these loggers can be set by their names.
-    static final System.Logger LOG = System.getLogger("io.balsa.turn.NodeThreads");
-    private static final System.Logger ADVICE = System.getLogger("io.balsa.RaftNode");
+    static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.turn.NodeThreads");
+    private static final System.Logger ADVICE = new WarmUpAwareLogger("io.balsa.RaftNode");
 
     private NodeThreads() {}
 
@@ -43,6 +44,7 @@ public final class NodeThreads {
         loop.parts.stages.latencies().timeSyncs(setup.journal, nodeId);
         listener.onOutOfMemory(completions::ranOutOfMemory);
         logStart(setup, loop);
+        StateLog.attach(loop, RoleLog.nameOf(setup.identity), Level.INFO);
 
         completer.keepThread("balsa-completer-" + nodeId);
         MessageThread messages = heard == null ? null : startMessages(config, loop, heard);

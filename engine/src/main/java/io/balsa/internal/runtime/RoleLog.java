@@ -9,6 +9,7 @@ import io.balsa.api.Refusal;
 import io.balsa.api.RoleName;
 import io.balsa.metrics.FlightEvents;
 import io.balsa.spi.NodeIdentity;
+import io.balsa.spi.WarmUpAwareLogger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * listener hears of it. On that listener's thread, as a logger may wait for a disk and the loop must not.
  */
 public final class RoleLog implements RaftListener {
-    private static final System.Logger LOG = System.getLogger("io.balsa.node");
+    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.node");
 
     private final int nodeId;
     private final String name;

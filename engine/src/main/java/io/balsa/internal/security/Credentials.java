@@ -10,6 +10,7 @@ import io.balsa.config.SecurityConfig.Mode;
 import io.balsa.internal.security.TlsFailures.Cause;
 import io.balsa.internal.security.TlsFailures.Failure;
 import io.balsa.internal.security.TlsFailures.Refusal;
+import io.balsa.spi.WarmUpAwareLogger;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
@@ -39,7 +40,7 @@ public final class Credentials implements AutoCloseable {
     public static final String EXPIRY = "tls_certificate_expiry";
     public static final String RELOAD_FAILURE = "tls_reload_failure";
 
-    private static final System.Logger LOG = System.getLogger("io.balsa.security");
+    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.security");
     private static final Map<Key, Watcher> OPEN = new HashMap<>();
 
     private final Watcher watcher;

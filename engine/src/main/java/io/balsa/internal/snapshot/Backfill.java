@@ -10,6 +10,7 @@ import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.Features;
 import io.balsa.spi.SnapshotHead;
+import io.balsa.spi.WarmUpAwareLogger;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -19,7 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * member can skip the rest at any time. This object exists only during a backfill. Loop thread.
  */
 public final class Backfill {
-    private static final System.Logger LOG = System.getLogger("io.balsa.snapshot.Backfill");
+    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.snapshot.Backfill");
 
     /**
      * Election timeouts to wait for a leader while a majority is reachable. After damage to several journals, an election may need this log to

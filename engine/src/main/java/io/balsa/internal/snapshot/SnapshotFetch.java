@@ -12,6 +12,7 @@ import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
+import io.balsa.spi.WarmUpAwareLogger;
 import java.io.IOException;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * it discards the old one once the snapshot is durable and verified, and serves nothing until it has read it. Loop thread.
  */
 public final class SnapshotFetch {
-    private static final System.Logger LOG = System.getLogger("io.balsa.snapshot.SnapshotFetch");
+    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.snapshot.SnapshotFetch");
 
     /** The wait for a chunk grows to so many times its first length. */
     private static final int MAX_WAIT_FACTOR = 16;

@@ -12,6 +12,7 @@ import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
+import io.balsa.spi.WarmUpAwareLogger;
 import java.io.IOException;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * whichever arrives first. So nothing depends on whether it can use the snapshot. Loop thread.
  */
 public final class SnapshotOffers {
-    private static final System.Logger LOG = System.getLogger("io.balsa.snapshot.SnapshotOffers");
+    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.snapshot.SnapshotOffers");
     private static final long UNKNOWN = -1;
     /** So many times longer than a snapshot the log has to be that it replaces. Also the share of min-log-bytes that is worth a restore. */
     private static final int SHORTER_BY = 4;

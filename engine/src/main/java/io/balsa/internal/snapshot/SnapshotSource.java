@@ -9,6 +9,7 @@ import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
+import io.balsa.spi.WarmUpAwareLogger;
 import java.io.IOException;
 import java.util.function.IntPredicate;
 import org.agrona.ExpandableArrayBuffer;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * node's clients do not notice. Loop thread.
  */
 public final class SnapshotSource {
-    private static final System.Logger LOG = System.getLogger("io.balsa.snapshot.SnapshotSource");
+    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.snapshot.SnapshotSource");
 
     /** Most that one request is given, and that is held for a member. */
     static final int PIECE_BYTES = 256 * 1024;

@@ -9,10 +9,12 @@ import io.balsa.internal.statemachine.ServiceSnapshot;
 import io.balsa.metrics.FlightEvents;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
+import io.balsa.spi.WarmUpAwareLogger;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class SnapshotTaker {
-    private static final System.Logger LOG = System.getLogger("io.balsa.snapshot.SnapshotTaker");
+    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.snapshot.SnapshotTaker");
     /** After one that failed. */
     private static final long PAUSE_NS = 10_000_000_000L;
 
@@ -44,6 +46,7 @@ public final class SnapshotTaker {
     private long writtenCount;
     private long failedCount;
     private @Nullable Throwable lastFailure;
+    private ObjLongConsumer<SnapshotHead> onWritten = (_, _) -> {};
 
     /** What one snapshot became. */
     private record Written(SnapshotHead head, long bytes) {}
@@ -64,6 +67,11 @@ public final class SnapshotTaker {
         this.config = config;
         this.usable = usable;
         this.room = new Room(store, tasks, config);
+    }
+
+    /** @param listener gets each snapshot that has become durable, and the length of its state */
+    public void onWritten(ObjLongConsumer<SnapshotHead> listener) {
+        onWritten = listener;
     }
 
     /** So many bytes of log were applied. */
@@ -223,6 +231,7 @@ public final class SnapshotTaker {
         isWriting = false;
         writtenCount++;
         newestBytes = written.bytes();
+        onWritten.accept(written.head(), written.bytes());
     }
 
     private void failed(Throwable cause, long nowNs) {

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,7 @@ public final class StoredSchemas {
 
     private @Nullable Journal journal;
     private int maxNoteLength;
+    private BiConsumer<EntryFrame, Boolean> onChange = (_, _) -> {};
 
     /** The types of this node cannot replay its log or restore a snapshot. */
     public static final class IncompatibleException extends IllegalStateException {
@@ -60,6 +62,11 @@ public final class StoredSchemas {
             own = schema;
         }
         return own != null && own.text().equals(schema.text());
+    }
+
+    /** @param listener gets each entry that completes a schema, unless it is replayed, and whether that schema is the first */
+    public void onChange(BiConsumer<EntryFrame, Boolean> listener) {
+        onChange = listener;
     }
 
     void onAttached() {
@@ -124,6 +131,9 @@ public final class StoredSchemas {
         parts = "";
         if (text.equals(inForce)) {
             return;
+        }
+        if (entry.index() > noted.lastIndex()) {
+            onChange.accept(entry, inForce == null);
         }
         advanceTo(history.with(entry.index(), text));
         try {

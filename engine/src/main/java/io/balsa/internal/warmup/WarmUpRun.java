@@ -5,6 +5,7 @@ import io.balsa.config.SecurityConfig;
 import io.balsa.config.WarmUpConfig;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.spi.TransportException;
+import io.balsa.spi.WarmUpAwareLogger;
 import java.io.IOException;
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
@@ -114,7 +115,7 @@ public final class WarmUpRun {
         Runtime.getRuntime().addShutdownHook(hook);
         try {
             // On its own thread, because an interrupt would close file channels.
-            Thread.ofPlatform().daemon().name("balsa-warm-up").start(this::work);
+            Thread.ofPlatform().daemon().name("balsa-warm-up").start(() -> WarmUpAwareLogger.quietly(this::work));
             ended.await(deadline.remainingNs(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -28,7 +28,8 @@ public final class StandardLog extends ContextAwareBase implements Configurator 
     /** Values of it that leave Balsa at the level of all others. */
     private static final Set<String> AS_OTHERS = Set.of("", "INHERITED", "NULL");
 
-    private static final String FORMAT = "%d{HH:mm:ss.SSS} %-5level %logger{24} - %msg%n";
+    /** {@code --to-time} accepts a time in this form. */
+    private static final String FORMAT = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{24} - %msg%n";
 
     private final Predicate<LoggerContext> hasFile;
 

@@ -9,6 +9,7 @@ import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.OffsetDateTime;
 import org.junit.jupiter.api.Test;
 
 class StandardLogTest {
@@ -35,9 +36,11 @@ class StandardLogTest {
             logs.stop();
         }
         assertThat(written.toString(StandardCharsets.UTF_8).lines())
+                .allSatisfy(line -> assertThat(OffsetDateTime.parse(line.substring(0, line.indexOf(' '))))
+                        .isNotNull())
                 .satisfiesExactly(
-                        line -> assertThat(line).matches("[0-9:.]{12} INFO  i.balsa.server.Anything - node 1 starts"),
-                        line -> assertThat(line).matches("[0-9:.]{12} WARN  org.example - worth one"));
+                        line -> assertThat(line).matches("\\S+ INFO  i.balsa.server.Anything - node 1 starts"),
+                        line -> assertThat(line).matches("\\S+ WARN  org.example - worth one"));
     }
 
     @Test

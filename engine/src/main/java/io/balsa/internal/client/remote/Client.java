@@ -11,6 +11,7 @@ import io.balsa.internal.eventloop.LoopRunner;
 import io.balsa.internal.eventloop.PolledLoop;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.spi.ClientTransport;
+import io.balsa.spi.WarmUpAwareLogger;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import org.agrona.concurrent.NanoClock;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A running remote client: its event loop, turned by a thread of its own or by the caller, and the threads that complete calls. */
 public final class Client implements ClientHandle {
-    private static final System.Logger LOG = System.getLogger("io.balsa.client.ThreadedClient");
+    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.client.ThreadedClient");
     /** Close timeouts that {@link #close} waits: for calls in flight, for the transport, and one more. */
     private static final int STEPS_OF_CLOSE = 3;
 

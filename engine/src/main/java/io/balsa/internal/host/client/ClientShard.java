@@ -18,6 +18,7 @@ import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.Arrivals;
 import io.balsa.spi.ClientTransport;
+import io.balsa.spi.WarmUpAwareLogger;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The event loop of a client of hosts. It turns the clients of those groups that have work, over one link for each host. */
 public final class ClientShard implements Loop {
-    private static final System.Logger LOG = System.getLogger("io.balsa.client");
+    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.client");
     private static final long LIVELY_NS = 20_000_000;
     private static final long TIDY_NS = 1_000_000_000;
 

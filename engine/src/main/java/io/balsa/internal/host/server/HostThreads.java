@@ -17,6 +17,7 @@ import io.balsa.spi.Journal;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.ReplicationThreads;
 import io.balsa.spi.Transport;
+import io.balsa.spi.WarmUpAwareLogger;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts a {@code RaftHost}: a host whose groups share journal and transport. Any thread. */
 public final class HostThreads {
-    private static final System.Logger LOG = System.getLogger("io.balsa.host");
+    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.host");
     private static final long STALL_CHECK_MS = 100;
     private static final RaftListener SILENT = new RaftListener() {};
 

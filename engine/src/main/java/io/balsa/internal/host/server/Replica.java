@@ -22,6 +22,7 @@ import io.balsa.internal.host.catalogue.Place;
 import io.balsa.internal.runtime.NodeHandle;
 import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.internal.runtime.ReplicaAssembly;
+import io.balsa.internal.runtime.StateLog;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.spi.Journal;
 import io.balsa.spi.NodeIdentity;
@@ -270,6 +271,7 @@ public final class Replica extends RunQueue.Item {
                 limits.backlogs().maxCompleterThreads(),
                 shard.setup.isVirtual());
         NodeHandle made = new NodeHandle(identity(), loop, control, completer, limits.closeTimeoutNs());
+        StateLog.attach(loop, "group " + spec.name(), System.Logger.Level.DEBUG);
         handle = made;
         state = State.RUNNING;
         shard.observer.onStarted(this);

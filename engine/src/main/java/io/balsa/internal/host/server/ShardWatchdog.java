@@ -1,5 +1,6 @@
 package io.balsa.internal.host.server;
 
+import io.balsa.spi.WarmUpAwareLogger;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Any thread.
  */
 final class ShardWatchdog {
-    private static final System.Logger LOG = System.getLogger(Shard.LOGGER);
+    private static final System.Logger LOG = new WarmUpAwareLogger(Shard.LOGGER);
 
     /** Checks, an election timeout apart, that must all find no progress. A pause of the whole process counts as one. */
     private static final int CHECKS = 4;

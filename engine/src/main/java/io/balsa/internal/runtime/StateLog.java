@@ -1,0 +1,56 @@
+package io.balsa.internal.runtime;
+
+import io.balsa.spi.EntryFrame;
+import io.balsa.spi.SnapshotHead;
+import io.balsa.spi.TimeStamps;
+import io.balsa.spi.WarmUpAwareLogger;
+import java.lang.System.Logger.Level;
+import java.time.Instant;
+
+/** Logs the snapshots and the changes of schema of a replica, each with the index and the cluster time that a restore accepts. Loop thread. */
+public final class StateLog {
+    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.node");
+
+    private final String name;
+    private final Level routine;
+
+    private StateLog(String name, Level routine) {
+        this.name = name;
+        this.routine = routine;
+    }
+
+    /**
+     * Before the loop's first turn.
+     *
+     * @param routine the level of snapshots and of the first schema, of which a host has thousands
+     */
+    public static void attach(NodeLoop loop, String name, Level routine) {
+        StateLog log = new StateLog(name, routine);
+        loop.parts.service.schemas().onChange(log::onSchema);
+        if (loop.parts.snapshots != null) {
+            loop.parts.snapshots.taker.onWritten(log::onSnapshot);
+        }
+    }
+
+    private void onSnapshot(SnapshotHead head, long bytes) {
+        log(routine, "took a snapshot of " + bytes + " bytes", head.index(), head.clusterTimeMs());
+    }
+
+    private void onSchema(EntryFrame entry, boolean isFirst) {
+        log(
+                isFirst ? routine : Level.INFO,
+                isFirst ? "stored its first schema" : "changed its schema",
+                entry.index(),
+                entry.clusterTimeMs());
+    }
+
+    private void log(Level level, String event, long index, long stamp) {
+        if (LOG.isLoggable(level)) {
+            // A logger may wait for a disk, and the loop must not.
+            Thread.startVirtualThread(() -> LOG.log(
+                    level,
+                    name + " " + event + " at index " + index + ", cluster time "
+                            + Instant.ofEpochMilli(TimeStamps.millis(stamp))));
+        }
+    }
+}
