@@ -120,4 +120,15 @@ class MetricsTest {
                             .anyMatch(event -> event.getString("role").equals("LEADER") && event.getInt("node") == 1));
         }
     }
+
+    @Test
+    void anAdminPortWithoutItsModuleIsAcceptedWithAWarning() {
+        try (CapturedLog log = new CapturedLog("io.balsa");
+                ThreadedCluster other = new ThreadedCluster("balsa.admin.port = 7101")) {
+            other.start(1);
+
+            assertThat(log.containing("add the dependency io.balsa:balsa-admin"))
+                    .hasSize(1);
+        }
+    }
 }

@@ -35,7 +35,7 @@ final class CommandReference {
 
     static String of(Path launcher) throws IOException, InterruptedException {
         CommandReference reference = new CommandReference(launcher);
-        reference.add("balsa", new CommandLine(new BalsaCommand()));
+        reference.add("balsa", BalsaCommand.commandLine());
         reference.addToolsOfACheckout();
         return reference.page.toString();
     }

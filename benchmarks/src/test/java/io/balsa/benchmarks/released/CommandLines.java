@@ -32,7 +32,7 @@ final class CommandLines {
 
     static Collection<String> all() throws IOException, InterruptedException {
         CommandLines found = new CommandLines();
-        found.add("balsa", new BalsaCommand());
+        found.add("balsa", BalsaCommand.commandLine().getCommandSpec());
         for (Object command : List.of(
                 new CommitCommand(),
                 new LoadCommand(),

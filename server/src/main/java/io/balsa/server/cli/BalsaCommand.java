@@ -23,10 +23,7 @@ import picocli.CommandLine.IVersionProvider;
         mixinStandardHelpOptions = true,
         versionProvider = BalsaCommand.Version.class,
         subcommands = {
-            NodeCommand.class,
             HostCommand.class,
-            DemoCommand.class,
-            ChaosCommand.class,
             JournalCommand.class,
             SnapshotCommand.class,
             BackupCommand.class,
@@ -44,8 +41,7 @@ import picocli.CommandLine.IVersionProvider;
             DoctorCommand.class,
             ConfigCommand.class,
             CertCommand.class,
-            CompletionCommand.class,
-            TrainCommand.class
+            CompletionCommand.class
         },
         footer = {
             "",
@@ -67,14 +63,20 @@ public final class BalsaCommand {
     private static final String CONFIG = "--config";
     static final List<String> OF_THE_LAUNCHER = List.of("visualize", "simulate", "mutants", "bench", "format");
 
+    /** The entry point of {@code balsa-cli} on its own. */
+    public static void main(String[] arguments) {
+        System.exit(run(arguments));
+    }
+
     /** Runs one command. @return the exit code */
     public static int run(String... arguments) {
         OutOfMemory.endsTheProcess();
         return commandLine().execute(arguments);
     }
 
-    static CommandLine commandLine() {
+    public static CommandLine commandLine() {
         CommandLine line = new CommandLine(new BalsaCommand());
+        BundledServer.find().ifPresent(server -> addFirst(line, server.commands()));
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.registerConverter(Path.class, BalsaCommand::path);
         line.setExecutionExceptionHandler((failure, command, parsed) -> report(failure, command.getErr()));
@@ -86,6 +88,15 @@ public final class BalsaCommand {
                     : report(wrong.getCommandLine(), unknown.getFirst().split("=", 2)[0]);
         });
         return line;
+    }
+
+    /** The help lists commands in the order in which they were added. */
+    private static void addFirst(CommandLine line, List<Class<?>> commands) {
+        List<CommandLine> others = line.getSubcommands().keySet().stream()
+                .map(line.getCommandSpec()::removeSubcommand)
+                .toList();
+        commands.forEach(line::addSubcommand);
+        others.forEach(line::addSubcommand);
     }
 
     private static Path path(String text) {

@@ -3,7 +3,8 @@ package io.balsa.server.cli;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.Setting;
 import io.balsa.server.console.Table;
-import io.balsa.server.node.RunningNode;
+import io.balsa.server.doctor.ConfigChecks;
+import io.balsa.server.survey.RedisSettings;
 import io.balsa.spi.JournalException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -76,7 +77,8 @@ final class ConfigCommand {
     private Verdict right(Path file) {
         BalsaConfig config = load(file);
         try {
-            RunningNode.check(config);
+            checkForServer(config);
+            ConfigChecks.run(config);
         } catch (JournalException | IllegalArgumentException e) {
             throw new UserError(e.getMessage(), e);
         }
@@ -112,12 +114,26 @@ final class ConfigCommand {
         return ExitCode.OK;
     }
 
+    /** A file without {@code balsa.server} may be an embedder's, to whose node the server's rules do not apply. */
+    private void checkForServer(BalsaConfig config) {
+        try {
+            BundledServer.find().ifPresent(server -> server.check(config));
+        } catch (IllegalArgumentException e) {
+            if (RedisSettings.of(config).isSet()) {
+                throw e;
+            }
+            warn("an embedded node or a host accepts this, but balsa node does not: " + e.getMessage());
+        }
+    }
+
     private BalsaConfig load(Path file) {
+        return NodeFile.load(file, this::warn);
+    }
+
+    private void warn(String warning) {
         PrintWriter err = spec.commandLine().getErr();
-        return NodeFile.load(file, warning -> {
-            err.println("balsa: " + warning);
-            err.flush();
-        });
+        err.println("balsa: " + warning);
+        err.flush();
     }
 
     private void print(String text) {

@@ -2,7 +2,6 @@ package io.balsa.server.cli;
 
 import io.balsa.api.Member;
 import io.balsa.server.cli.ClusterConnection.Failure;
-import io.balsa.server.host.RunningHost;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -33,10 +32,10 @@ final class HostCommand implements Callable<Integer> {
         if (file == null) {
             throw new UserError("to run a host, name its configuration: balsa host --config FILE");
         }
-        try (RunningHost running = NodeCommand.open(file, RunningHost::start)) {
-            StopOnSignal.install(running::close, running.closeLimit());
-            return NodeCommand.exitCode("host", running.host().awaitStop());
-        }
+        return BundledServer.find()
+                .orElseThrow(() ->
+                        new UserError("running a key-value host needs balsa-server; use bin/balsa of the tarball"))
+                .runHost(file);
     }
 
     @Command(

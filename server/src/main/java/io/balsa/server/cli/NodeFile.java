@@ -4,7 +4,7 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.config.ConfigException;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.JournalDump;
-import io.balsa.redis.ServerConfig;
+import io.balsa.server.survey.RedisSettings;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
@@ -38,7 +38,7 @@ final class NodeFile {
 
     /** Whether the file says where its node has a Redis port. An embedder's file does not. */
     static boolean namesRedisPort(BalsaConfig config) {
-        return config.section(ServerConfig.class).port() != 0
+        return RedisSettings.of(config).port() != 0
                 && config.settings().stream()
                         .anyMatch(setting ->
                                 !setting.isDefault() && setting.key().matches("balsa\\.server\\.(address|port)"));

@@ -2,7 +2,7 @@ package io.balsa.server.doctor;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.balsa.config.BalsaConfig;
-import io.balsa.redis.ServerConfig;
+import io.balsa.server.survey.RedisSettings;
 import java.lang.management.ManagementFactory;
 
 /** How many files and sockets a process may have open. */
@@ -14,17 +14,16 @@ final class Descriptors {
     private Descriptors() {}
 
     static Finding look(BalsaConfig config) {
+        RedisSettings redis = RedisSettings.of(config);
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
-                ? judge(
-                        system.getMaxFileDescriptorCount(),
-                        config.section(ServerConfig.class).maxConnections())
+                ? judge(system.getMaxFileDescriptorCount(), redis.isSet() ? redis.maxConnections() : 0)
                 : Finding.ok(WHAT, "this system reports no limit");
     }
 
     static Finding judge(long limit, int clients) {
         String found = "a process may have " + limit + " files and sockets open";
         String remedy = "raise ulimit -n (LimitNOFILE of systemd) to " + (OF_A_NODE + clients)
-                + ", or lower balsa.server.max-connections";
+                + (clients == 0 ? "" : ", or lower balsa.server.max-connections");
         if (limit < OF_A_NODE) {
             return Finding.fail(WHAT, found, remedy);
         }

@@ -3,10 +3,12 @@ package io.balsa.server.doctor;
 import io.balsa.api.Member;
 import io.balsa.config.BalsaConfig;
 import io.balsa.server.client.ClientTls;
+import io.balsa.server.survey.RedisSettings;
 import io.balsa.spi.ClientTransport;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -39,22 +41,25 @@ public final class Doctor {
         Security security = new Security(config);
         Disk disk = new Disk(config);
         Sockets sockets = new Sockets(config, node.hasProcess());
-        List<Supplier<Finding>> checks = List.of(
+        List<Supplier<Finding>> checks = new ArrayList<>(List.of(
                 node::look,
                 new SharedMemory(config, node.hasProcess())::look,
                 disk::space,
                 disk::syncs,
                 sockets::buffers,
-                sockets::peerPort,
-                () -> node.state() == OwnNode.State.RUNS_WITHOUT_REDIS
-                        ? Finding.ok("Redis port", "not checked")
-                        : sockets.clientPort(),
+                sockets::peerPort));
+        if (RedisSettings.of(config).isSet()) {
+            checks.add(() -> node.state() == OwnNode.State.RUNS_WITHOUT_REDIS
+                    ? Finding.ok("Redis port", "not checked")
+                    : sockets.clientPort());
+        }
+        checks.addAll(List.of(
                 sockets::adminPort,
                 security::exposure,
                 security::certificate,
                 () -> Descriptors.look(config),
                 () -> Processors.ofThisMachine().look(),
-                () -> Clock.look(node.clocks(), node.clusterTimeAheadMs()));
+                () -> Clock.look(node.clocks(), node.clusterTimeAheadMs())));
         checks.forEach(check -> findings.accept(check.get()));
     }
 

@@ -3,13 +3,13 @@ package io.balsa.server.doctor;
 import io.balsa.api.Member;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
-import io.balsa.redis.ServerConfig;
 import io.balsa.server.client.ClientTls;
 import io.balsa.server.cluster.Inquiry;
 import io.balsa.server.cluster.NodeInfo;
 import io.balsa.server.survey.ClusterReport;
 import io.balsa.server.survey.MemberReport;
 import io.balsa.server.survey.RaftPorts;
+import io.balsa.server.survey.RedisSettings;
 import io.balsa.server.survey.Survey;
 import io.balsa.spi.ClientTransport;
 import java.time.Duration;
@@ -42,6 +42,8 @@ record OwnNode(
         ENDED,
         /** Its Redis port is not known, or cannot be reached. */
         UNKNOWN,
+        /** Its file has no Redis port, and nothing has answered at its Raft port. */
+        NOT_FOUND,
         RUNS,
         /** It answers only on its Raft port, as a host or an embedded node does. */
         RUNS_WITHOUT_REDIS,
@@ -54,7 +56,10 @@ record OwnNode(
     }
 
     static OwnNode of(BalsaConfig config, ClientTls tls) {
-        ServerConfig server = config.section(ServerConfig.class);
+        RedisSettings server = RedisSettings.of(config);
+        if (!server.isSet()) {
+            return new OwnNode(State.NOT_FOUND, null, Map.of(), 0, "");
+        }
         Inquiry inquiry = server.port() == 0 ? null : Inquiry.at(Survey.clientsOf(server), PATIENCE, tls);
         State asked = inquiry == null ? State.UNKNOWN : stateOf(config, inquiry);
         Survey survey = Survey.of(List.of(config), id -> "").over(tls);
@@ -105,13 +110,15 @@ record OwnNode(
     }
 
     boolean hasProcess() {
-        return state != State.ENDED && state != State.UNKNOWN;
+        return state != State.ENDED && state != State.UNKNOWN && state != State.NOT_FOUND;
     }
 
     Finding look() {
         if (report == null) {
             return switch (state) {
                 case ENDED -> Finding.ok(WHAT, "does not run, unless it is embedded in another program");
+                case NOT_FOUND ->
+                    Finding.ok(WHAT, "does not answer on this machine; the lines below assume that it does not run");
                 case UNKNOWN ->
                     Finding.ok(WHAT, "cannot be asked at a Redis port; the lines below assume that it does not run");
                 case REFUSED ->

@@ -7,7 +7,7 @@ import io.balsa.config.SecurityConfig;
 import io.balsa.config.SecurityConfig.Mode;
 import io.balsa.internal.security.Credentials;
 import io.balsa.internal.security.TlsFailures.Failure;
-import io.balsa.redis.ServerConfig;
+import io.balsa.server.survey.RedisSettings;
 import io.balsa.transport.aeron.AeronConfig;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -63,7 +63,7 @@ final class Security {
         if (self != null) {
             addIfExposed(open, "Raft", bound.isEmpty() ? Sockets.placeOf(self).getHostString() : bound);
         }
-        addIfExposed(open, "Redis", config.section(ServerConfig.class).address());
+        addIfExposed(open, "Redis", RedisSettings.of(config).address());
         AdminConfig admin = config.section(AdminConfig.class);
         if (admin.enabled()) {
             addIfExposed(open, "admin", admin.address());

@@ -3,7 +3,7 @@ package io.balsa.server.doctor;
 import io.balsa.api.Member;
 import io.balsa.config.AdminConfig;
 import io.balsa.config.BalsaConfig;
-import io.balsa.redis.ServerConfig;
+import io.balsa.server.survey.RedisSettings;
 import io.balsa.transport.aeron.AeronConfig;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -18,6 +18,7 @@ import java.nio.channels.DatagramChannel;
 /** Buffers and ports that a node needs. */
 final class Sockets {
     private static final String BUFFERS = "socket buffers";
+    private static final String ADMIN = "admin port";
 
     private final BalsaConfig config;
     private final boolean hasProcess;
@@ -72,15 +73,25 @@ final class Sockets {
     }
 
     Finding clientPort() {
-        ServerConfig server = config.section(ServerConfig.class);
+        RedisSettings server = RedisSettings.of(config);
         return tcp("Redis port", server.address(), server.port(), "balsa.server.port");
     }
 
     Finding adminPort() {
         AdminConfig admin = config.section(AdminConfig.class);
-        return admin.enabled()
-                ? tcp("admin port", admin.address(), admin.port(), "balsa.admin.port")
-                : Finding.ok("admin port", "is disabled");
+        if (!admin.enabled()) {
+            return Finding.ok(ADMIN, "is disabled");
+        }
+        if (hasProcess && admin.port() == 0) {
+            return Finding.ok(ADMIN, "has no fixed number; the log names it if the node has opened one");
+        }
+        if (hasProcess && new Sockets(config, false).adminPort().grade() == Finding.Grade.OK) {
+            return Finding.warn(
+                    ADMIN,
+                    "the node runs, but nothing listens at " + admin.address() + ":" + admin.port(),
+                    "an embedded node must call AdminServer.open; restart the node if its file has changed");
+        }
+        return tcp(ADMIN, admin.address(), admin.port(), "balsa.admin.port");
     }
 
     private Finding tcp(String what, String host, int port, String key) {

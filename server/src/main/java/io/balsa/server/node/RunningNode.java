@@ -7,14 +7,13 @@ import io.balsa.config.LimitsConfig;
 import io.balsa.config.Rules;
 import io.balsa.config.WarmUpConfig;
 import io.balsa.internal.platform.JvmFlags;
-import io.balsa.internal.runtime.FrameFit;
 import io.balsa.internal.security.Credentials;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.redis.RedisServer;
 import io.balsa.redis.Replicated;
 import io.balsa.redis.ServerConfig;
 import io.balsa.redis.store.KeyValueStore;
-import io.balsa.transport.aeron.AeronConfig;
+import io.balsa.server.doctor.ConfigChecks;
 import io.balsa.transport.aeron.AeronTransport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -57,7 +56,7 @@ public final class RunningNode implements AutoCloseable {
         requireAnswersForValues(serverConfig, config.limits());
         RedisServer.checkAddress(serverConfig);
         if (config.section(WarmUpConfig.class).isEnabled()) {
-            check(config);
+            ConfigChecks.run(config);
             RedisWarmUp.run(config);
             return start(config.with("balsa.warm-up.duration = 0s"));
         }
@@ -122,18 +121,6 @@ public final class RunningNode implements AutoCloseable {
         LOG.log(System.Logger.Level.INFO, "node {0} is waiting for a leader: {1}", id, quorum(config));
     }
 
-    /**
-     * Whether the values of a file fit together, as far as one module alone cannot see.
-     *
-     * @throws RuntimeException as {@link #start} does; nothing was opened
-     */
-    public static void check(BalsaConfig config) {
-        requireAnswersForValues(config.section(ServerConfig.class), config.limits());
-        ChronicleJournal.check(config);
-        Credentials.load(config);
-        FrameFit.check(config.section(AeronConfig.class).links().maxFrameLength(), config.limits());
-    }
-
     /** What it takes; the journal may know other members by now, and says so by itself. */
     private static String quorum(BalsaConfig config) {
         int voters = config.cluster().initialMembers().voters().size();
@@ -151,7 +138,8 @@ public final class RunningNode implements AutoCloseable {
         return Math.max(heap / 4, heap - queues);
     }
 
-    private static void requireAnswersForValues(ServerConfig server, LimitsConfig limits) {
+    /** Throws an {@link IllegalArgumentException} unless the longest value fits in a result. */
+    public static void requireAnswersForValues(ServerConfig server, LimitsConfig limits) {
         int needed = server.maxValueLength() + KeyValueStore.ANSWER_OVERHEAD;
         new Rules("balsa")
                 .require(

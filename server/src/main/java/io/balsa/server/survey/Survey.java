@@ -2,7 +2,6 @@ package io.balsa.server.survey;
 
 import io.balsa.api.Member;
 import io.balsa.config.BalsaConfig;
-import io.balsa.redis.ServerConfig;
 import io.balsa.server.client.ClientTls;
 import io.balsa.server.cluster.Inquiry;
 import io.balsa.server.cluster.NodeInfo;
@@ -94,7 +93,7 @@ public final class Survey {
         Map<Integer, InetSocketAddress> own = new LinkedHashMap<>();
         Set<InetSocketAddress> others = new LinkedHashSet<>();
         for (BalsaConfig config : nodes) {
-            ServerConfig server = config.section(ServerConfig.class);
+            RedisSettings server = RedisSettings.of(config);
             if (server.port() == 0) {
                 continue;
             }
@@ -133,7 +132,7 @@ public final class Survey {
     }
 
     /** Where a node is reached from its own machine. */
-    public static InetSocketAddress clientsOf(ServerConfig server) {
+    public static InetSocketAddress clientsOf(RedisSettings server) {
         InetSocketAddress address = new InetSocketAddress(server.address(), server.port());
         boolean isAny = address.getAddress() != null && address.getAddress().isAnyLocalAddress();
         return isAny ? new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort()) : address;

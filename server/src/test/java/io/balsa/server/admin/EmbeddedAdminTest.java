@@ -16,6 +16,7 @@ import io.balsa.api.StateMachine;
 import io.balsa.config.BalsaConfig;
 import io.balsa.internal.security.TestCertificates;
 import io.balsa.journal.ChronicleJournal;
+import io.balsa.server.cli.Operator;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.transport.aeron.AeronTransport;
 import io.micrometer.core.instrument.Gauge;
@@ -29,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -149,6 +151,22 @@ class EmbeddedAdminTest {
         try (RaftNode node = node("balsa.admin.enabled = false");
                 AdminServer admin = AdminServer.open(node)) {
             assertThat(admin.address()).isNull();
+        }
+    }
+
+    @Test
+    void theDoctorReportsOnlyThePortsThatTheNodeHas() throws IOException {
+        int port = FreePorts.tcp(1).getFirst();
+        Callable<String> doctor = () ->
+                Operator.run("doctor", "--config", folder.resolve("node.conf").toString());
+        try (RaftNode node = node("balsa.admin.port = " + port)) {
+            assertThat(await().atMost(TIMEOUT).until(doctor, text -> text.contains("nothing listens at")))
+                    .contains("AdminServer.open")
+                    .doesNotContain("Redis", "balsa.server");
+            try (AdminServer admin = AdminServer.open(node)) {
+                await().atMost(TIMEOUT)
+                        .until(doctor, text -> text.matches("(?s).*admin port +\\S+ is in use by this node.*"));
+            }
         }
     }
 

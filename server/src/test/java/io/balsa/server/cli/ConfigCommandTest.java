@@ -52,7 +52,7 @@ class ConfigCommandTest {
 
     @Test
     void whatOnlyFitsAloneIsWrong() throws IOException {
-        assertThat(run(RIGHT + "balsa.limits.max-result-length = 512KiB\n", "check"))
+        assertThat(run(RIGHT + "balsa.server.port = 7001\nbalsa.limits.max-result-length = 512KiB\n", "check"))
                 .isEqualTo(2);
         assertThat(run(RIGHT + "balsa.journal.max-record-length = 1MiB\n", "check"))
                 .isEqualTo(2);
@@ -116,5 +116,12 @@ class ConfigCommandTest {
         assertThat(run(RIGHT + "balsa.book.depth = 5\nbalsa.jurnal.directory = x\n", "check"))
                 .isEqualTo(2);
         assertThat(out.toString()).contains("balsa.jurnal: is not a known key");
+    }
+
+    @Test
+    void theRulesOfTheRedisServerDoNotFailAnEmbeddersFile() throws IOException {
+        assertThat(run(RIGHT + "balsa { admin.port = 7101, limits.max-result-length = 512KiB }", "check"))
+                .isZero();
+        assertThat(out.toString()).contains("is valid", "but balsa node does not", "balsa.server.max-value-length");
     }
 }

@@ -32,8 +32,7 @@ class CommandCoverageTest {
 
         assertThat(Stream.concat(tested.stream(), listed.stream()))
                 .as("the commands in CommandSuite and in the table of %s", MANUAL)
-                .hasSameElementsAs(
-                        commandsUnder(new CommandLine(new BalsaCommand()), "").toList());
+                .hasSameElementsAs(commandsUnder(BalsaCommand.commandLine(), "").toList());
     }
 
     private static Stream<String> commandsUnder(CommandLine parent, String prefix) {
