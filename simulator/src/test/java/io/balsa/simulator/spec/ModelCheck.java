@@ -120,6 +120,18 @@ class ModelCheck {
     }
 
     @ParameterizedTest
+    @MethodSource("erasures")
+    void erasureIsSafe(Path configuration) throws IOException, InterruptedException {
+        requireSafe("BalsaErasure", configuration);
+    }
+
+    @ParameterizedTest
+    @MethodSource("erasureMutants")
+    void erasureThatBreaksARuleIsCaught(Path configuration) throws IOException, InterruptedException {
+        requireCaught("BalsaErasure", configuration);
+    }
+
+    @ParameterizedTest
     @MethodSource("hostRepairs")
     void hostRepairIsSafe(Path configuration) throws IOException, InterruptedException {
         requireSafe("BalsaHostRepair", configuration);
@@ -173,6 +185,14 @@ class ModelCheck {
 
     static List<Path> repairs() throws IOException {
         return configurations("repairs");
+    }
+
+    static List<Path> erasures() throws IOException {
+        return configurations("erasures");
+    }
+
+    static List<Path> erasureMutants() throws IOException {
+        return configurations("erasure-mutants");
     }
 
     static List<Path> hostRepairs() throws IOException {
