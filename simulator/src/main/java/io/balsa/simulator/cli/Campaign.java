@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class Campaign {
     private static final long MINUTE_NS = 60_000_000_000L;
 
-    /** One seed in so many runs hosts too, which takes several times as long as a run of nodes. */
-    static final int SEEDS_PER_HOST_RUN = 50;
+    /** One seed in so many runs hosts too, for about 100 simulated seconds against 40 of nodes. So hosts get a third of the time. */
+    static final int SEEDS_PER_HOST_RUN = 5;
 
     private final boolean isHostsOnly;
     private final HostReport hosts = new HostReport();
