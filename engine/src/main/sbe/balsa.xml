@@ -209,6 +209,7 @@
         <field name="storesBatches" id="11" type="BooleanType" sinceVersion="6" description="The sender and its journal take batch entries"/>
         <field name="diskFull" id="56" type="BooleanType" sinceVersion="9" description="The sender's disk is full"/>
         <field name="spareBytes" id="57" type="int64" sinceVersion="9" description="With diskFull: bytes of commands that its reserve can still hold"/>
+        <field name="appliedIndex" id="80" type="int64" sinceVersion="14" description="ACCEPTED: the sender's state machine reflects the log up to here; 0 while it has no usable state"/>
     </sbe:message>
 
     <sbe:message name="ReadIndexRequest" id="5" description="ReadIndex (dissertation 6.4), asked by a follower">
@@ -471,6 +472,7 @@
         <field name="hearsReceiver" id="3" type="uint8" description="0 when the sender has had no heartbeat from the receiver for an election timeout"/>
         <field name="busy" id="4" type="uint8" sinceVersion="11" description="1 while load on the sender or on this link delays the frames of groups: the heartbeat then stands in for awake groups too"/>
         <field name="zone" id="5" type="int64" sinceVersion="11" description="A hash of balsa.host.zone; 0 for none"/>
+        <field name="refusesReplicas" id="80" type="uint8" sinceVersion="14" description="1 once a replica has failed while it joined the sender: no more should move there"/>
     </sbe:message>
 
     <sbe:message name="GroupSleep" id="29" sinceVersion="6" description="The leader of a group sends no heartbeats until its next append">

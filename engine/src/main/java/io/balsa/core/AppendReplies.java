@@ -89,6 +89,7 @@ final class AppendReplies {
         state.outbox
                 .appendReply(AppendResult.ACCEPTED, state.term(), requestId, readRound)
                 .matchIndex(match)
+                .appliedIndex(state.usableIndex)
                 .votesWithheldNs(state.pledge.givenNs());
         if (state.outbox.sendAppendReply(state.leaderId())) {
             acknowledgedIndex = match;

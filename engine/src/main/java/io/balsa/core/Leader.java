@@ -269,6 +269,7 @@ final class Leader extends Role {
         }
         if (reply.result() == AppendResult.ACCEPTED) {
             peer.onAccepted(reply.matchIndex());
+            peer.appliedIndex = reply.appliedIndex();
             if (state.history.id() == HistoryId.UNNAMED) {
                 naming.onAccepted(from, reply.history());
             }

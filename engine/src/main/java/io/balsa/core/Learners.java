@@ -27,6 +27,8 @@ final class Learners {
         private long roundEnd;
         private long roundSinceNs;
         private boolean hasCaughtUp;
+        /** The last time at which it had not caught up, or was not yet sent the commit of {@code roundEnd}. */
+        private long waitedAtNs;
 
         private Learner(int id, boolean isNew) {
             this.id = id;
@@ -72,6 +74,7 @@ final class Learners {
     private void beginRound(Learner learner) {
         learner.roundEnd = state.log.lastIndex();
         learner.roundSinceNs = state.nowNs();
+        learner.waitedAtNs = state.nowNs();
     }
 
     /** Whether all of them may vote. */
@@ -86,6 +89,27 @@ final class Learners {
             all &= learner.hasCaughtUp;
         }
         return all;
+    }
+
+    /** Rule 69: whether all have also applied the log as it was when they caught up. Once a turn from then on. */
+    boolean haveApplied() {
+        boolean all = true;
+        for (Learner learner : learners) {
+            Progress peer = progress.find(learner.id);
+            all &= peer != null && hasApplied(learner, peer);
+        }
+        return all;
+    }
+
+    /** An older release does not report it. That one must still answer an election timeout after it could begin. */
+    private boolean hasApplied(Learner learner, Progress peer) {
+        if (peer.version >= Features.APPLIED_REPORTS) {
+            return peer.appliedIndex >= learner.roundEnd;
+        }
+        if (peer.sentCommit() < learner.roundEnd) {
+            learner.waitedAtNs = state.nowNs();
+        }
+        return peer.answeredAtNs() - learner.waitedAtNs > state.config.electionTimeoutNs();
     }
 
     /** One that is promoted may have the whole log from before, and have ended since. */

@@ -39,6 +39,9 @@ final class Progress {
     /** In this leadership. */
     boolean hasReplied;
 
+    /** As its last acceptance said; negative from a release that does not report it. */
+    long appliedIndex;
+
     /** It has restarted since it acknowledged {@code matchIndex}, and its journal may have been damaged. */
     boolean mayHaveLostEntries;
 
@@ -80,6 +83,7 @@ final class Progress {
     void reset(long lastIndex, long nowNs) {
         storesBatches = false;
         hasReplied = false;
+        appliedIndex = 0;
         spareBytes = Journal.UNLIMITED;
         isPaused = false;
         matchIndex = 0;

@@ -359,6 +359,7 @@ public final class Raft {
     /** The state machine reflects the log up to {@code index}; told once a turn, after it was given what was committed. */
     public void onApplied(long index) {
         invariants.onApplied(index);
+        state.usableIndex = state.isStateLost || state.isFenced || state.backfillTarget != null ? 0 : index;
         if (state.log.tail().isElastic()) {
             // A member that is silent must not make the tail of every group grow to its limit.
             long heardSinceNs = state.nowNs() - state.config.electionTimeoutNs();

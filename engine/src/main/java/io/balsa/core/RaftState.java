@@ -75,6 +75,9 @@ final class RaftState {
     /** The state machine waits for another member's snapshot (Rule 52). */
     boolean isStateLost;
 
+    /** As of the last turn; 0 while the state machine is lost, fenced or ahead of the log. */
+    long usableIndex;
+
     /** Version of the schema that a new member must speak to read this log; 0 for any. */
     int leastVersion;
 

@@ -37,6 +37,8 @@ final class Reconfiguration {
     private List<Member> wantedLearners = List.of();
     /** For the change that is wanted, another member was asked to lead. */
     private boolean hasGivenWay;
+    /** Rule 69: the change gives up a voter, or a host makes it without an operator. */
+    private boolean awaitsApply;
 
     private @Nullable ClusterRefusal refusal;
     /** Of the entry that decides what becomes of the change; 0 while there is none. */
@@ -80,6 +82,7 @@ final class Reconfiguration {
         readmission.clear();
         quorumCheck.reset();
         wanted = plan.voters();
+        awaitsApply = allowsReturns || change.removed().stream().anyMatch(present.quorum()::isVoter);
         wantedLearners = plan.learners();
         learners.begin(plan.catchingUp(), !wantedLearners.isEmpty());
         return null;
@@ -241,7 +244,7 @@ final class Reconfiguration {
 
     private void learn(List<Member> voters) {
         Membership joint = joint(voters, wantedLearners);
-        boolean areReady = learners.haveCaughtUp();
+        boolean areReady = learners.haveCaughtUp() && (!awaitsApply || learners.haveApplied());
         ClusterRefusal failure = areReady && !quorumCheck.isPossible(joint, QuorumCheck.NOBODY)
                 ? ClusterRefusal.NO_MAJORITY
                 : learners.failure();

@@ -65,6 +65,7 @@ final class FaultyNode implements Transport, JournalEvents, RaftObserver {
         Membership inForce = raft.membership();
         long toldCommit = raft.commitIndex();
         raft.commit();
+        raft.onApplied(raft.commitIndex());
         if (raft.commitIndex() > toldCommit) {
             cluster.ledger.onCounted(this, inForce);
         }

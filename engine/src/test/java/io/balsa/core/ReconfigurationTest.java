@@ -8,12 +8,14 @@ import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.PeerState;
 import io.balsa.api.RoleName;
+import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.codec.EntryType;
 import io.balsa.config.RaftConfig;
 import io.balsa.internal.membership.ChangeState;
 import io.balsa.internal.membership.MembershipCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** §6: members change through a joint configuration, and new ones learn the log first (dissertation §4.2.1). */
@@ -64,6 +66,43 @@ class ReconfigurationTest {
         leader.turn();
         leader.acknowledge(4).turn();
         assertThat(leader.raft.commitIndex()).isEqualTo(last);
+    }
+
+    @Test
+    void aVoterIsReplacedOnlyByAMemberThatHasAppliedTheLog() {
+        long last = leader.raft.lastIndex();
+        begin(change().put(FOUR).remove(3));
+
+        hearFromFour(30, reply -> Wire.havingApplied(4, 1, reply, last - 1));
+        assertThat(leader.raft.lastIndex()).isEqualTo(last);
+
+        hearFromFour(3, reply -> Wire.havingApplied(4, 1, reply, last));
+        assertThat(ids(leader.raft.membership().voters())).containsExactly(1, 2, 4);
+    }
+
+    @Test
+    void anOlderMemberReplacesAVoterIfItStillAnswersAfterAnElectionTimeout() {
+        Function<Message.AppendReply, byte[]> older =
+                reply -> Wire.inVersion(Wire.encode(4, 1, reply), 13, AppendReplyDecoder.appliedIndexEncodingOffset());
+        begin(change().put(FOUR).remove(3));
+
+        hearFromFour(2, older);
+        for (int i = 0; i < 6; i++) {
+            hear(2, 3);
+        }
+        assertThat(ids(leader.raft.membership().voters())).containsExactly(1, 2, 3);
+
+        hearFromFour(3, older);
+        assertThat(ids(leader.raft.membership().voters())).containsExactly(1, 2, 4);
+    }
+
+    private void hearFromFour(int heartbeats, Function<Message.AppendReply, byte[]> encoding) {
+        for (int i = 0; i < heartbeats; i++) {
+            leader.pass(Scripted.HEARTBEAT_MS);
+            leader.acknowledge(2)
+                    .deliverBytes(encoding.apply(leader.lastAppend(4).accepted()))
+                    .turn();
+        }
     }
 
     @Test

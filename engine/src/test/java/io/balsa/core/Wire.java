@@ -57,6 +57,13 @@ final class Wire {
         return frame;
     }
 
+    /** A reply of a member that has applied so much. Those of {@link #encode} have applied all that they acknowledge. */
+    static byte[] havingApplied(int from, int to, Message.AppendReply reply, long index) {
+        byte[] frame = encode(from, to, reply);
+        new AppendReplyEncoder().wrap(new UnsafeBuffer(frame), BODY).appliedIndex(index);
+        return frame;
+    }
+
     /** The frame as a release of an earlier schema version sends it, whose block ends after so many bytes. */
     static byte[] inVersion(byte[] frame, int version, int blockLength) {
         int blockEnd = BODY
@@ -135,6 +142,7 @@ final class Wire {
                 .requestId(reply.requestId())
                 .readRound(reply.readRound())
                 .matchIndex(reply.matchIndex())
+                .appliedIndex(reply.matchIndex())
                 .conflictTerm(reply.conflictTerm())
                 .conflictIndex(reply.conflictIndex())
                 .rejectedIndex(reply.rejectedIndex())

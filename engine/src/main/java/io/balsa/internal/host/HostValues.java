@@ -16,6 +16,9 @@ public final class HostValues {
     /** The groups in which a host has lost its vote with its data, and not got it back yet. */
     public static final String READMITTING = "readmitting";
 
+    /** Why no replicas move to a host; absent if they do. */
+    public static final String REFUSES_REPLICAS = "refuses_replicas";
+
     private HostValues() {}
 
     public static Map<String, String> of(HostReport report) {

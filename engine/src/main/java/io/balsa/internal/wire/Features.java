@@ -70,5 +70,8 @@ public final class Features {
     /** {@code MembershipQuery}. */
     public static final int REMOVAL_PROOFS = 14;
 
+    /** A member reports what it has applied, and a host that a new replica has failed. */
+    public static final int APPLIED_REPORTS = 14;
+
     private Features() {}
 }

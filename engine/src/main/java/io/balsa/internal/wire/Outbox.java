@@ -139,6 +139,7 @@ public final class Outbox {
                 .storesBatches(storesBatches)
                 .diskFull(spare == Journal.UNLIMITED ? BooleanType.FALSE : BooleanType.TRUE)
                 .spareBytes(spare)
+                .appliedIndex(0)
                 .clockMs(clockMs.getAsLong());
     }
 

@@ -188,6 +188,9 @@ public final class ReceivedFrame {
         if (templateId == AppendReplyDecoder.TEMPLATE_ID && version < AppendReplyDecoder.diskFullSinceVersion()) {
             return inVersion(version, templateId, AppendReplyDecoder.diskFullEncodingOffset());
         }
+        if (templateId == AppendReplyDecoder.TEMPLATE_ID && version < AppendReplyDecoder.appliedIndexSinceVersion()) {
+            return AppendReplyDecoder.appliedIndexEncodingOffset();
+        }
         if (templateId == CheckReportDecoder.TEMPLATE_ID
                 && version < CheckReportDecoder.stateHashFormatSinceVersion()) {
             return CheckReportDecoder.historyEncodingOffset() + Long.BYTES;

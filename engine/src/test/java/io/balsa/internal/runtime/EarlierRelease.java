@@ -8,11 +8,11 @@ import java.util.function.UnaryOperator;
 import org.agrona.MutableDirectBuffer;
 
 /** Lets a node pass for one of an earlier release: its frames to members name an earlier version of the schema. */
-final class EarlierRelease {
+public final class EarlierRelease {
     private EarlierRelease() {}
 
     /** For {@link TurnedCluster#aroundTransports}. */
-    static UnaryOperator<Transport> speaking(int version) {
+    public static UnaryOperator<Transport> speaking(int version) {
         return naming(version, Set.of("send"));
     }
 

@@ -107,7 +107,8 @@ final class ClusterCall {
             case ID_TAKEN -> "a member of that id was removed before; give the new one an id of its own";
             case SILENT_MEMBER ->
                 "the new member does not answer: check that it is running, and that the others can reach its address."
-                        + " The leader waits for balsa.raft.learner-start-limit until one answers";
+                        + " The leader waits for balsa.raft.learner-start-limit until one answers."
+                        + " If it has stopped while it applied the log, its own log says why";
             case NOT_CAUGHT_UP -> "the new member did not catch up within balsa.raft.learner-timeout";
             case TRANSFER_UNDER_WAY -> "a leadership transfer is already in progress";
             case NO_SUCCESSOR ->

@@ -132,6 +132,10 @@ public record HostsStatus(
         } else if (readmitting.count() > 0) {
             problems.add("not readmitted yet to " + names(readmitting));
         }
+        String failedJoin = report.values().get(HostValues.REFUSES_REPLICAS);
+        if (failedJoin != null) {
+            problems.add("no replicas move here until it is fixed and restarted, because " + failedJoin);
+        }
         problems.addAll(StorageReport.problemsOfHost(report.values()));
         add(problems, report.leaderless(), "leaderless");
         add(problems, report.blocked(), "blocked");

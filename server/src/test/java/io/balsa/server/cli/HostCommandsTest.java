@@ -229,6 +229,21 @@ class HostCommandsTest {
     }
 
     @Test
+    @Tag("thorough")
+    void statusSaysWhyNoReplicasMoveToAHost() throws IOException {
+        founders = 1;
+        start(1);
+        expect(0, "group create --type recent a b", "b");
+        start(2);
+
+        expect(0, "host add 2=" + address(2), "host 2 is a member");
+
+        eventually(() -> expect(1, "status", "no replicas move here until", "this build is too old"));
+        expect(0, "group delete a b", "deleted group b");
+        eventually(() -> expect(0, "status", "all are healthy"));
+    }
+
+    @Test
     void hostsAndNodesAreNotMistakenForEachOther() throws IOException {
         founders = 1;
         try (RaftNode node = RaftNode.builder(BalsaConfig.load(file(1)))
@@ -445,6 +460,12 @@ class HostCommandsTest {
                 .transport(AeronTransport::open)
                 .stateMachines(group -> switch (group.type()) {
                     case "kv" -> new KvStateMachine();
+                    case "recent" -> {
+                        if (id > founders) {
+                            throw new IllegalArgumentException("this build is too old");
+                        }
+                        yield new KvStateMachine();
+                    }
                     case "blocking" -> new Blocking();
                     default -> throw new IllegalArgumentException("unknown type");
                 })

@@ -66,6 +66,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             MajorityTime::new,
             RemovedStayOut::new,
             VotersKept::new,
+            ReplacementsApplied::new,
             LivesApart::new,
             WholeBatches::new,
             BatchesAgreed::new,

@@ -24,7 +24,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -48,6 +50,9 @@ final class HostCluster {
     final Map<Integer, SimGroup> groups = new TreeMap<>();
     /** How often each fault and feature occurred. */
     final Map<String, Long> counts = new TreeMap<>();
+
+    /** Hosts that lose the frames of every group but the catalogue, as with full inboxes. */
+    final Set<Integer> deafToGroups = new TreeSet<>();
 
     final SimulationOptions options;
     final SimGroup catalogue;
@@ -306,7 +311,11 @@ final class HostCluster {
             boolean isMuted = message.from() == mutedHost
                     && header.wrap(message.frame(), 0, message.length())
                     && header.groupId() == mutedGroup;
-            if (isMuted && !message.isLost()) {
+            boolean isUnheard = !deafToGroups.isEmpty()
+                    && deafToGroups.contains(message.to())
+                    && header.wrap(message.frame(), 0, message.length())
+                    && header.groupId() != Catalogue.GROUP_ID;
+            if ((isMuted || isUnheard) && !message.isLost()) {
                 network.drop(message);
             }
         }

@@ -113,8 +113,13 @@ final class HostFaults {
         }
     }
 
-    /** Until {@link #heal}. */
-    void slowLinksTo(SimHost host) {
+    /** Until {@link #heal}, the links to a host are slow, or only its catalogue hears anything. */
+    void hinder(SimHost host) {
+        if (chance.happens(0.7)) {
+            cluster.note("deaf groups: " + host);
+            cluster.deafToGroups.add(host.id);
+            return;
+        }
         cluster.note("slow links: " + host);
         long mostNs = chance.between(50 * MS, SECOND);
         for (SimHost other : cluster.hosts) {
@@ -240,6 +245,7 @@ final class HostFaults {
         host.diskFaults.heal();
         host.writesUntilPowerCut = 0;
         host.turnNs = 0;
+        host.failsNewReplicas = false;
         host.unblockReplicas();
         host.start();
     }
@@ -250,6 +256,7 @@ final class HostFaults {
         cluster.note("healing");
         cluster.network.links().forEach(Link::heal);
         cluster.mute(0, 0);
+        cluster.deafToGroups.clear();
         cluster.hosts.forEach(this::recover);
     }
 

@@ -152,6 +152,10 @@ public final class HostRun {
             movesAroundPausedHost();
             listed = settle();
         }
+        if (moves) {
+            movesToFailingHost();
+            listed = settle();
+        }
         callEveryReplica(listed);
         callers.checkHistories();
         cluster.hosts.stream().filter(SimHost::hasCompacted).forEach(host -> cluster.count("compacted journal"));
@@ -265,9 +269,21 @@ public final class HostRun {
         cluster.pass(chance.between(2 * SECOND, 4 * SECOND));
         operator.moveAll(target, source);
         cluster.pass(chance.between(0, 50 * MS));
-        faults.slowLinksTo(source);
+        faults.hinder(source);
+        faults.hinder(frozen);
         faults.thaw(frozen);
         cluster.pass(3 * SECOND);
+    }
+
+    private void movesToFailingHost() {
+        cluster.count("moves to a failing host");
+        List<SimHost> any = new ArrayList<>(cluster.hosts);
+        SimHost target = takeAny(any);
+        cluster.note("new replicas fail: " + target);
+        target.failsNewReplicas = true;
+        callers.callFor(SECOND);
+        operator.moveAll(takeAny(any), target);
+        cluster.pass(chance.between(SECOND, 3 * SECOND));
     }
 
     private SimHost takeAny(List<SimHost> hosts) {

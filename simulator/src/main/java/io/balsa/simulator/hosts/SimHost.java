@@ -55,6 +55,8 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
     int writesUntilPowerCut;
     /** How long the turn of a group takes while the host is overloaded; else 0. */
     long turnNs;
+    /** Whether each replica that starts throws on its first command, as with a build that cannot run the groups. */
+    boolean failsNewReplicas;
     /** Of its last process. */
     @Nullable
     Catalogue catalogue;
@@ -369,6 +371,9 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
     @Override
     public void onStarted(Replica replica) {
         node(replica.spec().id()).onStarted(Objects.requireNonNull(replica.loop()));
+        if (failsNewReplicas && replica.spec().id() != Catalogue.GROUP_ID) {
+            poison(replica.spec().id());
+        }
     }
 
     @Override

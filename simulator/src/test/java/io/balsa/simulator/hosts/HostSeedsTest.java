@@ -66,6 +66,7 @@ class HostSeedsTest {
                         "drain",
                         "replacement",
                         "moved replicas",
+                        "moves to a failing host",
                         "moves around a paused host",
                         "returned replica",
                         "restored snapshot",

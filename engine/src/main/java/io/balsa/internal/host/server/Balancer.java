@@ -27,7 +27,7 @@ final class Balancer {
     private final CatalogueCalls calls;
     /** When this host first saw each move that is in progress. */
     private final Map<Integer, Long> beganAtNs = new HashMap<>();
-    /** Groups whose arrival is being recorded. */
+    /** Groups whose arrival or retreat is being recorded. */
     private final Set<Integer> ending = new HashSet<>();
 
     private final Shard shard;
@@ -43,8 +43,18 @@ final class Balancer {
     private int unscanned;
     private int cursor;
 
-    /** What the choice of moves depends on. While it stays the same, one scan is enough. */
-    private record View(long index, List<Integer> members, List<Integer> steady, List<Long> zones, boolean hasRoom) {}
+    /**
+     * What the choice of moves depends on. While it stays the same, one scan is enough.
+     *
+     * @param reporting the steady hosts that can prove that they have applied a log. No replica moves to another just for balance
+     */
+    private record View(
+            long index,
+            List<Integer> members,
+            List<Integer> steady,
+            List<Integer> reporting,
+            List<Long> zones,
+            boolean hasRoom) {}
 
     Balancer(Shard shard) {
         this.shard = shard;
@@ -77,6 +87,7 @@ final class Balancer {
         for (int groupId : moving) {
             beganAtNs.putIfAbsent(groupId, nowNs);
             endIfArrived(groupId);
+            retreatIfFailed(groupId);
         }
         Raft leader = settledLeader(Catalogue.GROUP_ID);
         if (leader != null && catalogue.moves().isUsed()) {
@@ -126,6 +137,17 @@ final class Balancer {
                 && shard.memberHosts().stream().filter(group.hosts()::contains).allMatch(voters::contains);
     }
 
+    /** A move whose new replica has failed on this host would never end. */
+    private void retreatIfFailed(int groupId) {
+        Catalogue.Entry group = shard.failedJoins.has(groupId) ? catalogue.find(groupId) : null;
+        Move move = group != null && group.hosts().contains(hosts.self())
+                ? policy.retreat(group, hosts.self(), steadyHosts())
+                : null;
+        if (move != null && ending.add(groupId)) {
+            afterwards(calls.move(groupId, move.source(), move.target()), () -> ending.remove(groupId));
+        }
+    }
+
     /** Looks at some groups, and begins at most one move. @return whether there is more to do */
     private boolean scan(long nowNs) {
         View view = view(nowNs);
@@ -159,14 +181,22 @@ final class Balancer {
         long active = beganAtNs.values().stream()
                 .filter(atNs -> nowNs - atNs < timeoutNs)
                 .count();
+        List<Integer> steady = steadyHosts();
         return new View(
                 catalogue.index(),
                 members,
-                members.stream()
-                        .filter(host -> hosts.isFitFor(host, config.moveDelayNs()))
+                steady,
+                steady.stream()
+                        .filter(host -> host == hosts.self() || hosts.isPeerWith(host, Features.APPLIED_REPORTS))
                         .toList(),
                 members.stream().map(hosts::zoneOf).toList(),
                 active < config.maxMoves());
+    }
+
+    private List<Integer> steadyHosts() {
+        return shard.memberHosts().stream()
+                .filter(host -> hosts.isFitFor(host, config.moveDelayNs()) && !hosts.refusesReplicas(host))
+                .toList();
     }
 
     private boolean allowsMoves(int host) {
@@ -179,7 +209,7 @@ final class Balancer {
         Move move = view.hasRoom() || isMoving ? policy.evacuation(group, view.members(), view.steady()) : null;
         boolean mayImprove =
                 balances && view.hasRoom() && !isMoving && view.steady().containsAll(group.hosts());
-        return move == null && mayImprove ? policy.improvement(group, view.steady()) : move;
+        return move == null && mayImprove ? policy.improvement(group, view.reporting()) : move;
     }
 
     /** A command that fails is made again by a later step. */

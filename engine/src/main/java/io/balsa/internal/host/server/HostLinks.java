@@ -57,6 +57,7 @@ final class HostLinks implements Quiescence.Hosts {
     private long sentAtNs;
     private long heartbeats;
     private boolean isFit = true;
+    private boolean refusesReplicas;
     private volatile List<Integer> ids = List.of();
 
     interface Listener {
@@ -88,6 +89,7 @@ final class HostLinks implements Quiescence.Hosts {
         long zone;
         int version;
         boolean saysBusy;
+        boolean refusesReplicas;
         boolean isHeartbeatOwed;
         long fitSinceNs;
         boolean isUp;
@@ -201,10 +203,12 @@ final class HostLinks implements Quiescence.Hosts {
         peer.receivedAtNs = nowNs;
         peer.heartbeatAtNs = nowNs;
         peer.version = header.version();
-        boolean isExtended =
-                peer.version >= Features.HOST_BALANCE && header.blockLength() >= HostHeartbeatDecoder.BLOCK_LENGTH;
+        boolean isExtended = peer.version >= Features.HOST_BALANCE
+                && header.blockLength() >= HostHeartbeatDecoder.refusesReplicasEncodingOffset();
         peer.saysBusy = isExtended && received.busy() != 0;
         peer.zone = isExtended ? received.zone() : 0;
+        peer.refusesReplicas = header.blockLength() > HostHeartbeatDecoder.refusesReplicasEncodingOffset()
+                && received.refusesReplicas() == 1;
         if (received.hearsReceiver() == 0) {
             // Its leaders step down without a word, because they hear no majority.
             return true;
@@ -337,6 +341,7 @@ final class HostLinks implements Quiescence.Hosts {
                 .givenUp(groupId)
                 .hearsReceiver((short) (isHeard ? 1 : 0))
                 .busy((short) (isDelayed(peer) ? 1 : 0))
+                .refusesReplicas((short) (refusesReplicas ? 1 : 0))
                 .zone(zone);
         return send(peer.id, HostHeartbeatEncoder.TEMPLATE_ID, HostHeartbeatEncoder.BLOCK_LENGTH);
     }
@@ -416,6 +421,16 @@ final class HostLinks implements Quiescence.Hosts {
     boolean isPeerWith(int id, int feature) {
         Peer peer = byId.get(id);
         return peer != null && peer.version >= feature;
+    }
+
+    /** See {@link FailedJoins}. The next heartbeats announce it. */
+    void refuseReplicas(boolean refuses) {
+        refusesReplicas = refuses;
+    }
+
+    boolean refusesReplicas(int id) {
+        Peer peer = byId.get(id);
+        return peer == null ? id == self() && refusesReplicas : peer.refusesReplicas;
     }
 
     /** A number for the zone of a host. One without a known zone has a number of its own. */

@@ -155,7 +155,7 @@ final class HostRouter implements FrameReceiver {
     /** Whether a frame needs no turn of its own: a divergence check, or the acknowledgement of what is committed already. */
     private boolean canWait(Replica replica, DirectBuffer frame, int length) {
         if (header.template() != AppendReplyDecoder.TEMPLATE_ID
-                || !HostLinks.hasBlock(header, AppendReplyDecoder.BLOCK_LENGTH, length)) {
+                || !HostLinks.hasBlock(header, AppendReplyDecoder.appliedIndexEncodingOffset(), length)) {
             return header.template() == CheckReportDecoder.TEMPLATE_ID;
         }
         reply.wrap(frame, header.bodyOffset(), header.blockLength(), header.version());

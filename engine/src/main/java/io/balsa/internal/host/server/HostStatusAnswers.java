@@ -115,6 +115,10 @@ final class HostStatusAnswers {
         // Unlimited in length; the report names a few.
         values.remove("raft_plain_text_clients");
         HostReport.Groups.of(shard.readmission.waitingGroups()).putInto(values, HostValues.READMITTING);
+        String failedJoin = shard.failedJoins.reason();
+        if (failedJoin != null) {
+            values.put(HostValues.REFUSES_REPLICAS, failedJoin);
+        }
         return values;
     }
 

@@ -56,7 +56,7 @@ final class PlacementPolicy {
     }
 
     private int unfitness(int host) {
-        return (hosts.isFit(host) ? 0 : 2) + (catalogue.isDrained(host) ? 1 : 0);
+        return (hosts.isFit(host) && !hosts.refusesReplicas(host) ? 0 : 2) + (catalogue.isDrained(host) ? 1 : 0);
     }
 
     /** A move off a host that is evacuated or no member; null if there is none, or no target for it. */
@@ -64,16 +64,32 @@ final class PlacementPolicy {
     Move evacuation(Catalogue.Entry group, List<Integer> members, List<Integer> targets) {
         for (int source : group.hosts()) {
             if (catalogue.moves().isEvacuated(source) || !members.contains(source)) {
-                return targets.stream()
-                        .filter(target -> catalogue.mayMove(group, source, target))
-                        .min(Comparator.comparingInt(this::unfitness)
-                                .thenComparingInt(target -> -zoneGain(group, source, target))
-                                .thenComparingInt(catalogue::replicasOn))
-                        .map(target -> new Move(group.spec().id(), source, target))
-                        .orElse(null);
+                return moveOff(group, source, targets);
             }
         }
         return null;
+    }
+
+    /** A move off the host on which a new replica has failed: back to where it came from, or else to another target; null for neither. */
+    @Nullable
+    Move retreat(Catalogue.Entry group, int failed, List<Integer> targets) {
+        int groupId = group.spec().id();
+        for (int origin : catalogue.moves().sourcesOf(groupId).reversed()) {
+            if (hosts.isUp(origin) && !hosts.refusesReplicas(origin) && catalogue.mayMove(group, failed, origin)) {
+                return new Move(groupId, failed, origin);
+            }
+        }
+        return moveOff(group, failed, targets);
+    }
+
+    private @Nullable Move moveOff(Catalogue.Entry group, int source, List<Integer> targets) {
+        return targets.stream()
+                .filter(target -> catalogue.mayMove(group, source, target))
+                .min(Comparator.comparingInt(this::unfitness)
+                        .thenComparingInt(target -> -zoneGain(group, source, target))
+                        .thenComparingInt(catalogue::replicasOn))
+                .map(target -> new Move(group.spec().id(), source, target))
+                .orElse(null);
     }
 
     /** A move that spreads a group over more zones, or evens out two hosts without the reverse; null for none. */

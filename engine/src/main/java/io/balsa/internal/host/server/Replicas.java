@@ -123,6 +123,7 @@ final class Replicas implements Catalogue.Listener {
                 hosts.giveUp(groupId);
                 review(groupId);
             } else if (hosts.giveUp(groupId) && failure != null) {
+                shard.failedJoins.onFailed(replica, failure);
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "the replica of group " + replica.spec.name()
@@ -309,6 +310,7 @@ final class Replicas implements Catalogue.Listener {
 
     @Override
     public void onDeleted(int groupId) {
+        shard.failedJoins.onDeleted(groupId);
         Replica replica = find(groupId);
         if (replica != null) {
             idsByName.remove(replica.spec.name(), groupId);

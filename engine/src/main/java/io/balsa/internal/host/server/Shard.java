@@ -63,6 +63,7 @@ public final class Shard implements Loop {
     final Placement placement;
     final HostReadmission readmission;
     final RemovalProofs removalProofs;
+    final FailedJoins failedJoins = new FailedJoins(this);
     final MembershipReads membershipReads = new MembershipReads(this);
     final Catalogue catalogue = new Catalogue();
     final HostSecurity security = new HostSecurity(this);

@@ -91,6 +91,7 @@ final class TurnedHosts {
         final Shard shard;
         final Map<String, Count> counts = new HashMap<>();
         boolean isPoisoned;
+        Runnable beforeApply = () -> {};
         final Transport transport;
         private final ArrayDeque<Runnable> later = new ArrayDeque<>();
 
@@ -181,6 +182,7 @@ final class TurnedHosts {
 
         @Override
         public void apply(Command command, ResultWriter result) {
+            host.beforeApply.run();
             switch (command.buffer().getByte(command.offset())) {
                 case ADD -> value++;
                 case ADD_LATER -> requireNonNull(effects).schedule(command.index(), command.clusterTimeMs() + 3_000);
