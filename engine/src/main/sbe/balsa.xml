@@ -374,6 +374,7 @@
         <field name="status" id="10" type="FeedStatus"/>
         <field name="timeMs" id="12" type="int64" sinceVersion="10" description="Of the entry before nextIndex; 0: not known"/>
         <field name="mode" id="13" type="FeedMode" sinceVersion="12" description="Echoed"/>
+        <field name="isDisputed" id="14" type="BooleanType" sinceVersion="14" description="The state of the member differs from another's, and no majority has decided"/>
         <data name="bytes" id="11" type="varDataEncoding"/>
     </sbe:message>
 
@@ -501,6 +502,27 @@
     <!-- Between a client and a host. The envelope has the catalogue's group id. -->
 
     <sbe:message name="HostReportRequest" id="40" sinceVersion="6" description="Answered by HostReport. From version 11 on, StatusRequest takes its place"/>
+
+    <sbe:message name="LogEndsRequest" id="92" sinceVersion="14" description="From a client to a host. Answered by LogEndsReply without waking a group; repeated until then">
+        <field name="nonce" id="1" type="int64" sinceVersion="14" description="Echoed"/>
+        <field name="knownDigest" id="2" type="int64" sinceVersion="14" description="Of the page that the client has; 0: none"/>
+        <field name="afterGroupId" id="3" type="int32" sinceVersion="14" description="The page begins after this group"/>
+    </sbe:message>
+
+    <sbe:message name="LogEndsReply" id="93" sinceVersion="14" description="Where the logs of a host's voters end, for one page of the catalogue's groups">
+        <field name="nonce" id="1" type="int64" sinceVersion="14"/>
+        <field name="digest" id="2" type="int64" sinceVersion="14" description="Of the logs, which are left out if the client knows it"/>
+        <field name="lastGroupId" id="3" type="int32" sinceVersion="14" description="afterGroupId of the next page; 0: there is none"/>
+        <group name="logs" id="4" dimensionType="groupSizeEncoding" sinceVersion="14">
+            <field name="lastIndex" id="5" type="int64" sinceVersion="14" description="Committed or not"/>
+            <field name="lastTerm" id="6" type="int64" sinceVersion="14"/>
+            <field name="historyId" id="7" type="int64" sinceVersion="14"/>
+            <field name="snapshotIndex" id="8" type="int64" sinceVersion="14" description="Of the newest snapshot; 0: none"/>
+            <field name="groupId" id="9" type="int32" sinceVersion="14"/>
+            <field name="voters" id="10" type="int32" sinceVersion="14" description="How many the configuration at lastIndex has"/>
+            <field name="isDisputed" id="11" type="BooleanType" sinceVersion="14"/>
+        </group>
+    </sbe:message>
 
     <sbe:message name="HostReport" id="41" sinceVersion="6">
         <data name="report" id="1" type="varDataEncoding" description="A version byte, and io.balsa.internal.host.HostReport"/>

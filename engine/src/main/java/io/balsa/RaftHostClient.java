@@ -5,6 +5,7 @@ import io.balsa.api.MembershipChange;
 import io.balsa.config.Address;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.host.HostReport;
+import io.balsa.internal.host.LogEnds;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
 import io.balsa.internal.host.client.ClientShard;
@@ -152,6 +153,15 @@ public final class RaftHostClient implements AutoCloseable {
     public CompletableFuture<HostReport> report(String address, Duration timeout) {
         Address.parse(address);
         return shard.report(address).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * As {@link #report}, for the ends of that host's logs. It wakes no group.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public CompletableFuture<LogEnds> logEnds(String address, int afterGroupId, long knownDigest, Duration timeout) {
+        return shard.logEnds(address, afterGroupId, knownDigest).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /**

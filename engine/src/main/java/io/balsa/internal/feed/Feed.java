@@ -9,6 +9,7 @@ import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.Journal;
+import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ public final class Feed implements LoopPart {
     final Journal journal;
     final MemberVersions versions;
     final @Nullable FeedSnapshots snapshots;
+    final BooleanSupplier isDisputed;
     private final FeedCalls calls;
     private @Nullable FeedServer server;
     private long lastRelay;
@@ -32,13 +34,15 @@ public final class Feed implements LoopPart {
             Journal journal,
             MemberVersions versions,
             CallForms calls,
-            @Nullable FeedSnapshots snapshots) {
+            @Nullable FeedSnapshots snapshots,
+            BooleanSupplier isDisputed) {
         this.context = context;
         this.service = service;
         this.journal = journal;
         this.versions = versions;
         this.calls = calls.feeds();
         this.snapshots = snapshots;
+        this.isDisputed = isDisputed;
     }
 
     private FeedServer server() {

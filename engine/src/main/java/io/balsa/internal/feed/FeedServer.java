@@ -480,6 +480,7 @@ final class FeedServer {
             reader.timeMs = reader.fetch.timeMs;
         }
         reader.fetch.status = status;
+        reader.fetch.isDisputed |= feed.isDisputed.getAsBoolean();
         reader.fetch.history = raft.envelope().history().id();
         reader.heardNs = context.clock().nowNs();
         reader.sent = 0;

@@ -1,5 +1,6 @@
 package io.balsa.internal.runtime;
 
+import io.balsa.api.NodeStatus;
 import io.balsa.core.Raft;
 import io.balsa.core.Setup;
 import io.balsa.internal.client.OwnSession;
@@ -196,7 +197,14 @@ final class LoopParts {
 
     private Feed addFeed() {
         var readers = snapshots == null ? null : snapshots.readers;
-        return add(new Feed(context, service, journal, admission.versions(), pendingCalls.forms(), readers));
+        return add(new Feed(
+                context,
+                service,
+                journal,
+                admission.versions(),
+                pendingCalls.forms(),
+                readers,
+                () -> applier.divergence.state() == NodeStatus.Divergence.State.DISPUTED));
     }
 
     private @Nullable Repairer addRepairer(NodeLoop loop) {

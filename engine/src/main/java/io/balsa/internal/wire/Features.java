@@ -73,5 +73,8 @@ public final class Features {
     /** A member reports what it has applied, and a host that a new replica has failed. */
     public static final int APPLIED_REPORTS = 14;
 
+    /** A host answers {@code LogEndsRequest}. */
+    public static final int LOG_ENDS = 14;
+
     private Features() {}
 }

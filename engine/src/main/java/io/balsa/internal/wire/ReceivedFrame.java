@@ -212,6 +212,9 @@ public final class ReceivedFrame {
         if (templateId == FeedPageDecoder.TEMPLATE_ID && version < FeedPageDecoder.modeSinceVersion()) {
             return FeedPageDecoder.modeEncodingOffset();
         }
+        if (templateId == FeedPageDecoder.TEMPLATE_ID && version < FeedPageDecoder.isDisputedSinceVersion()) {
+            return FeedPageDecoder.isDisputedEncodingOffset();
+        }
         int historyAt = historyOffset(templateId);
         if (historyAt == NO_HISTORY || presentLength == NOT_SPOKEN) {
             return presentLength;

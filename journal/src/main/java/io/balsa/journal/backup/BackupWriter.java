@@ -2,8 +2,10 @@ package io.balsa.journal.backup;
 
 import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.journal.chronicle.DirectoryLock;
+import io.balsa.journal.errors.DiskShortage;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.spi.JournalException;
+import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.TimeStamps;
 import java.io.Closeable;
 import java.io.IOException;
@@ -15,7 +17,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
@@ -24,7 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The only writer of a backup directory. After an {@link IOException} from it or one of its groups it must be closed: the next writer goes
+ * The only writer of a backup directory. After an {@link IOException} from it or one of its groups it must be closed or reopened. Both go
  * back to the manifest, because a sync after a failed one proves nothing. One thread.
  */
 public final class BackupWriter implements Closeable {
@@ -35,14 +39,19 @@ public final class BackupWriter implements Closeable {
     private static final Set<String> ALLOWED = Set.of("lock", "lost+found", ReadLock.NAME, Manifest.NEXT);
 
     private final Path directory;
-    private final DirectoryLock lock;
+    private final Path lockFile;
     private final long segmentLength;
     private final SortedMap<Integer, GroupWriter> groups = new TreeMap<>();
     private final List<Path> obsolete = new ArrayList<>();
+    /** The ids of groups that have a directory, and are no longer in the manifest. */
+    private final Set<Integer> obsoleteGroups = new HashSet<>();
+
+    private DirectoryLock lock;
     private Manifest durable;
     private boolean hasNewGroup;
 
-    private BackupWriter(Path directory, DirectoryLock lock, Manifest durable, long segmentLength) {
+    private BackupWriter(Path directory, DirectoryLock lock, Manifest durable, long segmentLength) throws IOException {
+        lockFile = directory.toRealPath().resolve("lock");
         this.directory = directory;
         this.lock = lock;
         this.durable = durable;
@@ -119,21 +128,65 @@ public final class BackupWriter implements Closeable {
         GroupFiles.syncDirectory(directory);
         // Creates the file that readers lock.
         ReadLock.isHeld(directory);
-        List<Path> unlisted = new ArrayList<>(list(directory));
         for (Manifest.Group group : durable.groups()) {
-            GroupWriter writer = add(group);
-            writer.recover();
-            unlisted.remove(writer.directory());
+            add(group).recover();
         }
-        for (Path left : unlisted) {
-            if (String.valueOf(left.getFileName()).matches(GroupFiles.PREFIX + "-?\\d+")) {
-                delete(left);
+        for (Path left : list(directory)) {
+            if (String.valueOf(left.getFileName()).matches(GroupFiles.PREFIX + "-?\\d{1,10}")
+                    && Files.isDirectory(left)) {
+                long id = Long.parseLong(String.valueOf(left.getFileName()).substring(GroupFiles.PREFIX.length()));
+                if (id == (int) id && !groups.containsKey((int) id)) {
+                    obsoleteGroups.add((int) id);
+                }
             }
         }
     }
 
+    /** Goes back to the manifest, as a new writer would. The earlier {@link GroupWriter}s must not be used any more. */
+    public void reopen() throws IOException {
+        close();
+        if (!Files.isDirectory(directory)) {
+            throw new IOException("the backup " + directory + " has disappeared; check its disk, and start again");
+        }
+        lock = lock(directory);
+        if (!BackupDirectory.isOne(directory)) {
+            durable.write(directory);
+        }
+        durable = Manifest.read(directory);
+        for (GroupWriter group : groups.values()) {
+            group.rejectShortSnapshots();
+        }
+        groups.clear();
+        obsolete.clear();
+        obsoleteGroups.clear();
+        recover();
+    }
+
+    /** A file that is gone or has become shorter since it was synced; null for none. {@link #reopen} finds out what that has cost. */
+    public @Nullable Path lostFile() {
+        return Stream.concat(
+                        Stream.of(directory.resolve(Manifest.NAME), lockFile).filter(Files::notExists),
+                        groups.values().stream().map(GroupWriter::lostFile).filter(Objects::nonNull))
+                .findFirst()
+                .orElse(null);
+    }
+
+    public Path directory() {
+        return directory;
+    }
+
+    /** Whether a failure is for lack of space. The system's message may be in another language, so the disk is asked too. */
+    public boolean isDiskFull(IOException failure) {
+        return DiskShortage.of(failure, directory) != null
+                || (Files.isDirectory(directory) && directory.toFile().getUsableSpace() == 0);
+    }
+
+    private GroupFiles filesOf(int groupId) {
+        return new GroupFiles(directory, durable.id(), groupId);
+    }
+
     private GroupWriter add(Manifest.Group group) {
-        GroupWriter writer = new GroupWriter(new GroupFiles(directory, durable.id(), group.id()), group, segmentLength);
+        GroupWriter writer = new GroupWriter(filesOf(group.id()), group, segmentLength, this::sync);
         groups.put(group.id(), writer);
         return writer;
     }
@@ -147,10 +200,17 @@ public final class BackupWriter implements Closeable {
         return Collections.unmodifiableCollection(groups.values());
     }
 
+    public boolean has(int groupId) {
+        return groups.containsKey(groupId);
+    }
+
     /** The copy of a group, which is begun if there is none. */
     public GroupWriter group(int id, String name) throws IOException {
         GroupWriter writer = groups.get(id);
         if (writer == null) {
+            if (obsoleteGroups.remove(id)) {
+                filesOf(id).deleteAll();
+            }
             writer = add(new Manifest.Group(id, name, Checkpoint.of(1), List.of(), 0, 0, 0, 0));
             Files.createDirectories(writer.directory());
             hasNewGroup = true;
@@ -176,13 +236,67 @@ public final class BackupWriter implements Closeable {
         int at = 0;
         for (GroupWriter group : groups.values()) {
             group.onDurable(described.get(at++));
-            group.takeObsolete(obsolete);
         }
-        if (!obsolete.isEmpty() && !ReadLock.isHeld(directory)) {
-            while (!obsolete.isEmpty()) {
-                delete(obsolete.removeLast());
+        deleteObsolete();
+    }
+
+    /** @return whether there was something, and no reader */
+    private boolean deleteObsolete() throws IOException {
+        groups.values().forEach(group -> group.takeObsolete(obsolete));
+        if ((obsolete.isEmpty() && obsoleteGroups.isEmpty()) || ReadLock.isHeld(directory)) {
+            return false;
+        }
+        while (!obsolete.isEmpty()) {
+            Files.deleteIfExists(obsolete.removeLast());
+        }
+        for (int groupId : obsoleteGroups) {
+            filesOf(groupId).deleteAll();
+        }
+        obsoleteGroups.clear();
+        return true;
+    }
+
+    /** Without room for a new manifest, the files go first. After a crash in between, the next start finds what is left. */
+    private void syncOnFullDisk() throws IOException {
+        try {
+            sync();
+        } catch (IOException failure) {
+            if (!isDiskFull(failure) || !deleteObsolete()) {
+                throw failure;
             }
+            sync();
         }
+    }
+
+    /** As {@link #retain}, also on a full disk. Only before anything is appended, because what stays must be in the old manifest. */
+    public long retainAtStart(long sinceMs, long maxBytes, int catalogueId) throws IOException {
+        drop(sinceMs, maxBytes, catalogueId);
+        syncOnFullDisk();
+        return bytes();
+    }
+
+    /**
+     * Drops all that precedes a snapshot for which the disk may have no room until then. The log after it stays. Does nothing if that would free
+     * no space, or the directory is being read. Only before anything is appended.
+     *
+     * @param head of the group's log, and not older than its newest snapshot
+     * @param staging a directory on another disk that holds the snapshot
+     */
+    public void rebase(GroupWriter group, SnapshotHead head, Path staging, int catalogueId) throws IOException {
+        if (ReadLock.isHeld(directory)) {
+            return;
+        }
+        if (group.durable().id() == catalogueId) {
+            dropDeleted(head.index(), new ArrayList<>());
+            syncOnFullDisk();
+        }
+        group.rebase(head, staging);
+        sync();
+    }
+
+    /** Of the files that are kept. */
+    public long bytes() {
+        return groups.values().stream().mapToLong(GroupWriter::bytes).sum();
     }
 
     /** In parallel, so that the file system can commit the files of many groups together. */
@@ -211,7 +325,13 @@ public final class BackupWriter implements Closeable {
      */
     public long retain(long sinceMs, long maxBytes, int catalogueId) throws IOException {
         syncFiles();
-        long bytes = groups.values().stream().mapToLong(GroupWriter::bytes).sum();
+        long bytes = drop(sinceMs, maxBytes, catalogueId);
+        sync();
+        return bytes;
+    }
+
+    private long drop(long sinceMs, long maxBytes, int catalogueId) throws IOException {
+        long bytes = bytes();
         PriorityQueue<GroupWriter> oldest =
                 new PriorityQueue<>(Comparator.comparingLong(group -> TimeStamps.millis(group.droppableUntil())));
         groups.values().stream().filter(group -> group.droppableUntil() >= 0).forEach(oldest::add);
@@ -228,7 +348,6 @@ public final class BackupWriter implements Closeable {
                 bytes -= dropDeleted(group.oldestBase(), oldest);
             }
         }
-        sync();
         return bytes;
     }
 
@@ -241,19 +360,10 @@ public final class BackupWriter implements Closeable {
                 bytes += group.bytes();
                 groups.remove(group.durable().id());
                 candidates.remove(group);
-                obsolete.add(group.directory());
+                obsoleteGroups.add(group.durable().id());
             }
         }
         return bytes;
-    }
-
-    private static void delete(Path path) throws IOException {
-        if (Files.isDirectory(path)) {
-            for (Path file : list(path)) {
-                Files.delete(file);
-            }
-        }
-        Files.deleteIfExists(path);
     }
 
     private static List<Path> list(Path directory) throws IOException {
@@ -265,7 +375,7 @@ public final class BackupWriter implements Closeable {
     /** Does not sync. */
     @Override
     public void close() throws IOException {
-        try (lock) {
+        try (var _ = lock) {
             for (GroupWriter group : groups.values()) {
                 group.close();
             }

@@ -39,7 +39,7 @@ public record Manifest(long id, String cluster, boolean isOfHosts, String cursor
      * @param ranges oldest first, with a gap between any two; empty until something is copied
      * @param tailIndex names the segment that is being written; 0 if the next entry begins a new one
      * @param tailLength its durable bytes
-     * @param currentAtMs the copy has everything that was committed at this time, by the clock of the backup's machine; 0 if it never had
+     * @param currentAtMs the copy has everything that was committed at this time, by the clock of the backup's machine; 0 if it never had, or has lost files since
      * @param deletedBy an index of the catalogue at which the group no longer existed; 0 while it exists
      */
     public record Group(
@@ -50,7 +50,12 @@ public record Manifest(long id, String cluster, boolean isOfHosts, String cursor
             long tailIndex,
             long tailLength,
             long currentAtMs,
-            long deletedBy) {}
+            long deletedBy) {
+        Group with(Checkpoint newNext, List<Range> newRanges, long newTailIndex, long newTailLength) {
+            return new Group(
+                    id, name, newNext, List.copyOf(newRanges), newTailIndex, newTailLength, currentAtMs, deletedBy);
+        }
+    }
 
     /**
      * Indexes that can be restored. Times are {@link io.balsa.spi.TimeStamps}.

@@ -32,6 +32,15 @@ final class SegmentReader implements LogSource.Entries {
     private int limit;
     private long nextIndex;
 
+    /** A segment is missing or has wrong bytes. Any other failure may pass. */
+    static final class Damage extends IOException {
+        private static final long serialVersionUID = 1;
+
+        Damage(String message) {
+            super(message);
+        }
+    }
+
     SegmentReader(GroupFiles files, Manifest.Range range, long fromIndex) throws IOException {
         this.files = files;
         this.range = range;
@@ -65,6 +74,11 @@ final class SegmentReader implements LogSource.Entries {
         return null;
     }
 
+    /** Where the last entry that was read ends in its segment. */
+    long offset() {
+        return bufferOffset + at;
+    }
+
     /** Brings the next entry into the buffer, from the next segment if this one has ended. */
     private void load() throws IOException {
         FileChannel open = channel;
@@ -88,7 +102,7 @@ final class SegmentReader implements LogSource.Entries {
         Path previous = file;
         file = files.segment(nextIndex);
         if (Files.notExists(file)) {
-            throw new IOException("the backup lacks the log from index " + nextIndex + ": " + file + " is missing"
+            throw new Damage("the backup lacks the log from index " + nextIndex + ": " + file + " is missing"
                     + (previous.equals(files.path) ? "" : ", or " + previous + " is cut off") + advice());
         }
         FileChannel open = FileChannel.open(file);
@@ -129,7 +143,7 @@ final class SegmentReader implements LogSource.Entries {
     }
 
     private IOException damage(String what) {
-        return new IOException(file + " is damaged at offset " + (bufferOffset + at) + ", where index " + nextIndex
+        return new Damage(file + " is damaged at offset " + (bufferOffset + at) + ", where index " + nextIndex
                 + " belongs: " + what + advice());
     }
 

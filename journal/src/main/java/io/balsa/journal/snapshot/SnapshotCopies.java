@@ -6,18 +6,41 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** A directory of snapshot files that belongs to no node. It keeps any number of them, and each is a valid {@link BackupFile}. */
 public final class SnapshotCopies {
+    private static final Pattern OWN_NAME = Pattern.compile("\\d{19}-\\d+-\\p{XDigit}{16}\\.[a-z]+");
+
     private final Folder folder;
 
     public SnapshotCopies(Path directory) {
-        folder = new Folder(directory);
+        // No journal shares this disk, so a snapshot may take all of it.
+        SpareRoom.Owner nobody = new SpareRoom.Owner() {
+            @Override
+            public boolean survivesFullDisk() {
+                return true;
+            }
+        };
+        folder = new Folder(directory, FileOperations.REAL, new SpareRoom(() -> 0, () -> {}, nobody));
     }
 
     /** The complete snapshots, highest index first. */
     public List<Path> files() throws IOException {
-        return folder.files(SnapshotName.WHOLE);
+        return ownFiles(SnapshotName.WHOLE);
+    }
+
+    /** A file that a user has put here or renamed is left alone. */
+    private List<Path> ownFiles(String ending) throws IOException {
+        return folder.files(ending).stream()
+                .filter(file ->
+                        OWN_NAME.matcher(String.valueOf(file.getFileName())).matches())
+                .toList();
+    }
+
+    /** Gives a damaged snapshot the ending {@code .rejected}. */
+    public void reject(Path damaged) throws IOException {
+        folder.reject(damaged);
     }
 
     public Path file(SnapshotHead head) {
@@ -68,7 +91,7 @@ public final class SnapshotCopies {
 
     /** Deletes what a crash has left of copies that were not finished. */
     public void deleteUnfinished() throws IOException {
-        for (Path file : folder.files(SnapshotName.WRITTEN)) {
+        for (Path file : ownFiles(SnapshotName.WRITTEN)) {
             Files.delete(file);
         }
     }

@@ -20,9 +20,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Entry n has term 1 and the time 1000 n. */
 class BackupDirectoryTest {
@@ -275,6 +279,106 @@ class BackupDirectoryTest {
             assertThat(writer.durable().groups()).extracting(Manifest.Group::id).containsExactly(0);
             assertThat(directory.resolve("group-4")).doesNotExist();
         }
+    }
+
+    /** Snapshots at 5 and 13, and the log up to 24. */
+    private static void fill(BackupWriter writer) throws IOException {
+        GroupWriter group = writer.group(0, "");
+        group.beginRange(snapshot(group, 5, 1));
+        appendUpTo(group, 15);
+        group.addSnapshot(snapshot(group, 13, 1));
+        appendUpTo(group, 24);
+        group.currentAt(1);
+        writer.sync();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("thorough")
+    void isRestorableAgainWhicheverFilesAreLost(boolean areCut) throws IOException {
+        Path root = directory;
+        for (int lost = 1, count = 1; lost < 1 << count; lost++) {
+            if (Integer.bitCount(lost) > (areCut ? 1 : 2)) {
+                continue;
+            }
+            directory = root.resolve("lost-" + lost);
+            try (BackupWriter writer = open(false)) {
+                fill(writer);
+                List<Path> files = Stream.concat(files(".log").stream(), files(".snapshot").stream())
+                        .toList();
+                count = files.size();
+                assertThat(writer.lostFile()).isNull();
+                for (int i = 0; i < count; i++) {
+                    byte[] bytes = Files.readAllBytes(files.get(i));
+                    if ((lost >> i & 1) == 1 && areCut) {
+                        Files.write(files.get(i), Arrays.copyOf(bytes, bytes.length - 9));
+                    } else if ((lost >> i & 1) == 1) {
+                        Files.delete(files.get(i));
+                    }
+                }
+                assertThat(writer.lostFile()).isIn(files);
+
+                writer.reopen();
+                appendUpTo(writer.group(0, ""), 30);
+                writer.sync();
+
+                assertThat(writer.lostFile()).isNull();
+                assertThat(damage()).isEmpty();
+                assertThat(writer.group(0, "").intactRanges().getLast().lastIndex())
+                        .isEqualTo(30);
+            }
+        }
+    }
+
+    @Test
+    void deletesNothingAfterALossUntilTheClusterHasSuppliedTheRest(@TempDir Path elsewhere) throws IOException {
+        try (BackupWriter writer = open(false)) {
+            fill(writer);
+            writer.retain(0, 1, -1);
+            Path only = files(".snapshot").getFirst();
+            Path moved = Files.move(only, elsewhere.resolve("snapshot"));
+
+            writer.reopen();
+            writer.group(0, "").currentAt(2);
+            writer.retain(0, 1, -1);
+            assertThat(writer.durable().currentAtMs()).isZero();
+            assertThat(writer.group(0, "").next().index()).isOne();
+
+            Files.move(moved, only);
+        }
+        assertLog(14, 24);
+    }
+
+    @Test
+    void writesALostManifestAndDirectoryAgain() throws IOException {
+        try (BackupWriter writer = open(false)) {
+            fill(writer);
+            IoUtil.delete(directory.toFile(), false);
+            Files.createDirectory(directory);
+
+            writer.reopen();
+            appendUpTo(writer.group(0, ""), 3);
+            writer.sync();
+        }
+        assertLog(1, 3);
+    }
+
+    @Test
+    void deletesNoFileThatItDidNotWrite() throws IOException {
+        try (BackupWriter writer = open(false)) {
+            fill(writer);
+        }
+        List<Path> kept = List.of(
+                Files.copy(files(".snapshot").getFirst(), directory.resolve("group-0/before-the-release.snapshot")),
+                Files.writeString(
+                        Files.createDirectory(directory.resolve("group-7")).resolve("notes"), "mine"),
+                Files.writeString(directory.resolve("group-8"), "mine"));
+
+        try (BackupWriter writer = open(false)) {
+            writer.retain(0, 1, -1);
+        }
+
+        assertThat(kept).allMatch(Files::exists);
     }
 
     @Test

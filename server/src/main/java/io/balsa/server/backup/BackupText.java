@@ -1,6 +1,7 @@
 package io.balsa.server.backup;
 
 import io.balsa.internal.host.catalogue.Catalogue;
+import io.balsa.journal.backup.GroupWriter;
 import io.balsa.journal.backup.Manifest;
 import io.balsa.server.console.Table;
 import io.balsa.server.host.HostsStatus;
@@ -9,6 +10,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** Describes a continuous backup for an operator. */
 public final class BackupText {
@@ -54,6 +56,29 @@ public final class BackupText {
                         Math.max(0, nowMs - atMs) / 1000.0);
     }
 
+    /** The time of the whole backup does not cover a group's last writes before its deletion. */
+    static String deleted(Manifest.Group group) {
+        long atMs = Math.max(group.currentAtMs(), TimeStamps.millis(group.next().timeMs()));
+        return "group " + group.name() + " was deleted; "
+                + (group.ranges().isEmpty()
+                        ? "nothing of it was copied"
+                        : "it can be restored up to " + Instant.ofEpochMilli(atMs));
+    }
+
+    /** What is left of a log that has lost files. */
+    static String loss(Manifest durable, GroupWriter group) {
+        String left = group.intactRanges().stream()
+                .map(range -> range.firstIndex() + " to " + range.lastIndex())
+                .collect(Collectors.joining(" and "));
+        return "files of " + nameOf(durable, group.durable()) + " are missing or damaged, and "
+                + (left.isEmpty() ? "nothing" : "only the indexes " + left) + " can be restored"
+                + (!group.isBroken()
+                        ? ""
+                        : group.isDeleted()
+                                ? "; put them back, and start the backup again"
+                                : "; the backup copies what the cluster still has");
+    }
+
     /** A table of the indexes and cluster times that can be restored. */
     public static String ranges(Manifest durable) {
         Table table = new Table("log", "from index", "from time", "to index", "to time");
@@ -71,7 +96,11 @@ public final class BackupText {
                         timeOrDash(range.lastTime()));
             }
         }
-        return table.toString().stripTrailing();
+        return table.toString().stripTrailing()
+                + durable.groups().stream()
+                        .filter(group -> group.deletedBy() != 0)
+                        .map(group -> "\n" + deleted(group))
+                        .collect(Collectors.joining());
     }
 
     private static String nameOf(Manifest durable, Manifest.Group group) {

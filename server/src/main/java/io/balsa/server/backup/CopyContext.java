@@ -1,7 +1,9 @@
 package io.balsa.server.backup;
 
+import java.io.IOException;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * What the copies of all logs share.
@@ -10,4 +12,9 @@ import java.util.function.Consumer;
  * @param background for calls that block, such as the transfer of a snapshot
  * @param warnings any thread
  */
-record CopyContext(FollowSettings settings, String cursor, ExecutorService background, Consumer<String> warnings) {}
+record CopyContext(
+        FollowSettings settings,
+        String cursor,
+        ExecutorService background,
+        Consumer<String> warnings,
+        Predicate<IOException> isDiskFull) {}

@@ -1,5 +1,6 @@
 package io.balsa.server.backup;
 
+import io.balsa.journal.backup.BackupWriter;
 import java.time.Duration;
 
 /**
@@ -14,4 +15,17 @@ public record FollowSettings(
         Duration syncInterval,
         Duration reportInterval,
         Duration snapshotInterval,
-        Duration timeout) {}
+        Duration timeout) {
+    private static final int STEPS_PER_SIZE_LIMIT = 8;
+    private static final long SHORTEST_SEGMENT = 64 << 10;
+
+    /** The most log between two syncs, so that a backup that catches up does not overrun its size limit. */
+    long bytesPerSync() {
+        return Math.max(SHORTEST_SEGMENT, maxBytes / STEPS_PER_SIZE_LIMIT);
+    }
+
+    /** Retention frees whole segments, so they are short enough for the size limit. */
+    public long segmentLength() {
+        return Math.min(bytesPerSync(), BackupWriter.SEGMENT_LENGTH);
+    }
+}

@@ -4,11 +4,16 @@ import io.balsa.RaftClient;
 import io.balsa.RaftHostClient;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
+import io.balsa.internal.replay.GroupNames;
+import io.balsa.journal.backup.BackupDirectory;
 import io.balsa.journal.backup.BackupWriter;
 import io.balsa.journal.backup.GroupWriter;
+import io.balsa.journal.errors.FileErrors;
+import io.balsa.spi.LogSource;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,8 +35,13 @@ final class GroupCopies {
     private final Collection<LogCopy> copies;
 
     private final Map<Integer, Followed> followed = new HashMap<>();
-    /** When each group was found deleted, until the copy of the catalogue has its deletion. */
-    private final Map<GroupWriter, Long> missingSinceMs = new HashMap<>();
+    private final HostLogs hostLogs;
+
+    /** The groups that the cluster no longer lists, until the copy of the catalogue has their deletion. */
+    private final Set<GroupWriter> missing = new LinkedHashSet<>();
+
+    /** Where the copy of the catalogue ended when it was last searched for them. */
+    private long searchedIndex;
 
     private @Nullable Listing listing;
     private long listedChanges = -1;
@@ -55,6 +65,7 @@ final class GroupCopies {
         this.writer = writer;
         this.context = context;
         this.copies = copies;
+        hostLogs = new HostLogs(hosts);
         listedAtMs = catalogue.writer().durable().currentAtMs();
     }
 
@@ -70,13 +81,37 @@ final class GroupCopies {
             listing = new Listing(calls.list(), catalogue.changes(), completeAtMs);
         }
         catalogue.writer().currentAt(listedAtMs);
-        missingSinceMs.entrySet().removeIf(missing -> {
-            boolean isCopied = completeAtMs > missing.getValue();
-            if (isCopied) {
-                missing.getKey().deletedBy(catalogue.writer().next().index() - 1);
+        if (hostLogs.poll()) {
+            followed.forEach((groupId, group) -> group.copy().onVoters(hostLogs.of(groupId)));
+        }
+    }
+
+    void afterSync() {
+        hostLogs.ask(catalogue.changes());
+        long index = catalogue.writer().durable().next().index() - 1;
+        if (!missing.isEmpty() && index != searchedIndex) {
+            try {
+                markDeleted(index);
+                searchedIndex = index;
+            } catch (IOException e) {
+                context.warnings().accept("cannot read the copy of the catalogue: " + FileErrors.describe(e));
             }
-            return isCopied;
-        });
+        }
+    }
+
+    /** The mark lets retention delete a group, so its proof is the committed log in the backup, and not a member's answer. */
+    private void markDeleted(long index) throws IOException {
+        try (LogSource backup = BackupDirectory.read(writer.directory())) {
+            Catalogue copied = backup.ofGroup(Catalogue.GROUP_ID) instanceof LogSource log
+                    ? GroupNames.newest(log)
+                    : new Catalogue();
+            for (GroupWriter group : List.copyOf(missing)) {
+                if (copied.isDeleted(group.durable().id())) {
+                    group.deletedBy(index);
+                    missing.remove(group);
+                }
+            }
+        }
     }
 
     private void onListed(Listing done) throws IOException {
@@ -90,7 +125,7 @@ final class GroupCopies {
         Set<Integer> ids = groups.stream().map(group -> group.spec().id()).collect(Collectors.toSet());
         for (GroupWriter known : writer.groups()) {
             if (known != catalogue.writer()
-                    && known.durable().deletedBy() == 0
+                    && !known.isDeleted()
                     && !ids.contains(known.durable().id())) {
                 end(known);
             }
@@ -105,8 +140,9 @@ final class GroupCopies {
     }
 
     private void begin(Catalogue.Entry group) throws IOException {
+        boolean isNew = !writer.has(group.spec().id());
         GroupWriter files = writer.group(group.spec().id(), group.spec().name());
-        if (files.durable().ranges().isEmpty() && files.durable().currentAtMs() == 0) {
+        if (isNew) {
             files.currentAt(listedAtMs);
         }
         RaftClient client = hosts.clientOf(group).join();
@@ -116,12 +152,17 @@ final class GroupCopies {
     }
 
     private void end(GroupWriter group) {
-        missingSinceMs.putIfAbsent(group, System.currentTimeMillis());
+        if (!missing.add(group)) {
+            return;
+        }
+        searchedIndex = 0;
         Followed ended = followed.remove(group.durable().id());
         if (ended != null) {
             copies.remove(ended.copy());
             ended.copy().close();
             context.background().execute(ended.client()::close);
+        } else {
+            context.warnings().accept("while the backup was away, " + BackupText.deleted(group.durable()));
         }
     }
 }

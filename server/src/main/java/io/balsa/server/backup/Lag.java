@@ -3,6 +3,7 @@ package io.balsa.server.backup;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.api.ReplicatedStateMachine;
+import io.balsa.internal.client.feed.LogFeed;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.journal.backup.GroupWriter;
 import java.time.Duration;
@@ -23,6 +24,7 @@ final class Lag implements AutoCloseable {
 
     private long committedIndex;
     private long completeAtMs;
+    private boolean isDisputed;
 
     /** @param nextIndex of the copy at that time */
     private record Question(CommandFeed feed, long atMs, long nextIndex) {}
@@ -50,7 +52,9 @@ final class Lag implements AutoCloseable {
             poll(open);
         }
         if (awaited != null && writer.next().index() >= awaited.end().index()) {
-            completeAtMs = isOfCopiedLog(awaited) ? awaited.question().atMs() : completeAtMs;
+            if (isOfCopiedLog(awaited)) {
+                onComplete(awaited.question().atMs());
+            }
             awaited = null;
         }
     }
@@ -68,6 +72,7 @@ final class Lag implements AutoCloseable {
         if (feed.position() != CommandFeed.END) {
             feed.close();
             open = null;
+            isDisputed = LogFeed.of(feed).isSourceDisputed();
             onAnswer(new Answer(question, feed.checkpoint()));
         }
     }
@@ -87,6 +92,15 @@ final class Lag implements AutoCloseable {
                 || (next.index() == end.index() && (end.term() == 0 || end.term() == next.term()));
     }
 
+    void onComplete(long atMs) {
+        completeAtMs = atMs;
+    }
+
+    /** Whether the member that answered last is in a dispute. */
+    boolean isDisputed() {
+        return isDisputed;
+    }
+
     /** The writer has everything that was committed at this time, by this machine's clock; 0 until that is known. */
     long completeAtMs() {
         return completeAtMs;
@@ -97,10 +111,14 @@ final class Lag implements AutoCloseable {
         return Math.max(0, committedIndex + 1 - writer.durable().next().index());
     }
 
+    /** Forgets the open question. Another can be asked later. */
     @Override
     public void close() {
         if (open != null) {
             open.feed().close();
         }
+        open = null;
+        awaited = null;
+        isDisputed = false;
     }
 }

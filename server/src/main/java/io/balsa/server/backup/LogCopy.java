@@ -23,10 +23,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies one log and its snapshots. It never waits for the cluster. The log is read by checkpoint,
- * without a cursor, so it also flows while the cluster cannot commit one. The follower's thread.
+ * without a cursor, so it also flows while the cluster cannot commit one. The copy of an idle group is paused, and sends nothing. The follower's thread.
  */
 final class LogCopy implements AutoCloseable {
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** So many syncs without an entry make a group idle. */
+    private static final int SYNCS_UNTIL_IDLE = 3;
 
     private final String name;
     private final ReplicatedStateMachine client;
@@ -46,6 +49,17 @@ final class LogCopy implements AutoCloseable {
 
     /** Counts the snapshots that began a range, and the entries other than those of cursors. */
     private long changes;
+
+    /** Whether the feed is closed, because a majority of the voters have nothing more. */
+    private boolean isPaused;
+
+    private long appendedAtMs = System.currentTimeMillis();
+    private long appendedBytes;
+
+    /** Of hosts: {@link VoterLogs#snapshotsAfter} the newest one here, and what that was when one was last sought. */
+    private long offeredSnapshot;
+
+    private long soughtSnapshot;
 
     private long changesAtCursor = -1;
     private CompletableFuture<Boolean> cursorMove = CompletableFuture.completedFuture(true);
@@ -79,7 +93,7 @@ final class LogCopy implements AutoCloseable {
      */
     boolean poll() throws IOException {
         boolean hasWorked = download != null && download.isDone() && takeSnapshot(download);
-        if (System.nanoTime() - retryAtNs < 0) {
+        if (isPaused || System.nanoTime() - retryAtNs < 0) {
             return hasWorked;
         }
         try {
@@ -100,6 +114,54 @@ final class LogCopy implements AutoCloseable {
         return hasWorked;
     }
 
+    /** Pauses the copy of a group that is idle, and resumes it when the voters no longer confirm that. */
+    void onVoters(VoterLogs voters) {
+        long completeAtMs = writer.isBroken() ? 0 : voters.completeAtMs(writer.next());
+        offeredSnapshot = voters.snapshotsAfter(writer.newestSnapshotIndex());
+        if (voters.isDisputed()) {
+            warnOfDispute();
+        }
+        if (isPaused && completeAtMs == 0) {
+            isPaused = false;
+            feed = openFeed();
+            lag.ask();
+        } else if (isPaused) {
+            lag.onComplete(completeAtMs);
+        } else if (isConfirmed()
+                && !isAtGap
+                && completeAtMs - appendedAtMs
+                        > SYNCS_UNTIL_IDLE * context.settings().syncInterval().toMillis()) {
+            isPaused = true;
+            feed.close();
+            lag.close();
+            lag.onComplete(Math.max(completeAtMs, lag.completeAtMs()));
+        }
+    }
+
+    /** Once for each sync. */
+    void measureLag() {
+        if (lag.isDisputed()) {
+            warnOfDispute();
+        }
+        if (!isPaused) {
+            lag.ask();
+        }
+    }
+
+    private void warnOfDispute() {
+        context.warnings()
+                .accept("the members of " + name
+                        + " are in a dispute, so a snapshot in the backup may hold a wrong state; see"
+                        + " docs/disputes.md, and start a new backup once it has ended");
+    }
+
+    /** Since the last call. */
+    long takeAppendedBytes() {
+        long bytes = appendedBytes;
+        appendedBytes = 0;
+        return bytes;
+    }
+
     private boolean readEntries() throws IOException {
         try {
             if (LogFeed.of(feed).pollEntries(appender, Duration.ZERO) == 0) {
@@ -109,6 +171,7 @@ final class LogCopy implements AutoCloseable {
             throw e.getCause();
         }
         keepHistory(feed.checkpoint().history());
+        appendedAtMs = System.currentTimeMillis();
         return true;
     }
 
@@ -119,6 +182,7 @@ final class LogCopy implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         bytesSinceSnapshotSought += entry.frameLength();
+        appendedBytes += entry.frameLength();
         // Otherwise each move of the cursor would be the reason for another.
         changes += entry.typeRaw() == EntryType.CURSOR.value() ? 0 : 1;
     }
@@ -139,6 +203,11 @@ final class LogCopy implements AutoCloseable {
 
     /** Asks for a newer snapshot if the interval has passed, or that much log has come, since the last attempt. */
     void refreshSnapshot(long logBytes) {
+        if (writer.isBroken()
+                || lag.isDisputed()
+                || (isPaused && (offeredSnapshot == 0 || offeredSnapshot == soughtSnapshot))) {
+            return;
+        }
         boolean isDue = bytesSinceSnapshotSought >= logBytes
                 || System.currentTimeMillis() - snapshotSoughtAtMs
                         >= context.settings().snapshotInterval().toMillis();
@@ -151,8 +220,9 @@ final class LogCopy implements AutoCloseable {
         if (download == null) {
             snapshotSoughtAtMs = System.currentTimeMillis();
             bytesSinceSnapshotSought = 0;
+            soughtSnapshot = offeredSnapshot;
             download = new SnapshotDownload(
-                    client, writer, afterIndex, context.settings().timeout());
+                    client, writer::copySnapshot, afterIndex, context.settings().timeout());
             context.background().execute(download);
         }
     }
@@ -165,12 +235,18 @@ final class LogCopy implements AutoCloseable {
         }
         download = null;
         try (done) {
+            if (done.isDisputed()) {
+                warnOfDispute();
+            }
             if (copy == null) {
                 onNoSnapshot(done);
             } else if (HistoryId.differ(writer.next().history(), done.history())) {
                 throw otherLog();
             } else if (copy.head().index() > lastIndex()) {
                 crossGap(copy, done.history());
+            } else if (done.isDisputed()) {
+                // Retention would drop the log, which is right, for a state that may be wrong.
+                return true;
             } else if (!writer.addSnapshot(copy)) {
                 throw otherLog();
             }
@@ -178,7 +254,13 @@ final class LogCopy implements AutoCloseable {
         return true;
     }
 
-    private void onNoSnapshot(SnapshotDownload failed) {
+    private void onNoSnapshot(SnapshotDownload failed) throws IOException {
+        IOException failure = new IOException(failed.failure());
+        if (isAtGap && context.isDiskFull().test(failure)) {
+            throw failure;
+        }
+        // A transfer that failed is repeated after the interval.
+        soughtSnapshot = failed.isOffered() ? 0 : soughtSnapshot;
         if (isAtGap || failed.isOffered()) {
             context.warnings().accept("cannot copy a snapshot of " + name + ": " + failed.failure());
         }
@@ -190,13 +272,17 @@ final class LogCopy implements AutoCloseable {
     }
 
     /** No member can compare the copy's last entry any more, but the terms show a recovery or a restore since then. */
+    static boolean mayFollow(Checkpoint next, SnapshotHead head) {
+        return head.term() >= next.term()
+                && head.clusterTimeMs() >= next.timeMs()
+                && !RestoredTerms.isJump(next.term(), head.term());
+    }
+
     private void crossGap(GroupWriter.Copy copy, long history) throws IOException {
         SnapshotHead head = copy.head();
         Checkpoint next = writer.next();
         if (next.index() > 1) {
-            if (head.term() < next.term()
-                    || head.clusterTimeMs() < next.timeMs()
-                    || RestoredTerms.isJump(next.term(), head.term())) {
+            if (!mayFollow(next, head)) {
                 throw otherLog();
             }
             context.warnings()

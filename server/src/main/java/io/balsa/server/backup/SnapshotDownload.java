@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Copies the newest snapshot of a member in the background, on a feed of its own, so that the log keeps flowing meanwhile. */
 final class SnapshotDownload implements Runnable, AutoCloseable {
     private final ReplicatedStateMachine client;
-    private final GroupWriter writer;
+    private final Destination destination;
     private final long afterIndex;
     private final Duration timeout;
 
@@ -27,12 +27,19 @@ final class SnapshotDownload implements Runnable, AutoCloseable {
     private GroupWriter.@Nullable Copy copy;
     private long history;
     private boolean isOffered;
+    private boolean isDisputed;
     private String failure = "";
 
+    /** Writes a snapshot. */
+    @FunctionalInterface
+    interface Destination {
+        GroupWriter.Copy copy(SnapshotHead head, SnapshotStore.Content content) throws IOException;
+    }
+
     /** @param afterIndex a snapshot up to this index is not wanted */
-    SnapshotDownload(ReplicatedStateMachine client, GroupWriter writer, long afterIndex, Duration timeout) {
+    SnapshotDownload(ReplicatedStateMachine client, Destination destination, long afterIndex, Duration timeout) {
         this.client = client;
-        this.writer = writer;
+        this.destination = destination;
         this.afterIndex = afterIndex;
         this.timeout = timeout;
     }
@@ -42,6 +49,7 @@ final class SnapshotDownload implements Runnable, AutoCloseable {
         try (CommandFeed opened = open()) {
             LogFeed.of(opened).restoreWhole(this::write, timeout);
             history = opened.checkpoint().history();
+            isDisputed = LogFeed.of(opened).isSourceDisputed();
         } catch (IOException | FeedException e) {
             failure = String.valueOf(e.getMessage());
         } finally {
@@ -62,7 +70,7 @@ final class SnapshotDownload implements Runnable, AutoCloseable {
             throw new IOException("the member's newest snapshot is at index " + head.index());
         }
         isOffered = true;
-        copy = writer.copySnapshot(head, content);
+        copy = destination.copy(head, content);
     }
 
     private synchronized void finish() {
@@ -94,6 +102,11 @@ final class SnapshotDownload implements Runnable, AutoCloseable {
     /** Whether the member had a snapshot that was wanted. */
     boolean isOffered() {
         return isOffered;
+    }
+
+    /** Whether the member was in a dispute, so that the copy may hold a wrong state. */
+    boolean isDisputed() {
+        return isDisputed;
     }
 
     String failure() {

@@ -39,9 +39,9 @@ final class ContinuousBackup {
         }
     }
 
-    private static BackupWriter open(Path directory, String cluster, boolean isOfHosts) {
+    private BackupWriter open(Path directory, String cluster, boolean isOfHosts) {
         try {
-            return BackupWriter.open(directory, cluster, isOfHosts, null, BackupWriter.SEGMENT_LENGTH);
+            return BackupWriter.open(directory, cluster, isOfHosts, null, settings.segmentLength());
         } catch (IOException e) {
             throw new UserError(FileErrors.describe(e), e);
         }

@@ -4,11 +4,15 @@ import static io.balsa.server.parity.EmbeddedCluster.TIMEOUT;
 import static io.balsa.server.parity.EmbeddedCluster.eventually;
 import static io.balsa.server.parity.Tally.ADD;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.api.Identity.Role;
+import io.balsa.api.NodeStatus;
 import io.balsa.internal.security.TestCertificates;
 import io.balsa.journal.backup.Manifest;
 import io.balsa.server.cli.Operator;
+import io.balsa.server.cluster.SmallDisk;
 import io.balsa.server.parity.EmbeddedCluster.Kind;
 import io.balsa.server.parity.EmbeddedCluster.Replica;
 import java.io.IOException;
@@ -18,13 +22,17 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code balsa backup --follow} against nodes and hosts that fail, compact their logs and are replaced. {@link CommandSuite} has the plain case. */
 @ParameterizedClass
@@ -176,6 +184,118 @@ class ContinuousBackupTest {
                         .as(output)
                         .isEqualTo(!source.equals("without"));
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({".snapshot, true", ".log, true", ".snapshot, false"})
+    void filesThatDisappearAreCopiedAgain(String ending, boolean isRunning) throws IOException {
+        try (EmbeddedCluster cluster = start(1, NO_CURSOR_HOLDS)) {
+            if (ending.equals(".snapshot")) {
+                compact(cluster);
+            }
+            add(cluster, 3);
+            if (!isRunning) {
+                catchUp(cluster);
+                delete(ending);
+            }
+            try (RunningBackup running = follow(cluster, "")) {
+                if (isRunning) {
+                    running.awaitComplete();
+                    delete(ending);
+                }
+                add(cluster, 2);
+                running.awaitComplete();
+
+                assertThat(running.output()).contains("warning", "missing or damaged");
+            }
+            assertThat(restoredCount()).isEqualTo(cluster.count());
+        }
+    }
+
+    private void delete(String ending) throws IOException {
+        try (Stream<Path> files = Files.list(backup.resolve(
+                "group-" + Manifest.read(backup).groups().getFirst().id()))) {
+            List<Path> chosen =
+                    files.filter(file -> file.toString().endsWith(ending)).toList();
+            assertThat(chosen).isNotEmpty();
+            for (Path file : chosen) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    /** @param snapshots when the member takes its snapshot */
+    @ParameterizedTest
+    @ValueSource(strings = {"while copying", "before the end", "after the end"})
+    void onAFullDiskItFreesSpaceFirstAndGoesOn(String snapshots) throws IOException {
+        assumeTrue(SmallDisk.canMount(), "no disk can be mounted here");
+        try (SmallDisk disk = SmallDisk.mount(Files.createDirectory(backup), 6);
+                EmbeddedCluster cluster = start(1, "")) {
+            backup = disk.inside(backup);
+            try (RunningBackup running =
+                    follow(cluster, snapshots.equals("while copying") ? " --snapshot-interval 20ms" : "")) {
+                running.awaitComplete();
+                addLong(cluster, 40);
+                if (!snapshots.equals("after the end")) {
+                    cluster.takeSnapshots(1);
+                }
+                for (int i = 0; i < 10; i++) {
+                    add(cluster, 1);
+                    running.awaitComplete();
+                }
+                fillTheDisk();
+                addLong(cluster, 1);
+                assertThat(running.awaitExit()).as("%s", running).isOne();
+            }
+            assertThat(ranges().getFirst().base())
+                    .as("without a limit nothing is dropped")
+                    .isZero();
+            fillTheDisk();
+            if (snapshots.equals("after the end")) {
+                cluster.takeSnapshots(1);
+            }
+
+            try (RunningBackup running = follow(cluster, " --max-size 2MiB --retain 1s")) {
+                add(cluster, 1);
+                running.awaitComplete();
+            }
+            assertThat(restoredCount()).isEqualTo(52);
+        }
+    }
+
+    private static void addLong(EmbeddedCluster cluster, int count) {
+        for (int i = 0; i < count; i++) {
+            cluster.leader().node().submitAndWait(new byte[100_000], TIMEOUT).asLong();
+        }
+    }
+
+    private void fillTheDisk() throws IOException {
+        Path ballast = Files.createTempFile(backup, "ballast", "");
+        assertThatThrownBy(() -> Files.write(ballast, new byte[6 << 20])).isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void itWarnsOfADisputeAndKeepsTheLogInsteadOfADisputedSnapshot() throws IOException {
+        try (EmbeddedCluster pair = start(2, "balsa.divergence.check-interval = 20ms\n");
+                RunningBackup running = follow(pair, " --retain 1ms --snapshot-interval 20ms")) {
+            running.awaitComplete();
+            assertThat(running.output()).doesNotContain("dispute");
+            pair.replica(2).tally.count = 100;
+            eventually(() -> {
+                add(pair, 1);
+                assertThat(pair.replicas())
+                        .allMatch(replica ->
+                                replica.node().status().divergence().state() == NodeStatus.Divergence.State.DISPUTED);
+            });
+            pair.ids().forEach(pair::takeSnapshots);
+            for (int i = 0; i < 10; i++) {
+                add(pair, 1);
+                running.awaitComplete();
+            }
+
+            assertThat(running.output()).contains("warning", "disputes.md");
+            assertThat(ranges().getFirst().base()).isZero();
         }
     }
 

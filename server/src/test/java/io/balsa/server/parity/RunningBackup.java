@@ -46,13 +46,6 @@ final class RunningBackup implements AutoCloseable {
         return now;
     }
 
-    void awaitOutput(String text) {
-        eventually(() -> assertThat(exitCode.isDone() || output().contains(text))
-                .as("%s", this)
-                .isTrue());
-        assertThat(output()).contains(text);
-    }
-
     int awaitExit() {
         return exitCode.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     }

@@ -1,5 +1,6 @@
 package io.balsa.internal.client.feed;
 
+import io.balsa.codec.BooleanType;
 import io.balsa.codec.FeedMode;
 import io.balsa.codec.FeedPageDecoder;
 import io.balsa.codec.FeedPageEncoder;
@@ -68,6 +69,8 @@ public final class FeedFetch {
     public long history;
     public long snapshotIndex;
     public long snapshotId;
+    /** Whether a member that served or relayed it is in a dispute. */
+    public boolean isDisputed;
 
     private final UnsafeBuffer page = new UnsafeBuffer(EMPTY);
     private int length;
@@ -92,6 +95,7 @@ public final class FeedFetch {
         history = 0;
         snapshotIndex = 0;
         snapshotId = 0;
+        isDisputed = false;
         length = 0;
         announcedLength = -1;
         isDone = false;
@@ -207,6 +211,7 @@ public final class FeedFetch {
                 .pageLength(length)
                 .pageOffset(offset)
                 .status(status)
+                .isDisputed(isDisputed ? BooleanType.TRUE : BooleanType.FALSE)
                 .putBytes(page, offset, count);
     }
 
@@ -230,6 +235,7 @@ public final class FeedFetch {
             history = part.historyId();
             snapshotIndex = part.snapshotIndex();
             snapshotId = part.snapshotId();
+            isDisputed = part.isDisputedRaw() == BooleanType.TRUE.value();
             announcedLength = part.pageLength();
             length = 0;
         } else if (part.pageOffset() != length

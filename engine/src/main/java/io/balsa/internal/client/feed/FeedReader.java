@@ -396,6 +396,11 @@ final class FeedReader implements CommandFeed, LogFeed {
     }
 
     @Override
+    public boolean isSourceDisputed() {
+        return delivering.isDisputed;
+    }
+
+    @Override
     public long position() {
         return isInHandler && isOnCommand ? handled.index : position.index;
     }

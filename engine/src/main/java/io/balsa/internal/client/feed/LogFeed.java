@@ -35,6 +35,9 @@ public interface LogFeed {
     /** As {@link CommandFeed#restore}, for the whole snapshot. What the reader leaves unread is fetched and verified too. */
     SnapshotHead restoreWhole(ContentReader reader, Duration timeout) throws IOException;
 
+    /** Whether the last page came from a member that is in a dispute. One of a release before 0.4.0 does not say. */
+    boolean isSourceDisputed();
+
     @FunctionalInterface
     interface EntryHandler {
         /** @param entry verified; valid only during this call */

@@ -2,6 +2,7 @@ package io.balsa.internal.host.client;
 
 import io.balsa.codec.HostHeartbeatDecoder;
 import io.balsa.codec.HostReportDecoder;
+import io.balsa.codec.LogEndsReplyDecoder;
 import io.balsa.codec.StatusReplyDecoder;
 import io.balsa.internal.client.remote.ClientHandle;
 import io.balsa.internal.client.remote.ClientSettings;
@@ -10,6 +11,7 @@ import io.balsa.internal.eventloop.Loop;
 import io.balsa.internal.eventloop.LoopRunner;
 import io.balsa.internal.eventloop.Wakeup;
 import io.balsa.internal.host.HostReport;
+import io.balsa.internal.host.LogEnds;
 import io.balsa.internal.host.RunQueue;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
@@ -66,6 +68,7 @@ public final class ClientShard implements Loop {
     private final ClientSettings settings;
     private final ClientLinks links;
     private final ReportQuestions reports;
+    private final LogEndRequests logEnds;
     private final GroupClient catalogue;
     private final LoopRunner runner;
     private volatile boolean isClosed;
@@ -91,6 +94,7 @@ public final class ClientShard implements Loop {
         pool = new BufferPool(settings.limits().submitRingBytes());
         queue = new RunQueue<>(1, workedAtNs);
         reports = new ReportQuestions(settings.clusterName(), completers);
+        logEnds = new LogEndRequests(settings.clusterName(), completers);
         links = new ClientLinks(transports, settings.times(), this::onFrame);
         try {
             catalogue = add(new ClientSettings(
@@ -152,6 +156,18 @@ public final class ClientShard implements Loop {
             } else {
                 workedAtNs = clock.nanoTime();
                 reports.ask(links.to(address, workedAtNs), answer, workedAtNs);
+            }
+        });
+        return answer;
+    }
+
+    /** A page of the host at an address. Only an answer completes the future, so the caller must set a timeout. Any thread. */
+    public CompletableFuture<LogEnds> logEnds(String address, int afterGroupId, long knownDigest) {
+        CompletableFuture<LogEnds> answer = new CompletableFuture<>();
+        post(() -> {
+            if (!isClosed) {
+                long nowNs = clock.nanoTime();
+                logEnds.add(links.to(address, nowNs), afterGroupId, knownDigest, answer, nowNs);
             }
         });
         return answer;
@@ -269,6 +285,8 @@ public final class ClientShard implements Loop {
             link.progress++;
         } else if (header.template() == HostReportDecoder.TEMPLATE_ID) {
             reports.onFrame(link, header, frame, length);
+        } else if (header.template() == LogEndsReplyDecoder.TEMPLATE_ID) {
+            logEnds.onReply(link, header, frame, offset + length);
         } else {
             if (header.groupId() == Catalogue.GROUP_ID && settings.addresses().contains(link.address)) {
                 hostsByAddress.put(link.address, header.sender());
@@ -283,7 +301,7 @@ public final class ClientShard implements Loop {
     @Override
     public int turn() {
         long nowNs = clock.nanoTime();
-        int work = links.poll(nowNs) + runPosted() + reports.poll(nowNs);
+        int work = links.poll(nowNs) + runPosted() + reports.poll(nowNs) + logEnds.poll(nowNs);
         links.watch(catalogue.loop);
         if (nowNs - tidiedAtNs >= TIDY_NS) {
             tidiedAtNs = nowNs;

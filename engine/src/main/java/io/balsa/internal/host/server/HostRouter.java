@@ -7,6 +7,7 @@ import io.balsa.codec.CheckReportDecoder;
 import io.balsa.codec.GroupSleepDecoder;
 import io.balsa.codec.HostHeartbeatDecoder;
 import io.balsa.codec.HostReportRequestDecoder;
+import io.balsa.codec.LogEndsRequestDecoder;
 import io.balsa.codec.MembershipAnswerDecoder;
 import io.balsa.codec.MembershipQueryDecoder;
 import io.balsa.codec.ReadmissionRequestDecoder;
@@ -40,6 +41,7 @@ final class HostRouter implements FrameReceiver {
 
     private final Shard shard;
     private final HostStatusAnswers status;
+    private final LogEndAnswers logEnds;
     private final AbsentReplicas absent;
     private long dropped;
 
@@ -59,6 +61,7 @@ final class HostRouter implements FrameReceiver {
     HostRouter(Shard shard) {
         this.shard = shard;
         this.status = new HostStatusAnswers(shard);
+        this.logEnds = new LogEndAnswers(shard);
         this.absent = new AbsentReplicas(shard);
     }
 
@@ -183,7 +186,11 @@ final class HostRouter implements FrameReceiver {
     public void onClientFrame(long link, DirectBuffer frame, int offset, int length) {
         if (StatusFrames.isRequest(frame, offset, length)) {
             status.onRequest(link, StatusFrames.nonceOf(frame, offset));
-        } else if (header.wrap(frame, offset, length) && header.template() == HostReportRequestDecoder.TEMPLATE_ID) {
+        } else if (!header.wrap(frame, offset, length)) {
+            fromClientToGroup(link, frame, offset, length);
+        } else if (header.template() == LogEndsRequestDecoder.TEMPLATE_ID) {
+            logEnds.onRequest(link, header, frame, length);
+        } else if (header.template() == HostReportRequestDecoder.TEMPLATE_ID) {
             status.onReleasedRequest(link, header);
         } else {
             fromClientToGroup(link, frame, offset, length);

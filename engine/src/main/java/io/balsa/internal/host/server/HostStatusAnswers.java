@@ -2,9 +2,11 @@ package io.balsa.internal.host.server;
 
 import io.balsa.api.Membership;
 import io.balsa.codec.HostReportEncoder;
+import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.core.Raft;
 import io.balsa.internal.host.HostReport;
 import io.balsa.internal.host.HostValues;
+import io.balsa.internal.host.LogEnds;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
 import io.balsa.internal.runtime.NodeLoop;
@@ -109,6 +111,7 @@ final class HostStatusAnswers {
         Map<String, String> values = new LinkedHashMap<>();
         loop.statusValues().forEach((name, value) -> values.put(name, String.valueOf(value)));
         now.storage().putInto(values);
+        values.put(LogEnds.WIRE_VERSION, Integer.toString(MessageHeaderEncoder.SCHEMA_VERSION));
         nameUnhealthyGroups(values);
         // Tools would take it for balsa.cluster.group-id.
         values.remove("group_id");
