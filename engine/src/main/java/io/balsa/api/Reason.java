@@ -57,7 +57,9 @@ public enum Reason {
     /** The deadline passed, and so many replicas of the group have stopped that it has no majority. The logs of their hosts say why. */
     GROUP_STOPPED(24),
     /** The client's group has been deleted. A new group of the same name needs a new client. */
-    GROUP_DELETED(25);
+    GROUP_DELETED(25),
+    /** The client could not connect: the node has no room for another client. The logs of both name the limit. */
+    TOO_MANY_CLIENTS(26);
 
     private static final Reason[] BY_CODE = new Reason[values().length + 1];
 

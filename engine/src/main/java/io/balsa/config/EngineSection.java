@@ -157,7 +157,8 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                 in.durationNs("close-timeout", MS, HOUR),
                 backlogs(in),
                 in.durationNs("feed-leader-timeout", MS, 365 * DAY),
-                (int) in.bytes("max-feed-event-bytes", 0, 256L << 20));
+                (int) in.bytes("max-feed-event-bytes", 0, 256L << 20),
+                in.bytes("max-client-buffer-bytes", 0, 1024L * GIB));
     }
 
     private static LimitsConfig.Backlogs backlogs(SectionReader in) {

@@ -17,6 +17,7 @@ package io.balsa.config;
  * @param backlogs the limits of the internal queues
  * @param feedLeaderTimeoutNs how long a feed waits without a leader before it fails
  * @param maxFeedEventBytes bytes of timer firings and session events that are kept for feeds
+ * @param maxClientBufferBytes heap for the buffers of all remote clients; 0 for a quarter of the heap
  */
 public record LimitsConfig(
         int maxCommandLength,
@@ -32,7 +33,8 @@ public record LimitsConfig(
         long closeTimeoutNs,
         Backlogs backlogs,
         long feedLeaderTimeoutNs,
-        int maxFeedEventBytes) {
+        int maxFeedEventBytes,
+        long maxClientBufferBytes) {
     /**
      * The limits of the node's internal queues.
      *
@@ -90,6 +92,7 @@ public record LimitsConfig(
                 .require(closeTimeoutNs > 0, "must be positive", "close-timeout")
                 .require(feedLeaderTimeoutNs > 0, "must be positive", "feed-leader-timeout")
                 .require(maxFeedEventBytes >= 0, "must not be negative", "max-feed-event-bytes")
+                .require(maxClientBufferBytes >= 0, "must not be negative", "max-client-buffer-bytes")
                 .require(backlogs.maxHeldBytes() > 0, "must be positive", "max-held-bytes")
                 .require(
                         backlogs.maxPendingReadBytes() >= maxCommandLength + (long) OVERHEAD,
@@ -105,6 +108,40 @@ public record LimitsConfig(
                 .require(backlogs.maxListenerEvents() > 0, "must be positive", "max-listener-events")
                 .require(backlogs.maxCompleterThreads() >= 0, "must not be negative", "max-completer-threads")
                 .enforce();
+    }
+
+    /** With the default limit for the buffers of clients. */
+    public LimitsConfig(
+            int maxCommandLength,
+            int maxResultLength,
+            int submitRingBytes,
+            int maxPendingCalls,
+            int maxPendingReads,
+            int maxClients,
+            int framesPerTurn,
+            int commandsPerTurn,
+            int appliesPerTurn,
+            long submitTimeoutNs,
+            long closeTimeoutNs,
+            Backlogs backlogs,
+            long feedLeaderTimeoutNs,
+            int maxFeedEventBytes) {
+        this(
+                maxCommandLength,
+                maxResultLength,
+                submitRingBytes,
+                maxPendingCalls,
+                maxPendingReads,
+                maxClients,
+                framesPerTurn,
+                commandsPerTurn,
+                appliesPerTurn,
+                submitTimeoutNs,
+                closeTimeoutNs,
+                backlogs,
+                feedLeaderTimeoutNs,
+                maxFeedEventBytes,
+                0);
     }
 
     /** With the default limit for the events of feeds. */
@@ -169,6 +206,15 @@ public record LimitsConfig(
                 DEFAULT_FEED_LEADER_TIMEOUT_NS);
     }
 
+    /**
+     * The half of {@link #maxClientBufferBytes} that the event loop and the transport each get.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public long clientBufferShare() {
+        return (maxClientBufferBytes == 0 ? Runtime.getRuntime().maxMemory() / 4 : maxClientBufferBytes) / 2;
+    }
+
     /** A builder with the defaults of {@code reference.conf}. */
     public static Builder builder() {
         return new Builder();
@@ -190,6 +236,7 @@ public record LimitsConfig(
                 .closeTimeoutNs(closeTimeoutNs)
                 .feedLeaderTimeoutNs(feedLeaderTimeoutNs)
                 .maxFeedEventBytes(maxFeedEventBytes)
+                .maxClientBufferBytes(maxClientBufferBytes)
                 .backlogs(backlogs);
     }
 
@@ -208,6 +255,7 @@ public record LimitsConfig(
         private long closeTimeoutNs = 5_000 * MS;
         private long feedLeaderTimeoutNs = DEFAULT_FEED_LEADER_TIMEOUT_NS;
         private int maxFeedEventBytes = DEFAULT_FEED_EVENT_BYTES;
+        private long maxClientBufferBytes;
         private int maxHeldBytes = 16 * MIB;
         private int maxPendingReadBytes = 16 * MIB;
         private int maxReplyBacklogBytes = 2 * MIB;
@@ -282,6 +330,11 @@ public record LimitsConfig(
             return this;
         }
 
+        public Builder maxClientBufferBytes(long value) {
+            maxClientBufferBytes = value;
+            return this;
+        }
+
         /** Sets every component of {@link Backlogs}. */
         public Builder backlogs(Backlogs value) {
             return maxHeldBytes(value.maxHeldBytes())
@@ -344,7 +397,8 @@ public record LimitsConfig(
                             maxListenerEvents,
                             maxCompleterThreads),
                     feedLeaderTimeoutNs,
-                    maxFeedEventBytes);
+                    maxFeedEventBytes,
+                    maxClientBufferBytes);
         }
     }
 }

@@ -169,6 +169,7 @@ final class ErrorText {
             case DEADLINE -> "there was no answer within balsa.limits.submit-timeout";
             case SUPERSEDED -> "the leader changed and another command took its place";
             case CLOSED -> "the node is closing";
+            case TOO_MANY_CLIENTS -> "the node has too many clients";
             case GROUP_STOPPED, GROUP_DELETED -> "the group has stopped or was deleted";
             case DIVERGED -> "this node's data differs from the majority's and is being replaced";
             case STREAM_BROKEN, OUT_OF_ORDER -> "an earlier command of this connection failed";

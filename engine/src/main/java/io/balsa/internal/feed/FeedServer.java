@@ -107,6 +107,9 @@ final class FeedServer {
     private long appliedIndex;
     private int budget;
 
+    /** Of the pages of remote clients, as counted in the {@code ClientMemory}. */
+    private long pageBytes;
+
     FeedServer(Feed feed) {
         this.feed = feed;
         this.context = feed.context;
@@ -218,12 +221,52 @@ final class FeedServer {
         appliedIndex = applied;
         budget = TURN_BYTES;
         removeGone();
+        countPages();
         int work = 0;
         for (int left = readers.size(); left > 0 && budget > 0; left--) {
             nextReader = nextReader + 1 < readers.size() ? nextReader + 1 : 0;
-            work += serve(readers.get(nextReader)) ? 1 : 0;
+            work += serveWithinLimit(readers.get(nextReader)) ? 1 : 0;
         }
         return work;
+    }
+
+    /** A client's request waits while clients hold too much memory, unless no other reader has a page. */
+    private boolean serveWithinLimit(Reader reader) {
+        boolean needsPage = reader.kind == Requester.CLIENT && reader.state == State.WAITING;
+        if (needsPage && pageBytes > 0 && !context.clientMemory().allows(READ_BYTES)) {
+            return false;
+        }
+        long before = pageBytesOf(reader);
+        boolean hasAdvanced = serve(reader);
+        addPageBytes(pageBytesOf(reader) - before);
+        return hasAdvanced;
+    }
+
+    private void countPages() {
+        long bytes = 0;
+        for (int i = 0; i < readers.size(); i++) {
+            Reader reader = readers.get(i);
+            boolean isUnused = reader.state == State.ANSWERED || reader.state == State.WAITING;
+            if (reader.kind == Requester.CLIENT
+                    && isUnused
+                    && context.clientMemory().isScarce()) {
+                reader.fetch.clear();
+                reader.fetch.releaseBuffers();
+            }
+            bytes += pageBytesOf(reader);
+        }
+        addPageBytes(bytes - pageBytes);
+    }
+
+    private static long pageBytesOf(Reader reader) {
+        return reader.kind != Requester.CLIENT
+                ? 0
+                : Math.max(reader.fetch.page().capacity(), reader.state == State.READING ? READ_BYTES : 0);
+    }
+
+    private void addPageBytes(long bytes) {
+        pageBytes += bytes;
+        context.clientMemory().add(bytes);
     }
 
     private void removeGone() {
@@ -538,6 +581,7 @@ final class FeedServer {
                 readers.get(i).fetch.releaseBuffers();
             }
         }
+        countPages();
         return readers.isEmpty() && cold == null;
     }
 }

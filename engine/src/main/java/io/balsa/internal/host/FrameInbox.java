@@ -58,6 +58,10 @@ public final class FrameInbox {
         return true;
     }
 
+    public boolean isHalfFull() {
+        return filled > maxBytes / 2;
+    }
+
     public boolean isEmpty() {
         return filling == null && reading == null;
     }

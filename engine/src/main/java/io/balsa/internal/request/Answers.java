@@ -111,6 +111,7 @@ public final class Answers implements LoopPart {
     /** The loop has ended: drops what was not sent. */
     public void discard() {
         unsent.forEach(ReplyBatch::close);
+        context.clientMemory().close();
     }
 
     /** Between turns: gives up the batches that have nothing to send. */

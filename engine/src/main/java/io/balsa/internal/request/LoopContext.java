@@ -22,7 +22,8 @@ public record LoopContext(
         LoopClock clock,
         LoopCounters counters,
         BufferPool pool,
-        Authorizer authorizer) {
+        Authorizer authorizer,
+        ClientMemory clientMemory) {
     /** The leader as known here, or 0. */
     public int leaderId() {
         return raft.leaderId();

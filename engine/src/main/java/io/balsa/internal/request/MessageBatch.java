@@ -109,6 +109,11 @@ final class MessageBatch {
         return channel.isEmpty();
     }
 
+    /** Its link is gone. */
+    void close() {
+        channel.discard();
+    }
+
     /** Gives up memory that has grown, when it has nothing to send. */
     void releaseBuffers() {
         channel.releaseBuffers();

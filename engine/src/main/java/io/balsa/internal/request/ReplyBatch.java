@@ -25,13 +25,13 @@ public final class ReplyBatch {
     private static final int MAX_REPLIES = ReplyEncoder.countMaxValue();
     private static final UnsafeBuffer NOTHING = new UnsafeBuffer(0, 0);
 
-    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
+    private ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
     private final RepliesEncoder replies = new RepliesEncoder();
     private final ResultBlock rest = new ResultBlock();
     private final ResultBlock part = new ResultBlock();
     private final LoopContext context;
     private final ReplyChannel channel;
-    private final RepliesDecoder dropped = new RepliesDecoder();
+
     /** Correlation ids of the dropped replies. */
     private final LongArrayList lost = new LongArrayList();
     /** Status and reason that each of them gets instead. */
@@ -64,6 +64,11 @@ public final class ReplyBatch {
                     .status(part.count() == 1 ? ReplyStatus.APPLIED : ReplyStatus.RESULTS)
                     .reason((short) (part.isContinuation() ? 1 : 0))
                     .putPayload(part.buffer(), part.offset(), part.length());
+        }
+        if (frame.capacity() > ClientMemory.SMALL_BUFFER && !channel.mayKeepEncoder(frame.capacity())) {
+            seal();
+            frame = new ExpandableArrayBuffer(0);
+            reply = replies.wrap(frame, Envelope.LENGTH).replyCount(0);
         }
     }
 
@@ -174,7 +179,8 @@ public final class ReplyBatch {
 
     /** Remembers the requests of the frame, as many as one receiver can have open. @return how many replies the frame held */
     private int rememberLost() {
-        dropped.wrap(frame, Envelope.LENGTH, RepliesDecoder.BLOCK_LENGTH, MessageHeaderEncoder.SCHEMA_VERSION);
+        RepliesDecoder dropped = new RepliesDecoder()
+                .wrap(frame, Envelope.LENGTH, RepliesDecoder.BLOCK_LENGTH, MessageHeaderEncoder.SCHEMA_VERSION);
         int held = 0;
         for (ReplyDecoder each = dropped.reply(); each.hasNext(); held++) {
             each.next();

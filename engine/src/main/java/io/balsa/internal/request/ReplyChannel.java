@@ -16,6 +16,12 @@ final class ReplyChannel {
     private final long clientLink;
     private final RecordQueue waiting;
     private final int usualFrameLength;
+    private final ClientMemory memory;
+
+    /** Of the buffer in which the owner encodes frames, if that is long. */
+    private int encoderBytes;
+
+    private long countedBytes;
 
     /** @param kind {@link Requester#CLIENT}, whose {@code source} is its link, or {@link Requester#MEMBER} with its id */
     ReplyChannel(LoopContext context, int kind, long source, int maxBytes) {
@@ -23,6 +29,7 @@ final class ReplyChannel {
         this.envelope = context.raft().envelope();
         this.memberId = kind == Requester.MEMBER ? (int) source : 0;
         this.clientLink = source;
+        this.memory = context.clientMemory();
         this.waiting = new RecordQueue(64, maxBytes, context.pool());
         // So that a frame that the transport has no room for has room in the queue.
         this.usualFrameLength = Math.min(Envelope.USUAL_FRAME_LENGTH, Math.min(maxFrameLength(), maxBytes / 2));
@@ -45,10 +52,30 @@ final class ReplyChannel {
     /** Drops the frames that wait. */
     void discard() {
         waiting.discard();
+        encoderBytes = 0;
+        count();
     }
 
     void releaseBuffers() {
         waiting.releaseBuffers();
+        count();
+    }
+
+    /** Whether the owner may keep the buffer in which it has encoded a long frame. If not, it sends the frame and drops the buffer. */
+    boolean mayKeepEncoder(int capacity) {
+        encoderBytes = capacity;
+        count();
+        if (memberId == 0 && memory.isScarce()) {
+            encoderBytes = 0;
+            count();
+        }
+        return encoderBytes > 0;
+    }
+
+    private void count() {
+        long bytes = memberId == 0 ? (long) waiting.buffer().capacity() + encoderBytes : 0;
+        memory.add(bytes - countedBytes);
+        countedBytes = bytes;
     }
 
     boolean isEmpty() {
@@ -65,6 +92,9 @@ final class ReplyChannel {
                 return false;
             }
             waiting.release(head);
+            if (waiting.isEmpty() && memberId == 0 && memory.isScarce()) {
+                releaseBuffers();
+            }
         }
         return true;
     }
@@ -74,7 +104,12 @@ final class ReplyChannel {
         if (waiting.isEmpty() && offer(frame, 0, length)) {
             return true;
         }
+        long needed = waiting.size() + length;
+        if (memberId == 0 && needed > waiting.buffer().capacity() / 2 && !memory.allows(needed)) {
+            return false;
+        }
         long position = waiting.claim(Integer.BYTES + length);
+        count();
         if (position == RecordQueue.FULL) {
             return false;
         }

@@ -135,6 +135,7 @@ public final class SessionMessages implements Outbox, LoopPart {
         MessageBatch batch = byLink.remove(link);
         if (batch != null) {
             unsent.remove(batch);
+            batch.close();
             unlist(batch.session, batch::equals);
         }
     }

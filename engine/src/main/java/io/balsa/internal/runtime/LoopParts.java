@@ -173,7 +173,16 @@ final class LoopParts {
         Links links = new Links(raft, setup.transport);
         Authorizer authorizer = new Authorizer(raft, setup.transport);
         return new LoopContext(
-                raft, setup.transport, links, setup.limits, setup.raft, clock, counters, setup.pool, authorizer);
+                raft,
+                setup.transport,
+                links,
+                setup.limits,
+                setup.raft,
+                clock,
+                counters,
+                setup.pool,
+                authorizer,
+                setup.clientMemory());
     }
 
     private PendingCalls newPendingCalls(ReplicaAssembly setup) {

@@ -9,6 +9,7 @@ import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.divergence.HashBudget;
 import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.platform.BufferPool;
+import io.balsa.internal.request.ClientMemory;
 import io.balsa.internal.request.Latencies;
 import io.balsa.internal.snapshot.SnapshotRestore;
 import io.balsa.internal.snapshot.SnapshotSetup;
@@ -47,6 +48,7 @@ public final class ReplicaAssembly {
     private @Nullable DivergenceConfig divergence;
     private @Nullable HashBudget hashBudget;
     private @Nullable Latencies sharedLatencies;
+    private ClientMemory.@Nullable Budget clientBudget;
 
     /** @param initialMembers in force while the journal holds no configuration */
     public ReplicaAssembly(
@@ -90,6 +92,16 @@ public final class ReplicaAssembly {
     public ReplicaAssembly sharedLatencies(Latencies shared) {
         sharedLatencies = shared;
         return this;
+    }
+
+    /** Counts the buffers of its clients together with those of the other replicas on its thread. */
+    public ReplicaAssembly clientBudget(ClientMemory.Budget shared) {
+        clientBudget = shared;
+        return this;
+    }
+
+    ClientMemory clientMemory() {
+        return new ClientMemory(clientBudget == null ? new ClientMemory.Budget(limits) : clientBudget);
     }
 
     Latencies latencies() {

@@ -186,6 +186,7 @@ public final class StatusProbe implements AutoCloseable {
             case CERTIFICATE_EXPIRED -> "expired: a certificate is not valid now; renew it, and compare the clocks";
             case UNKNOWN_AUTHORITY ->
                 "unknown authority: one side does not trust the other's certificate; check --cacert and --cert";
+            case TOO_MANY_CLIENTS -> "too many clients: the node has no room for another; its log names the limit";
             case WRONG_ID -> "wrong id: the certificate is not for this cluster";
             case REMOVED_MEMBER -> "the certificate belongs to a removed member; use one with the role read";
             default -> "TLS failed; see the node's log";

@@ -26,6 +26,9 @@ public final class AeronClientTransport implements ClientTransport {
 
     private static final int MAX_HOSTS = 256;
 
+    /** How long a full node is remembered. The client tries the others meanwhile, which only send it back. */
+    private static final long FULL_NODE_NS = 5_000_000_000L;
+
     private final AeronConfig config;
     private final Media media;
     private final Channels channels;
@@ -43,6 +46,8 @@ public final class AeronClientTransport implements ClientTransport {
     private final Runnable maintenance = this::maintain;
     private @Nullable FrameHandler handler;
     private @Nullable Reason refusal;
+    private @Nullable InetSocketAddress fullNode;
+    private long fullAtNs;
     private boolean listening;
     private boolean publishing;
     private boolean wasConnected;
@@ -88,6 +93,7 @@ public final class AeronClientTransport implements ClientTransport {
                         gate,
                         new Rejections(),
                         SharedSockets.ofClient(),
+                        null,
                         log));
         log.opened();
         return new AeronClientTransport(security);
@@ -135,7 +141,7 @@ public final class AeronClientTransport implements ClientTransport {
 
     @Override
     public @Nullable Reason refusal() {
-        return refusal;
+        return refusal == null && fullNode != null ? Reason.TOO_MANY_CLIENTS : refusal;
     }
 
     @Override
@@ -168,6 +174,12 @@ public final class AeronClientTransport implements ClientTransport {
             begin(to);
         }
         proceed(to, nowNs);
+        if (uplink.takeTurnedAway()) {
+            fullNode = node;
+            fullAtNs = nowNs;
+        } else if (fullNode != null && (nowNs - fullAtNs > FULL_NODE_NS || (isConnected() && fullNode.equals(node)))) {
+            fullNode = null;
+        }
         Failure failure = uplink.takeFailure();
         if (isConnected()) {
             refusal = null;

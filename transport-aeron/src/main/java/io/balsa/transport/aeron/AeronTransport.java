@@ -8,13 +8,13 @@ import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.NodeStatus;
 import io.balsa.config.BalsaConfig;
+import io.balsa.config.LimitsConfig;
 import io.balsa.internal.security.Credentials;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportException;
 import io.balsa.spi.TransportHandler;
 import java.net.BindException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,9 @@ public final class AeronTransport implements Transport {
     private static final int SPARE_SESSIONS = 64;
 
     private final NodeIdentity identity;
-    private final int maxClients;
+    final ClientHeap clientHeap;
+    private final ClientAdmission admission;
+    private final UnreachableClients unreachable;
     private final AeronConfig config;
     private final Media media;
     private final Channels channels;
@@ -69,8 +71,6 @@ public final class AeronTransport implements Transport {
 
     private int firstClientToPoll;
     private long lastClientId;
-    private @Nullable InetAddress unreachedHost;
-    private int unreachedLinks;
 
     private @Nullable TransportHandler handler;
     private boolean closed;
@@ -78,17 +78,20 @@ public final class AeronTransport implements Transport {
     private AeronTransport(
             NodeIdentity identity,
             String ownAddress,
-            int maxClients,
+            long clientHeapBytes,
             List<InetSocketAddress> addresses,
             LinkSecurity security) {
         this.identity = identity;
         this.ownAddress = ownAddress;
-        this.maxClients = maxClients;
+
         this.security = security;
         config = security.config;
         media = security.media;
         channels = security.channels;
         log = security.log;
+        admission = Objects.requireNonNull(media.admission);
+        unreachable = new UnreachableClients(log);
+        clientHeap = new ClientHeap(clientHeapBytes, config.links().maxFrameLength(), log);
         acceptor = new TlsAcceptor(security, identity.clusterName(), addresses, membersById::get);
         addresses.forEach(this::subscribe);
     }
@@ -106,7 +109,7 @@ public final class AeronTransport implements Transport {
         checkLength("balsa.limits.max-result-length", config.limits().maxResultLength(), aeron);
         checkLength("balsa.raft.max-append-bytes", config.raft().maxAppendBytes(), aeron);
         Membership initial = config.cluster().initialMembers();
-        return open(identity, initial, config.limits().maxClients(), aeron, () -> Credentials.open(config));
+        return open(identity, initial, config.limits(), aeron, () -> Credentials.open(config));
     }
 
     private static void checkLength(String key, int length, AeronConfig config) {
@@ -121,15 +124,21 @@ public final class AeronTransport implements Transport {
 
     /** For tests. Any certificate is presented, even one that does not name this member. */
     static AeronTransport open(NodeIdentity identity, Membership initial, int maxClients, AeronConfig config) {
-        return open(identity, initial, maxClients, config, () -> Credentials.open(config.security()));
+        return open(
+                identity,
+                initial,
+                LimitsConfig.builder().maxClients(maxClients).build(),
+                config,
+                () -> Credentials.open(config.security()));
     }
 
     private static AeronTransport open(
             NodeIdentity identity,
             Membership initial,
-            int maxClients,
+            LimitsConfig limits,
             AeronConfig config,
             Supplier<Credentials> credentials) {
+        int maxClients = limits.maxClients();
         Member self = initial.find(identity.nodeId());
         if (self == null) {
             throw new TransportException("node " + identity.nodeId() + " is not among the members: " + initial.all());
@@ -142,13 +151,16 @@ public final class AeronTransport implements Transport {
         DriverSpace space = DriverSpace.ofNode(initial.all().size(), maxClients, config.links());
         int sessions = maxClients + SPARE_SESSIONS;
         SharedSockets shared = SharedSockets.ofNode(sessions);
+        ClientAdmission admission = new ClientAdmission(initial.all().size() - 1, maxClients, config.links(), log);
         LinkSecurity security = LinkSecurity.open(
                 credentials,
                 config,
                 log,
-                gate -> new DriverStarter(name, config, buffers, space, sessions, gate, new Rejections(), shared, log));
+                gate -> new DriverStarter(
+                        name, config, buffers, space, sessions, gate, new Rejections(), shared, admission, log));
         try {
-            AeronTransport transport = new AeronTransport(identity, self.address(), maxClients, addresses, security);
+            AeronTransport transport =
+                    new AeronTransport(identity, self.address(), limits.clientBufferShare(), addresses, security);
             transport.awaitListening(self.address());
             log.opened();
             return transport;
@@ -290,7 +302,7 @@ public final class AeronTransport implements Transport {
     @Override
     public boolean reply(long clientLink, DirectBuffer frame, int offset, int length) {
         ClientLink link = clientsById.get(clientLink);
-        return link != null && link.outbound.send(frame, offset, length);
+        return link != null && clientHeap.reply(link, frame, offset, length);
     }
 
     @Override
@@ -408,8 +420,26 @@ public final class AeronTransport implements Transport {
                 addMember(member);
             }
         }
+        makeRoomForMembers();
         maintainMembers(media.nowNs());
         publishMemberHosts();
+    }
+
+    /** Drops the newest clients if they have the space that added members need. */
+    private void makeRoomForMembers() {
+        long lacking = admission.onMembers(members.size(), countMemberStreams(), media.nowNs());
+        for (int i = clients.size() - 1; i >= 0 && lacking > 0; i--) {
+            lacking -= admission.bytesOf(clients.get(i).setup);
+            clients.get(i).end(LinkEnd.of("it is disconnected, because a new member needs the space of its buffers"));
+        }
+    }
+
+    private int countMemberStreams() {
+        int count = memberStreams.size();
+        for (int i = 0; i < members.size(); i++) {
+            count += members.get(i).outbound.hasPublication() ? 1 : 0;
+        }
+        return count;
     }
 
     private Uplink.Members endsOfLinkTo(Member member) {
@@ -457,10 +487,8 @@ public final class AeronTransport implements Transport {
         if (!isAdmitted(image)) {
             return;
         }
-        if (clients.size() >= maxClients) {
-            log.warn("a client at " + image.sourceIdentity() + " is not served: there are already " + maxClients
-                    + ", the limit of balsa.limits.max-clients");
-            security.abandoned.add(image);
+        if (!admission.tryLink(StreamGate.Setup.of(image))) {
+            security.abandoned.reject(image, Rejection.TOO_MANY_CLIENTS, media.nowNs());
             return;
         }
         ClientLink link = new ClientLink(++lastClientId, image, security, acceptor, this::handler);
@@ -480,6 +508,7 @@ public final class AeronTransport implements Transport {
     private void remove(ClientLink link) {
         clientsById.remove(link.id);
         clients.remove(link);
+        admission.onUnlinked(link.setup);
         link.outbound.close();
         // The rest of its frames would have no identity.
         link.end(LinkEnd.CLOSED);
@@ -503,6 +532,8 @@ public final class AeronTransport implements Transport {
         }
         maintainMembers(nowNs);
         maintainMemberStreams(nowNs);
+        admission.onMemberStreams(countMemberStreams(), nowNs);
+        clientHeap.maintain(clients);
         maintainClients(nowNs);
         acceptor.maintain(nowNs);
     }
@@ -542,30 +573,13 @@ public final class AeronTransport implements Transport {
                 remove(link);
                 security.abandoned.reject(link.image, end.rejection(), nowNs);
                 goneClients.add(link);
-            } else if (link.isGone(nowNs)) {
-                reportIfUnreachable(link);
+            } else if (link.isGone(nowNs, admission)) {
+                unreachable.onGone(link);
                 disconnect(link.id);
                 goneClients.add(link);
             } else {
                 link.maintain(nowNs);
             }
-        }
-    }
-
-    /** A single client that was never reached may just have left. One that cannot be reached tries again and again. */
-    private void reportIfUnreachable(ClientLink link) {
-        InetAddress host = Channels.replyAddress(link.image).getAddress();
-        if (link.wasConnected) {
-            unreachedLinks = host.equals(unreachedHost) ? 0 : unreachedLinks;
-            return;
-        }
-        unreachedLinks = host.equals(unreachedHost) ? unreachedLinks + 1 : 1;
-        unreachedHost = host;
-        if (unreachedLinks >= UNREACHED_BEFORE_WARNING) {
-            log.warn("a client at " + host.getHostAddress()
-                    + " reaches this node, but is not reached in return: let nodes send UDP to any port of a"
-                    + " client, without a firewall or address translation in between. A client of 0.3.0 or"
-                    + " later does not need that, unless either end has an external media driver");
         }
     }
 }

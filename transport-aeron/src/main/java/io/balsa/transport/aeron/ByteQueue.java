@@ -2,6 +2,7 @@ package io.balsa.transport.aeron;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -22,6 +23,21 @@ final class ByteQueue {
     /** Holds the bytes from {@link #head}. Removed bytes stay readable until the next are added. */
     DirectBuffer buffer() {
         return buffer;
+    }
+
+    int capacity() {
+        return bytes.length;
+    }
+
+    /** Gives up the free space, if that is most of it. */
+    void shrink() {
+        if (size() < bytes.length / 4) {
+            bytes = Arrays.copyOfRange(bytes, head, tail);
+            view = ByteBuffer.wrap(bytes);
+            buffer.wrap(bytes);
+            head = 0;
+            tail = bytes.length;
+        }
     }
 
     int head() {

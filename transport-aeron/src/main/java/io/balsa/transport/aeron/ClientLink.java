@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientLink extends FrameAssembler {
     final long id;
+    final StreamGate.Setup setup;
     final Outbound outbound;
     boolean wasConnected;
     /** Null while the link is in plain text. Once set, it never changes. */
@@ -34,6 +35,7 @@ final class ClientLink extends FrameAssembler {
     ClientLink(long id, Image image, LinkSecurity security, TlsAcceptor acceptor, Supplier<TransportHandler> handler) {
         super(image, security);
         this.id = id;
+        setup = StreamGate.Setup.of(image);
         this.acceptor = acceptor;
         this.handler = handler;
         unreachedAtNs = security.media.nowNs() + security.config.links().livenessNs();
@@ -41,11 +43,25 @@ final class ClientLink extends FrameAssembler {
         outbound.target(security.channels.toClient(security.media.shared.replyAddress(image)));
     }
 
-    boolean isGone(long nowNs) {
+    boolean isGone(long nowNs, ClientAdmission admission) {
         boolean connected = outbound.isConnected();
+        if (connected && !wasConnected) {
+            admission.onConnected(setup);
+        }
         wasConnected |= connected;
         boolean lost = wasConnected ? !connected : nowNs - unreachedAtNs > 0;
         return lost || image.isClosed() || outbound.hasEnded();
+    }
+
+    @Override
+    long heapBytes() {
+        return super.heapBytes() + outbound.heapBytes();
+    }
+
+    @Override
+    void releaseIdleBuffers() {
+        super.releaseIdleBuffers();
+        outbound.releaseIdleBuffers();
     }
 
     void maintain(long nowNs) {

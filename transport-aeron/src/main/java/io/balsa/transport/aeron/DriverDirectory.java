@@ -3,6 +3,7 @@ package io.balsa.transport.aeron;
 import io.aeron.CommonContext;
 import java.io.File;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.lang.System.Logger.Level;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.IoUtil;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,10 @@ final class DriverDirectory implements AutoCloseable {
 
     private final Path path;
     private FileChannel lock;
+    private @Nullable RandomAccessFile reserve;
+
+    /** Set before the driver starts. */
+    boolean isOfClient;
 
     private DriverDirectory(Path path, FileChannel lock) {
         this.path = path;
@@ -117,10 +123,36 @@ final class DriverDirectory implements AutoCloseable {
         return true;
     }
 
+    Path parent() {
+        return Objects.requireNonNull(path.toAbsolutePath().getParent());
+    }
+
+    /** Whether a buffer of that length may be created. A client leaves the reserve of the nodes beside it free. */
+    boolean mayTake(long bytes) {
+        return !isOfClient || DriverSpace.leavesReserve(parent(), DriverSpace.freeBytes(path) - bytes);
+    }
+
+    /** Writes an encoded {@link MemberReserve}. If that fails, only this node respects it. */
+    void publishReserve(byte[] encoded) {
+        try {
+            if (reserve == null) {
+                reserve = new RandomAccessFile(path.resolve(MemberReserve.FILE).toFile(), "rw");
+            }
+            reserve.seek(0);
+            reserve.write(encoded);
+        } catch (IOException e) {
+            ErrorLog.report(Level.DEBUG, "cannot publish the members' reserve in " + path + ": " + e);
+        }
+    }
+
     @Override
     public void close() {
         IoUtil.delete(new File(driver()), true);
         try {
+            if (reserve != null) {
+                reserve.close();
+            }
+            Files.deleteIfExists(path.resolve(MemberReserve.FILE));
             Files.deleteIfExists(path.resolve(LOCK));
             lock.close();
             Files.deleteIfExists(path);

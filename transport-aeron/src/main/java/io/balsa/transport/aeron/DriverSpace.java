@@ -16,8 +16,9 @@ import java.util.List;
  * @param driverBytes   for the driver itself
  * @param neededBytes   including the links that must exist
  * @param expectedBytes including the links that usually exist
+ * @param isOfClient    whether it must leave the {@link MemberReserve} of nodes free
  */
-record DriverSpace(int counterBytes, long driverBytes, long neededBytes, long expectedBytes) {
+record DriverSpace(int counterBytes, long driverBytes, long neededBytes, long expectedBytes, boolean isOfClient) {
     /** Clients that a node expects, if it allows that many. */
     private static final int EXPECTED_CLIENTS = 32;
 
@@ -35,7 +36,7 @@ record DriverSpace(int counterBytes, long driverBytes, long neededBytes, long ex
         long driver = driverBytes(counters);
         long needed = driver + (members - 1) * linkBytes(links.termLength());
         long clients = Math.min(maxClients, EXPECTED_CLIENTS) * linkBytes(links.clientTermLength());
-        return new DriverSpace(counters, driver, needed, needed + clients);
+        return new DriverSpace(counters, driver, needed, needed + clients, false);
     }
 
     /** Of a client, which for a moment has two links whenever it goes from one node to another. */
@@ -43,7 +44,7 @@ record DriverSpace(int counterBytes, long driverBytes, long neededBytes, long ex
         int counters = counterBytes(1);
         long driver = driverBytes(counters);
         long needed = driver + linkBytes(links.clientTermLength());
-        return new DriverSpace(counters, driver, needed, needed + linkBytes(links.clientTermLength()));
+        return new DriverSpace(counters, driver, needed, needed + linkBytes(links.clientTermLength()), true);
     }
 
     private static int counterBytes(int links) {
@@ -66,8 +67,25 @@ record DriverSpace(int counterBytes, long driverBytes, long neededBytes, long ex
     }
 
     /** Of both directions. */
-    private static long linkBytes(int termLength) {
-        return 2 * LogBufferDescriptor.computeLogLength(termLength, PAGE_BYTES);
+    static long linkBytes(int termLength) {
+        return 2 * streamBytes(termLength);
+    }
+
+    static long streamBytes(int termLength) {
+        return LogBufferDescriptor.computeLogLength(termLength, PAGE_BYTES);
+    }
+
+    /** Whether so many free bytes cover the reserve of the nodes in that directory. */
+    static boolean leavesReserve(Path parent, long freeBytes) {
+        return freeBytes >= Reservations.PLENTY_BYTES
+                || freeBytes >= MemberReserve.in(parent).bytes();
+    }
+
+    private long usableBytes(Path parent) {
+        long free = freeBytes(parent);
+        return isOfClient && free < Reservations.PLENTY_BYTES
+                ? Math.max(0, free - MemberReserve.in(parent).bytes())
+                : free;
     }
 
     /**
@@ -95,12 +113,12 @@ record DriverSpace(int counterBytes, long driverBytes, long neededBytes, long ex
         parents.forEach(parent -> DriverDirectory.deleteStale(parent, owner));
         Path best = parents.getFirst();
         Path chosen = parents.stream()
-                .filter(parent -> freeBytes(parent) >= expectedBytes())
+                .filter(parent -> usableBytes(parent) >= expectedBytes())
                 .findFirst()
                 .orElseGet(() -> roomiest(parents));
         // Links with holes in their buffers may get by with less.
         long needed = sparse ? driverBytes() : neededBytes();
-        if (freeBytes(chosen) < needed) {
+        if (usableBytes(chosen) < needed) {
             throw new TransportException(shortage(owner, chosen, needed));
         }
         if (!chosen.equals(best)) {
@@ -108,20 +126,22 @@ record DriverSpace(int counterBytes, long driverBytes, long neededBytes, long ex
                     shortage(owner, best, expectedBytes()) + ". Until then they are in " + chosen + ", perhaps slower");
         }
         try {
-            return DriverDirectory.create(chosen, owner);
+            DriverDirectory created = DriverDirectory.create(chosen, owner);
+            created.isOfClient = isOfClient;
+            return created;
         } catch (IOException e) {
             throw new TransportException("cannot make a directory for the media driver in " + chosen + ": " + e, e);
         }
     }
 
-    private static Path roomiest(List<Path> parents) {
+    private Path roomiest(List<Path> parents) {
         return parents.stream()
-                .max((a, b) -> Long.compare(freeBytes(a), freeBytes(b)))
+                .max((a, b) -> Long.compare(usableBytes(a), usableBytes(b)))
                 .orElseThrow();
     }
 
     /** 0 where nothing can be written. */
-    private static long freeBytes(Path parent) {
+    static long freeBytes(Path parent) {
         Path existing = parent.toAbsolutePath();
         while (existing.getParent() != null && !existing.toFile().exists()) {
             existing = existing.getParent();
@@ -129,9 +149,10 @@ record DriverSpace(int counterBytes, long driverBytes, long neededBytes, long ex
         return existing.toFile().canWrite() ? existing.toFile().getUsableSpace() : 0;
     }
 
-    private static String shortage(String owner, Path parent, long bytes) {
+    private String shortage(String owner, Path parent, long bytes) {
         return "the buffers of " + owner + "'s links need " + Math.ceilDiv(bytes, MIB) + " MiB, and " + parent + " has "
-                + freeBytes(parent) / MIB + " MiB free: " + remedy(parent.toString());
+                + usableBytes(parent) / MIB + (isOfClient ? " MiB free for clients: " : " MiB free: ")
+                + remedy(parent.toString());
     }
 
     /** What to do where a directory has no room. */

@@ -17,12 +17,14 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts the media driver of a configuration, as often as it is needed.
  *
  * @param owner       names the node or client, the same at every start
  * @param maxSessions most senders on one stream: a stranger must not fill the memory
+ * @param admission   null on a client
  */
 record DriverStarter(
         String owner,
@@ -33,6 +35,7 @@ record DriverStarter(
         StreamGate gate,
         Rejections rejections,
         SharedSockets shared,
+        @Nullable ClientAdmission admission,
         ErrorLog log)
         implements Supplier<Driver> {
     /** Longer than any pause. */
@@ -65,7 +68,7 @@ record DriverStarter(
 
     private EndpointFactory endpoints(MediaDriver.Context context) {
         boolean hasThreads = config.driver().mode() == AeronConfig.DriverMode.DEDICATED;
-        return new EndpointFactory(gate, rejections, shared, new FeedbackRouter(context, hasThreads));
+        return new EndpointFactory(gate, rejections, shared, new FeedbackRouter(context, hasThreads), admission);
     }
 
     private Driver own(BiFunction<MediaDriver.Context, DriverDirectory, Driver> starter) {
@@ -75,6 +78,9 @@ record DriverStarter(
             Driver driver = starter.apply(context(directory, reservations), directory);
             if (!config.driver().sparse()) {
                 reserveLossReport(driver, directory, reservations);
+                if (admission != null) {
+                    admission.onDriver(directory, reservations);
+                }
             }
             return driver;
         } catch (RuntimeException | Error e) {

@@ -15,11 +15,18 @@ final class EndpointFactory {
     final Rejections rejections;
     final SharedSockets shared;
     final FeedbackRouter feedback;
+    final @Nullable ClientAdmission admission;
     final SendEndpoint.Linger linger = new SendEndpoint.Linger();
 
     private final Map<UdpChannel, Long2ObjectHashMap<CongestionWindow>> bySocket = new IdentityHashMap<>();
 
-    EndpointFactory(StreamGate gate, Rejections rejections, SharedSockets shared, FeedbackRouter feedback) {
+    EndpointFactory(
+            StreamGate gate,
+            Rejections rejections,
+            SharedSockets shared,
+            FeedbackRouter feedback,
+            @Nullable ClientAdmission admission) {
+        this.admission = admission;
         this.shared = shared;
         this.feedback = feedback;
         this.gate = gate;

@@ -70,6 +70,21 @@ abstract class FrameAssembler implements FragmentHandler {
         return session;
     }
 
+    /** Of the buffers that grow with the frames. */
+    long heapBytes() {
+        return collected.capacity() + (session == null ? 0 : session.heapBytes());
+    }
+
+    /** Between polls. */
+    void releaseIdleBuffers() {
+        if (!collecting && collected.capacity() > 0) {
+            collected.wrap(new byte[0]);
+        }
+        if (session != null) {
+            session.releaseIdleBuffers();
+        }
+    }
+
     /** Whether the stream is open and has carried plain text only. */
     final boolean isPlainText() {
         return hasPlainText && session == null && end == null && !image.isEndOfStream();

@@ -25,6 +25,7 @@ final class Media implements AutoCloseable {
 
     final Rejections rejections;
     final SharedSockets shared;
+    final @Nullable ClientAdmission admission;
 
     private final DriverStarter starter;
     private final ErrorLog log;
@@ -43,6 +44,7 @@ final class Media implements AutoCloseable {
     private Media(DriverStarter starter, AeronConfig config, ErrorLog log) {
         this.rejections = starter.rejections();
         this.shared = starter.shared();
+        this.admission = starter.admission();
         this.starter = starter;
         this.log = log;
         this.backoff = new Backoff(config.links());

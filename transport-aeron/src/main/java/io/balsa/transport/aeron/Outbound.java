@@ -177,6 +177,21 @@ final class Outbound {
         }
     }
 
+    boolean hasPublication() {
+        return publication != null;
+    }
+
+    /** Without those of its session. */
+    long heapBytes() {
+        return longFrame == null ? 0 : longFrame.capacity();
+    }
+
+    void releaseIdleBuffers() {
+        if (!hasLongFrame()) {
+            longFrame = null;
+        }
+    }
+
     boolean isConnected() {
         return publication != null && publication.isConnected();
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A listening socket whose NAKs are timed and sized by each stream's {@link CongestionWindow}. Aeron's own delays are the same for all streams of
  * a driver, and its NAKs ask for a whole gap at once. With the embedded driver it also receives without allocating, see {@link DirectReceive}.
- * A new stream must pass a node's {@link AddressValidation}, and the {@link StreamGate}.
+ * A new stream must pass a node's {@link AddressValidation}, its {@link ClientAdmission} and the {@link StreamGate}.
  */
 final class ReceiveEndpoint extends ReceiveChannelEndpoint {
     private final EndpointFactory factory;
@@ -85,10 +85,22 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
         }
     }
 
+    private StreamGate.Verdict judge(StreamGate.Setup setup) {
+        ClientAdmission admission = factory.admission;
+        Rejection refusal = admission == null ? null : admission.refusal(setup);
+        if (refusal != null) {
+            return StreamGate.Verdict.reject(refusal);
+        }
+        StreamGate.Verdict verdict =
+                factory.gate.isOpenTo(setup.streamId()) ? StreamGate.Verdict.ADMIT : factory.gate.onSetup(setup);
+        if (admission != null && verdict.isAdmitted()) {
+            admission.onAdmitted(setup);
+        }
+        return verdict;
+    }
+
     private void admit(SetupFlyweight setup, InetSocketAddress source, int transportIndex) {
-        StreamGate.Verdict verdict = factory.gate.isOpenTo(setup.streamId())
-                ? StreamGate.Verdict.ADMIT
-                : factory.gate.onSetup(StreamGate.Setup.of(setup, source));
+        StreamGate.Verdict verdict = judge(StreamGate.Setup.of(setup, source));
         Rejection rejection = verdict.rejection();
         if (verdict.isAdmitted()) {
             factory.shared.onSetup(setup, source, this);

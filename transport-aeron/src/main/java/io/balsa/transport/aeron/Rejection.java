@@ -25,6 +25,10 @@ enum Rejection {
     UNKNOWN_SESSION,
     /** A record failed its integrity check. */
     CORRUPTED,
+    /** The node has reached its limit of clients. */
+    TOO_MANY_CLIENTS,
+    /** The rest of the space for buffers is kept for members. */
+    NO_ROOM,
     OTHER;
 
     static final int MAX_NAME_LENGTH = 32;
@@ -43,6 +47,11 @@ enum Rejection {
         return OTHER;
     }
 
+    /** Whether the stream is admitted once other clients have left. */
+    boolean isForCapacity() {
+        return this == TOO_MANY_CLIENTS || this == NO_ROOM;
+    }
+
     /** What the refused end reports, or null if this is no failure. */
     @Nullable
     Failure explain(Credentials.View own) {
@@ -54,6 +63,15 @@ enum Rejection {
                         Cause.OTHER,
                         "the peer has too many TLS handshakes in progress; if this lasts, see its log and"
                                 + " balsa.transport.handshakes");
+            case TOO_MANY_CLIENTS ->
+                new Failure(
+                        Cause.OTHER,
+                        "it has too many clients; close some, or raise its balsa.limits.max-clients and ulimit -n");
+            case NO_ROOM ->
+                new Failure(
+                        Cause.OTHER,
+                        "it has no room for the buffers of another client; close some, or give its"
+                                + " balsa.transport.driver.directory (/dev/shm) more space");
             case CORRUPTED ->
                 new Failure(Cause.OTHER, "the peer received altered data, so the link restarts; check the network");
             default -> TlsFailures.refusedByPeer(Cause.valueOf(name()), own);

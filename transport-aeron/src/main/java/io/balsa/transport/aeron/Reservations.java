@@ -60,6 +60,11 @@ final class Reservations {
         return new Reservations(thread, isMemory(directory) ? File::getUsableSpace : file -> 0, log);
     }
 
+    /** Of files whose room is still being reserved. */
+    long pendingBytes() {
+        return pendingBytes.get();
+    }
+
     private static boolean isMemory(Path directory) {
         try {
             return Files.getFileStore(directory).type().equals("tmpfs");

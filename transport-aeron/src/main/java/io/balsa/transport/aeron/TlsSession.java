@@ -383,4 +383,15 @@ final class TlsSession {
     SSLEngine engine() {
         return Objects.requireNonNull(engine);
     }
+
+    long heapBytes() {
+        return (long) recordsOut.capacity() + plainOut.capacity() + recordsIn.capacity() + plainIn.capacity();
+    }
+
+    void releaseIdleBuffers() {
+        recordsOut.shrink();
+        plainOut.shrink();
+        recordsIn.shrink();
+        plainIn.shrink();
+    }
 }

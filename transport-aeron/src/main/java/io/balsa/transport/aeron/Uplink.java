@@ -47,6 +47,7 @@ final class Uplink {
     private @Nullable Dial control;
 
     private @Nullable Failure failure;
+    private boolean wasTurnedAway;
     private boolean hasData;
     private boolean wasConnected;
     private boolean hasFailed;
@@ -138,6 +139,19 @@ final class Uplink {
         return last;
     }
 
+    /** Whether the node has had no capacity for this client since the last call. That has been logged. */
+    boolean takeTurnedAway() {
+        boolean was = wasTurnedAway;
+        wasTurnedAway = false;
+        return was;
+    }
+
+    /** The link stays open: Aeron repeats the setup frame until the node admits it. */
+    private void onTurnedAway(Rejection why) {
+        wasTurnedAway = true;
+        security.report(peer(), why.explain(view));
+    }
+
     /** The session with which a node replies to this client from now on, or null if there is none with this token. */
     @Nullable
     TlsSession claim(long token) {
@@ -206,6 +220,10 @@ final class Uplink {
 
     private boolean isIntact(long nowNs) {
         Rejection rejection = outbound.takeRejection();
+        if (rejection != null && rejection.isForCapacity()) {
+            onTurnedAway(rejection);
+            rejection = null;
+        }
         TlsSession tls = session;
         if (tls == null) {
             if (rejection == Rejection.PLAIN_TEXT_REFUSED && security.isOff()) {
@@ -410,7 +428,7 @@ final class Uplink {
         /** Aeron goes on sending setup frames, so the handshake begins as soon as the peer admits it. */
         @Override
         void onRejected(Rejection why, long nowNs) {
-            if (wasConnected() || (why != Rejection.TLS_OFF && why != Rejection.BUSY)) {
+            if (wasConnected() || (why != Rejection.TLS_OFF && why != Rejection.BUSY && !why.isForCapacity())) {
                 super.onRejected(why, nowNs);
                 return;
             }
@@ -418,6 +436,8 @@ final class Uplink {
             rejectedAtNs = nowNs;
             if (why == Rejection.TLS_OFF) {
                 fail(why.explain(view));
+            } else if (why.isForCapacity()) {
+                onTurnedAway(why);
             } else {
                 security.report(peer(), why.explain(view));
             }

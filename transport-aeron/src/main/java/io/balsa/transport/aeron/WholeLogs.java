@@ -72,13 +72,13 @@ final class WholeLogs implements LogFactory {
     @Override
     public RawLog newPublication(long correlationId, int termLength, boolean sparse) {
         Supplier<RawLog> maker = () -> files().newPublication(correlationId, termLength, true);
-        return termLength > longestTerm ? maker.get() : whole("publications", correlationId, maker);
+        return termLength > longestTerm ? maker.get() : whole("publications", correlationId, termLength, maker);
     }
 
     @Override
     public RawLog newImage(long correlationId, int termLength, boolean sparse) {
         Supplier<RawLog> maker = () -> files().newImage(correlationId, termLength, true);
-        return termLength > longestTerm ? maker.get() : whole("images", correlationId, maker);
+        return termLength > longestTerm ? maker.get() : whole("images", correlationId, termLength, maker);
     }
 
     /** The driver has what they need only when it is made. */
@@ -109,7 +109,10 @@ final class WholeLogs implements LogFactory {
         }
     }
 
-    private RawLog whole(String kind, long correlationId, Supplier<RawLog> maker) {
+    private RawLog whole(String kind, long correlationId, int termLength, Supplier<RawLog> maker) {
+        if (!directory.mayTake(DriverSpace.streamBytes(termLength))) {
+            throw noRoom();
+        }
         RawLog log = null;
         try {
             log = maker.get();
@@ -119,10 +122,13 @@ final class WholeLogs implements LogFactory {
             if (log != null) {
                 log.close();
             }
-            throw new StorageSpaceException(
-                    "no room for the buffers of one more link in " + context.aeronDirectoryName()
-                            + ", so it has to wait: " + DriverSpace.remedy(context.aeronDirectoryName()));
+            throw noRoom();
         }
+    }
+
+    private StorageSpaceException noRoom() {
+        return new StorageSpaceException("no room for the buffers of one more link in " + context.aeronDirectoryName()
+                + ", so it has to wait: " + DriverSpace.remedy(context.aeronDirectoryName()));
     }
 
     /** Where space cannot be reserved, zeros are written over the zeros of a file that nobody uses yet. */

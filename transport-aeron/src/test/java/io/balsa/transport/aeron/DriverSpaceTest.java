@@ -11,9 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the buffers of links need, and what happens where there is less. */
 @Timeout(120)
@@ -44,6 +47,20 @@ class DriverSpaceTest {
 
     @Test
     void whereMemoryRunsOutLinksGoOn() throws IOException, InterruptedException {
+        assertThat(runInSmallMemory(SmallMemory.class, "")).contains("no room for the buffers of one more link");
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", "tls", "growing", "neighbours"})
+    void clientsLeaveRoomForMembers(String scenario) throws IOException, InterruptedException {
+        String log = runInSmallMemory(CrowdedNode.class, scenario);
+        if (!scenario.equals("neighbours")) {
+            assertThat(log).contains("is not served", "has no room for the buffers of another client");
+        }
+    }
+
+    private String runInSmallMemory(Class<?> main, String argument) throws IOException, InterruptedException {
         assumeTrue(hasNamespaces(), "this process may not mount a file system in a namespace of its own");
         String mount = "mount -t tmpfs -o size=" + SmallMemory.MIB + "m tmpfs \"$0\" && exec \"$@\"";
         Path log = parent.resolve("log");
@@ -57,21 +74,22 @@ class DriverSpaceTest {
                         directory.toString(),
                         ProcessHandle.current().info().command().orElseThrow(),
                         "@" + System.getProperty("repository.root") + "/jvm.args",
-                        "-Xmx64m",
+                        "-Xmx128m",
                         "-XX:-CreateCoredumpOnCrash",
                         "-XX:ErrorFile=/dev/null",
                         "-cp",
                         System.getProperty("java.class.path"),
-                        SmallMemory.class.getName(),
+                        main.getName(),
                         directory.toString(),
-                        parent.toString())
+                        parent.toString(),
+                        argument)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
         try {
             assertThat(process.waitFor(100, TimeUnit.SECONDS)).isTrue();
             assertThat(process.exitValue()).as(Files.readString(log)).isZero();
-            assertThat(log).content().contains("no room for the buffers of one more link");
+            return Files.readString(log);
         } finally {
             process.destroyForcibly().waitFor();
         }

@@ -73,7 +73,8 @@ final class GroupTransport implements Transport {
 
     /** As {@link #offer}, for a frame of a client. {@code from} is null for plain text. */
     boolean offerClient(long link, @Nullable Principal from, DirectBuffer frame, int offset, int length) {
-        if (!offer(from == null ? CLIENT : AUTHENTICATED_CLIENT, link, frame, offset, length)) {
+        // The other half is kept for members, so that clients cannot crowd out replication.
+        if (inbox.isHalfFull() || !offer(from == null ? CLIENT : AUTHENTICATED_CLIENT, link, frame, offset, length)) {
             return false;
         }
         if (from != null) {

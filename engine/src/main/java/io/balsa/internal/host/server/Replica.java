@@ -220,6 +220,7 @@ public final class Replica extends RunQueue.Item {
                         shard.setup.clocks())
                 .bufferPool(shard.pool)
                 .sharedDisk()
+                .clientBudget(shard.clientBudget)
                 .sharedLatencies(shard.latencies)
                 .divergenceChecks(config.section(DivergenceConfig.class), shard.hashBudget)
                 .restoreFrom(store, config.snapshots(), shard.setup.background());

@@ -15,6 +15,7 @@ import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.journal.SharedJournal;
 import io.balsa.internal.platform.BufferPool;
+import io.balsa.internal.request.ClientMemory;
 import io.balsa.internal.request.Latencies;
 import io.balsa.internal.runtime.NodeHandle;
 import io.balsa.internal.runtime.NodeLoop;
@@ -54,6 +55,7 @@ public final class Shard implements Loop {
     final RaftConfig groupConfig;
 
     final BufferPool pool;
+    final ClientMemory.Budget clientBudget;
     final HashBudget hashBudget;
     final BackgroundTasks tasks;
     final RunQueue<Replica> queue;
@@ -109,6 +111,7 @@ public final class Shard implements Loop {
         hostConfig = setup.config().section(HostConfig.class);
         groupConfig = ofGroups(setup.config().raft());
         pool = new BufferPool(hostConfig.maxIdleBufferBytes());
+        clientBudget = new ClientMemory.Budget(setup.config().limits());
         hashBudget = new HashBudget(setup.config().section(DivergenceConfig.class));
         tasks = new BackgroundTasks(setup.background());
         long nowNs = nowNs();
