@@ -79,17 +79,14 @@ public final class RaftHostClient implements AutoCloseable {
 
     private CompletableFuture<RaftClient> clientOf(Catalogue.Entry group, @Nullable ClientSettings own) {
         return shard.group(group, own).thenApply(handle -> {
-            handle.pendingCalls().forms().feeds().source().detectDeletionWith(() -> isDeleted(group));
+            handle.pendingCalls()
+                    .forms()
+                    .feeds()
+                    .source()
+                    .detectDeletionWith(() -> catalogue.isDeleted(
+                            group.spec().name(), group.spec().id()));
             return new RaftClient(handle);
         });
-    }
-
-    /** A new group may have taken its name. False if the catalogue does not answer. */
-    private CompletableFuture<Boolean> isDeleted(Catalogue.Entry group) {
-        return catalogue
-                .find(group.spec().name())
-                .thenApply(found -> found.spec().id() != group.spec().id())
-                .exceptionally(failure -> failure.getCause() instanceof IllegalArgumentException);
     }
 
     /** As {@link RaftHost#createGroup(String, String)}, with the settings of the host that leads the catalogue. */

@@ -2,10 +2,16 @@ package io.balsa.server.embedded;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.RaftClient;
 import io.balsa.RaftHost;
+import io.balsa.RaftHostClient;
 import io.balsa.RaftNode;
 import io.balsa.api.Command;
+import io.balsa.api.MessageListener;
+import io.balsa.api.Outcome;
+import io.balsa.api.Reason;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
@@ -13,6 +19,8 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.testing.BusyScheduler;
+import io.balsa.transport.aeron.AeronClientTransport;
+import io.balsa.transport.aeron.AeronConfig;
 import io.balsa.transport.aeron.AeronTransport;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -22,6 +30,7 @@ import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
@@ -29,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +46,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Busy application threads, deleted groups and failing optional steps do not stop replication. Over real UDP and journals. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -156,6 +168,93 @@ class SharedResourcesTest {
     }
 
     @Test
+    void aClientReleasesDeletedGroupsThatWereNeverClosed() {
+        RaftHost host = host(config(1, 1));
+        List<WeakReference<MessageListener>> listeners = new ArrayList<>();
+        RaftClient kept;
+        try (RaftHostClient client = RaftHostClient.start(client(1))) {
+            createAndWrite(host, "kept");
+            kept = client.group("kept").join();
+            host.deleteGroup("kept").join();
+            for (int i = 0; i < 8; i++) {
+                createAndWrite(host, "g");
+                RaftClient group = client.group("g", settings -> {
+                            MessageListener listener = new MessageListener() {
+                                @Override
+                                public void onMessage(long index, DirectBuffer message, int offset, int length) {}
+
+                                @Override
+                                public void onMissed() {}
+                            };
+                            listeners.add(new WeakReference<>(listener));
+                            settings.messages(listener);
+                        })
+                        .join();
+                // Without a session it is idle, and no host reports the deletion.
+                assertThat((i % 2 == 0 ? group.query(COMMAND) : group.submit(COMMAND))
+                                .join()
+                                .isApplied())
+                        .isTrue();
+                host.deleteGroup("g").join();
+            }
+            awaitCollected(listeners.subList(0, 4));
+            assertThat(kept.submit(COMMAND).join()).isEqualTo(new Outcome.NotAppended(Reason.GROUP_DELETED));
+        }
+        assertThat(kept.submit(COMMAND).join()).isEqualTo(new Outcome.NotAppended(Reason.CLOSED));
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aClientForWhichOnlyTheLeaderHasNoRoomIsToldWhy(boolean ofHosts) {
+        List<BalsaConfig> configs = Stream.of(1, 2)
+                .map(id -> config(id, 2)
+                        .with("balsa.limits.max-clients = " + (id == 1 ? 1 : 8))
+                        .with("balsa.raft.election-timeout = 2s"))
+                .toList();
+        if (ofHosts) {
+            configs.stream()
+                    .map(this::host)
+                    .toList()
+                    .getFirst()
+                    .createGroup("g", "count", List.of(1, 2))
+                    .join();
+        } else {
+            RaftNode full = node(configs.getFirst(), new Count());
+            node(configs.getLast(), new Count());
+            assertThat(full.submitAndWait(COMMAND, TIMEOUT).asLong()).isOne();
+            Awaitility.await().atMost(TIMEOUT).until(() -> {
+                full.transferLeadership(1, TIMEOUT).join();
+                return full.status().leaderId() == 1;
+            });
+        }
+        try (AeronClientTransport occupant =
+                AeronClientTransport.open(AeronConfig.of("balsa.transport.driver.mode = dedicated"))) {
+            occupant.connect("127.0.0.1:" + ports.getFirst());
+            Awaitility.await()
+                    .pollInSameThread()
+                    .atMost(TIMEOUT)
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> occupant.poll((_, _, _) -> {}, 1) >= 0 && occupant.isConnected());
+            RaftClient.Builder settings = client(2).submitTimeout(Duration.ofSeconds(1));
+            AutoCloseable refused = ofHosts ? RaftHostClient.start(settings) : settings.start();
+            opened.addFirst(refused);
+            Awaitility.await().pollInSameThread().atMost(TIMEOUT).untilAsserted(() -> {
+                for (int i = 0; i < 3; i++) {
+                    occupant.poll((_, _, _) -> {}, 1);
+                    assertThatThrownBy(() -> (refused instanceof RaftHostClient hosts
+                                            ? hosts.group("g").join()
+                                            : (RaftClient) refused)
+                                    .submit(COMMAND)
+                                    .join()
+                                    .asLong())
+                            .hasMessageContaining("TOO_MANY_CLIENTS");
+                }
+            });
+        }
+    }
+
+    @Test
     void aHostStartsAlthoughTheSnapshotsOfADeletedGroupCannotBeDeleted() throws IOException {
         try (RaftHost host = host(config(1, 1))) {
             createAndWrite(host, "deleted");
@@ -183,6 +282,13 @@ class SharedResourcesTest {
     private static void createAndWrite(RaftHost host, String group) {
         host.createGroup(group, "count", List.of(1)).join();
         assertThat(host.node(group).join().submit(COMMAND).join().asLong()).isOne();
+    }
+
+    private RaftClient.Builder client(int member) {
+        return RaftClient.builder(List.of("127.0.0.1:" + ports.get(member - 1)))
+                .cluster("shared")
+                .submitTimeout(TIMEOUT)
+                .transport(AeronClientTransport::open);
     }
 
     private RaftNode node(BalsaConfig config, Count state) {

@@ -195,6 +195,13 @@ public final class CatalogueCalls {
         return result(query.apply(encode(Catalogue.FIND, out -> out.writeUTF(name))), CatalogueCalls::readEntry);
     }
 
+    /** A new group may have taken its name. False if the catalogue does not answer. */
+    public CompletableFuture<Boolean> isDeleted(String name, int groupId) {
+        return find(name)
+                .thenApply(found -> found.spec().id() != groupId)
+                .exceptionally(failure -> failure.getCause() instanceof IllegalArgumentException);
+    }
+
     /** All groups by rising id, read in pages. */
     public CompletableFuture<List<Entry>> list() {
         return listOnto(new ArrayList<>());

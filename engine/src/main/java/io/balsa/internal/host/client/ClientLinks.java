@@ -1,5 +1,6 @@
 package io.balsa.internal.host.client;
 
+import io.balsa.api.Reason;
 import io.balsa.internal.client.remote.ClientLoop;
 import io.balsa.internal.client.remote.ClientSettings.Times;
 import io.balsa.internal.eventloop.ClosingSteps;
@@ -208,6 +209,16 @@ final class ClientLinks implements Arrivals {
                 links.get(i).watch(catalogue);
             }
         }
+    }
+
+    /** Whether a host has no room for this client. */
+    boolean isAnyFull() {
+        for (int i = 0; i < links.size(); i++) {
+            if (links.get(i).transport.refusal() == Reason.TOO_MANY_CLIENTS) {
+                return true;
+            }
+        }
+        return false;
     }
 
     int flush() {

@@ -70,6 +70,7 @@ public final class ClientShard implements Loop {
     private final ReportQuestions reports;
     private final LogEndRequests logEnds;
     private final GroupClient catalogue;
+    private final DeletedGroups deleted;
     private final LoopRunner runner;
     private volatile boolean isClosed;
     private long workedAtNs;
@@ -108,6 +109,7 @@ public final class ClientShard implements Loop {
             links.close(new ClosingSteps());
             throw e;
         }
+        deleted = new DeletedGroups(catalogue.pendingCalls().forms(), this::postIfOpen);
         runner = new LoopRunner(
                 "balsa-host-client",
                 this,
@@ -181,16 +183,20 @@ public final class ClientShard implements Loop {
         }
     }
 
+    private void postIfOpen(Runnable task) {
+        post(() -> {
+            if (!isClosed) {
+                task.run();
+            }
+        });
+    }
+
     private GroupClient open(Catalogue.Entry entry, @Nullable ClientSettings own) {
         if (isClosed) {
             throw new IllegalStateException("the client is closed");
         }
         GroupClient known = groups.get(entry.spec().id());
-        if (known != null && known.loop.isGroupDeleted()) {
-            // A restore has brought the group back.
-            groups.remove(known.groupId);
-            known.finish(true);
-        } else if (known != null) {
+        if (known != null) {
             if (own != null) {
                 throw new IllegalStateException("group " + entry.spec().name()
                         + " has a client already; close it before you open one with other settings");
@@ -200,9 +206,11 @@ public final class ClientShard implements Loop {
         ClientSettings chosen = own == null ? settings : own;
         Set<Integer> hosts =
                 new LinkedHashSet<>(chosen.readsFromFollowers() ? nearestFirst(entry.hosts()) : entry.hosts());
-        return add(chosen.forGroup(
+        GroupClient client = add(chosen.forGroup(
                 entry.spec().id(),
                 hosts.stream().map(ClientShard::memberAddress).toList()));
+        deleted.onOpened(client, entry.spec().name());
+        return client;
     }
 
     /** In the order of the configured addresses. Other hosts follow, the preferred leader last. */
@@ -254,6 +262,10 @@ public final class ClientShard implements Loop {
     private @Nullable String addressOf(String member) {
         int host = GroupSpec.hostOf(member);
         return host == 0 ? member : catalogue.loop.addressOf(host);
+    }
+
+    boolean isAnyHostFull() {
+        return links.isAnyFull();
     }
 
     int maxFrameLength() {
@@ -310,8 +322,10 @@ public final class ClientShard implements Loop {
         queue.collect(nowNs);
         for (int left = queue.size(); left > 0; left--) {
             GroupClient client = queue.next();
-            if (!client.hasEnded() && !client.turn(nowNs)) {
-                groups.remove(client.groupId);
+            if (!client.hasEnded() && (!client.turn(nowNs) || client.loop.isGroupDeleted())) {
+                // A restore may have brought the group back, with another client.
+                groups.remove(client.groupId, client);
+                deleted.onGone(client);
             }
             workedAtNs = client.loop.isLively() ? nowNs : workedAtNs;
             work++;
@@ -357,7 +371,9 @@ public final class ClientShard implements Loop {
     public void finish(boolean inGoodOrder) {
         isClosed = true;
         ClosingSteps ending = new ClosingSteps();
-        for (GroupClient client : new ArrayList<>(groups.values())) {
+        List<GroupClient> clients = new ArrayList<>(groups.values());
+        clients.addAll(deleted.retired());
+        for (GroupClient client : clients) {
             ending.step("end the client of a group", () -> client.finish(inGoodOrder));
         }
         ending.step("complete the last requests", this::runPosted);

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
     private static final long TICK_NS = 1_000_000;
+    private static final long CONFIRMATION_NS = 10_000_000_000L;
 
     /** Twice the keep-alives in a session timeout. */
     private static final int TICKS_PER_SESSION_TIMEOUT = 8;
@@ -40,6 +41,7 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
     private final PendingCalls calls;
     private final Completer completer;
     private final FrameInbox inbox;
+    private final SharedLink sharedLink = new SharedLink();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final long closeTimeoutNs;
     private final @Nullable MessageThread messages;
@@ -52,6 +54,7 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
     private volatile boolean mustStop;
     private boolean isStopping;
     private long stopByNs;
+    private long confirmByNs;
     private ClientLinks.@Nullable Link link;
     /** Of the link, when it was first found up; -1 before. */
     private long generation = -1;
@@ -67,11 +70,12 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
                 settings.limits().backlogs().maxCompleterThreads(),
                 shard.hasThreads);
         inbox = new FrameInbox(shard.pool, settings.limits().submitRingBytes());
-        loop = new ClientLoop(settings, new SharedLink(), calls, shard.clock, id);
+        loop = new ClientLoop(settings, sharedLink, calls, shard.clock, id);
         calls.connect(this, completer);
         loop.closeSessionAtEnd();
         SessionTerms kept = settings.kept();
         hasSessionTimeout = kept != null;
+        confirmByNs = shard.clock.nanoTime();
         long sessionTimeoutNs = kept == null ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(kept.timeoutMs());
         idleTickNs = Math.min(settings.times().keepAliveNs() / 2, sessionTimeoutNs / TICKS_PER_SESSION_TIMEOUT);
         ClientSettings.Messages wanted = settings.messages();
@@ -114,7 +118,8 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
 
     private void rest(long nowNs) {
         loop.releaseBuffers();
-        if (loop.needsConnection() || groupId == Catalogue.GROUP_ID) {
+        boolean isConfirming = nowNs - confirmByNs < 0 && !loop.isGroupDeleted();
+        if (loop.needsConnection() || isConfirming || groupId == Catalogue.GROUP_ID) {
             shard.queue.addAt(this, nowNs + (loop.isLively() ? TICK_NS : idleTickNs));
         } else {
             countSearch(false);
@@ -126,6 +131,20 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
         if (searches != isSearching) {
             isSearching = searches;
             shard.searches += searches ? 1 : -1;
+        }
+    }
+
+    /** The catalogue lacks the group. Stays connected for a while, so that a host reports it. */
+    void confirmDeletion() {
+        confirmByNs = shard.clock.nanoTime() + CONFIRMATION_NS;
+        shard.queue.add(this);
+    }
+
+    /** The group is deleted: gives up its link and its listener's thread. Calls still get turns, and are refused. */
+    void retire() {
+        sharedLink.close();
+        if (messages != null) {
+            messages.end();
         }
     }
 
@@ -242,7 +261,9 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
 
         @Override
         public @Nullable Reason refusal() {
-            return link == null ? null : link.transport.refusal();
+            Reason own = link == null ? null : link.transport.refusal();
+            // A link that is refused counts as down, so the group is usually on another one.
+            return own == null && shard.isAnyHostFull() ? Reason.TOO_MANY_CLIENTS : own;
         }
 
         @Override
