@@ -58,6 +58,9 @@ final class Adder implements StateMachine {
     StateInspector inspector;
 
     long codeVersion;
+
+    /** Bytes after the sum in the result of a query. */
+    int queryPadding;
     /** Runs within every {@link #stateHash}. */
     Runnable hashing = () -> {};
 
@@ -168,6 +171,9 @@ final class Adder implements StateMachine {
             throw new IllegalArgumentException("cannot answer");
         }
         result.putLong(sum);
+        if (queryPadding > 0) {
+            result.putBytes(new UnsafeBuffer(new byte[queryPadding]), 0, queryPadding);
+        }
         result.putBytes(new UnsafeBuffer(new byte[answerPadding]), 0, answerPadding);
     }
 

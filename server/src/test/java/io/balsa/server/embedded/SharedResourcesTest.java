@@ -207,27 +207,7 @@ class SharedResourcesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aClientForWhichOnlyTheLeaderHasNoRoomIsToldWhy(boolean ofHosts) {
-        List<BalsaConfig> configs = Stream.of(1, 2)
-                .map(id -> config(id, 2)
-                        .with("balsa.limits.max-clients = " + (id == 1 ? 1 : 8))
-                        .with("balsa.raft.election-timeout = 2s"))
-                .toList();
-        if (ofHosts) {
-            configs.stream()
-                    .map(this::host)
-                    .toList()
-                    .getFirst()
-                    .createGroup("g", "count", List.of(1, 2))
-                    .join();
-        } else {
-            RaftNode full = node(configs.getFirst(), new Count());
-            node(configs.getLast(), new Count());
-            assertThat(full.submitAndWait(COMMAND, TIMEOUT).asLong()).isOne();
-            Awaitility.await().atMost(TIMEOUT).until(() -> {
-                full.transferLeadership(1, TIMEOUT).join();
-                return full.status().leaderId() == 1;
-            });
-        }
+        startWithALeaderThatTakesOneClient(ofHosts);
         try (AeronClientTransport occupant =
                 AeronClientTransport.open(AeronConfig.of("balsa.transport.driver.mode = dedicated"))) {
             occupant.connect("127.0.0.1:" + ports.getFirst());
@@ -270,6 +250,30 @@ class SharedResourcesTest {
     void aNodeRunsUnpinnedIfItsProcessorDoesNotExist() {
         RaftNode node = node(config(1, 1).with("balsa.loop { profile = low-latency, cpu = 1023 }"), new Count());
         assertThat(node.submitAndWait(COMMAND, TIMEOUT).asLong()).isOne();
+    }
+
+    private void startWithALeaderThatTakesOneClient(boolean ofHosts) {
+        List<BalsaConfig> configs = Stream.of(1, 2)
+                .map(id -> config(id, 2)
+                        .with("balsa.limits.max-clients = " + (id == 1 ? 1 : 8))
+                        .with("balsa.raft.election-timeout = 2s"))
+                .toList();
+        if (ofHosts) {
+            configs.stream()
+                    .map(this::host)
+                    .toList()
+                    .getFirst()
+                    .createGroup("g", "count", List.of(1, 2))
+                    .join();
+        } else {
+            RaftNode full = node(configs.getFirst(), new Count());
+            node(configs.getLast(), new Count());
+            assertThat(full.submitAndWait(COMMAND, TIMEOUT).asLong()).isOne();
+            Awaitility.await().atMost(TIMEOUT).until(() -> {
+                full.transferLeadership(1, TIMEOUT).join();
+                return full.status().leaderId() == 1;
+            });
+        }
     }
 
     private static void awaitCollected(List<? extends WeakReference<?>> references) {

@@ -132,7 +132,7 @@ public final class AeronTransport implements Transport {
                 () -> Credentials.open(config.security()));
     }
 
-    private static AeronTransport open(
+    static AeronTransport open(
             NodeIdentity identity,
             Membership initial,
             LimitsConfig limits,

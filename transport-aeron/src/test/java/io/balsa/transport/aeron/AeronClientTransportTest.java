@@ -3,6 +3,7 @@ package io.balsa.transport.aeron;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.api.Reason;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.ClientTransportContract;
 import io.balsa.spi.RecordedFrames;
@@ -37,6 +38,8 @@ class AeronClientTransportTest extends ClientTransportContract {
                 turn(node, clients, heard);
             }
             assertThat(connected(clients)).isEqualTo(AeronFixture.MAX_CLIENTS);
+            Turns.until(() -> turn(node, clients, heard)
+                    && clients.stream().anyMatch(client -> client.refusal() == Reason.TOO_MANY_CLIENTS));
             ClientTransport served = clients.stream()
                     .filter(ClientTransport::isConnected)
                     .findFirst()

@@ -2,9 +2,8 @@ package io.balsa.transport.aeron;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.aeron.Aeron;
-import io.aeron.ExclusivePublication;
 import io.balsa.api.Membership;
+import io.balsa.api.Reason;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.RecordedFrames;
 import io.balsa.spi.Transport;
@@ -12,7 +11,6 @@ import io.balsa.transport.aeron.AeronConfig.DriverMode;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Objects;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,22 +45,20 @@ class LeftOverTest {
     }
 
     @Test
-    void aClientThatIsNotServedLeavesNoBuffers() {
-        RecordedFrames heard = new RecordedFrames();
-        try (Transport node = open(0);
-                AeronClientTransport client = AeronClientTransport.open(Configs.fast())) {
-            String channel = "aeron:udp?term-length=64k|mtu=1408|endpoint=" + ADDRESS;
-            Aeron stranger = Objects.requireNonNull(client.media().aeron());
-            long asked = stranger.asyncAddExclusivePublication(channel, Channels.CLIENT_STREAM);
-            UnsafeBuffer frame = new UnsafeBuffer(new byte[8]);
-            Turns.until(() -> {
-                ExclusivePublication sender = stranger.getExclusivePublication(asked);
-                return Turns.turn(node, client) && sender != null && sender.offer(frame) > 0;
-            });
-            Turns.until(() -> Turns.turn(node, client) && images() == 1);
-            client.close();
-            Turns.until(() -> Turns.turn(node, heard) && images() == 0);
-            assertThat(heard.fromClients).isEmpty();
+    void aClientThatIsNotServedGetsNoBuffers() {
+        try (Transport node = open(1);
+                AeronClientTransport served = AeronClientTransport.open(Configs.fast());
+                AeronClientTransport refused = AeronClientTransport.open(Configs.fast())) {
+            served.connect(ADDRESS);
+            Turns.until(() -> Turns.turn(node, served) && served.isConnected());
+            refused.connect(ADDRESS);
+            Turns.until(() -> Turns.turn(node, served)
+                    && Turns.turn(node, refused)
+                    && refused.refusal() == Reason.TOO_MANY_CLIENTS
+                    && images() == 1);
+            refused.close();
+            served.close();
+            Turns.until(() -> Turns.turn(node, new RecordedFrames()) && images() == 0);
         }
     }
 
