@@ -25,10 +25,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares this replica with the other members, and fences it when a majority agrees on something else (Rules 48 and 53).
  *
- * <p>The log itself says where replicas check: before the first entry of each interval of cluster time, and at its end once it stands
- * still. A check names the indexes that its digest covers, and only checks of the same indexes are compared. So a replica that starts in
- * the middle of an interval, or misses a report, loses a comparison but raises no alarm.
- *
  * <p>Each replica sends its checks to all others, and judges only itself. A replica that has reached a check before replies if it
  * disagrees, so no report has to be stored. Loop thread.
  */
@@ -38,9 +34,6 @@ public final class DivergenceMonitor implements LoopPart {
     /** That of a dispute, which {@link #isFenceNote} reads too. */
     public static final String DISPUTE_NOTE = Dispute.NOTE;
 
-    private static final long NS_PER_MS = 1_000_000;
-    /** An interval also ends at each multiple of so many indexes. */
-    private static final long MAX_INTERVAL_INDEXES = 1 << 20;
     /** A replica that replays its log passes many checks at once, and sends them together. */
     private static final int REPORTS_PER_INTERVAL = 10;
     /** Intervals for which the other members' reports are awaited before a difference counts as undecided. */
@@ -58,26 +51,14 @@ public final class DivergenceMonitor implements LoopPart {
     private final Note disputeNote;
     private final Lineage lineage;
     private final Votes votes;
+    private final CheckTaker taker;
     private @Nullable Snapshots snapshots;
     /** Null while checks are off. */
     private @Nullable Parts parts;
 
     private long appliedIndex;
-    /** The index after which the present interval began. */
-    private long from;
-    /** A time stamp of the present interval. */
-    private long stamp;
-
-    private long endStamp = Long.MAX_VALUE;
-    private long endIndex = Long.MAX_VALUE;
-    /** The interval ends at a multiple of this. Less than the maximum only while the cluster time stands still. */
-    private long stride = MAX_INTERVAL_INDEXES;
-
-    private long beganAtNs;
     private boolean isRestored;
-    private boolean isHashOwed;
 
-    private int unsentChecks;
     private boolean hasNews;
     private boolean isAsleep;
     private boolean awaitsVotes;
@@ -92,7 +73,7 @@ public final class DivergenceMonitor implements LoopPart {
     private Fence.@Nullable Range range;
     private @Nullable Dispute dispute;
 
-    private record Parts(long intervalNs, StateHasher hasher, Reports reports, Comparison comparison, Fence fence) {}
+    private record Parts(long intervalNs, Reports reports, Comparison comparison, Fence fence) {}
 
     public DivergenceMonitor(
             LoopContext context,
@@ -109,11 +90,13 @@ public final class DivergenceMonitor implements LoopPart {
         this.disputeNote = new Note(journal, Dispute.NOTE);
         this.lineage = new Lineage(journal, context.raft().envelope().nodeId());
         this.votes = new Votes(context.raft(), lineage);
+        this.taker = new CheckTaker(context, machine, checks, votes);
     }
 
     /** Without them, a fenced replica stays so until it restarts. Before the first turn. */
     public void repairWith(Snapshots given) {
         snapshots = given;
+        taker.tasks = given.tasks();
     }
 
     /** Whether the content of the {@link #NOTE} says that the node is fenced. */
@@ -146,7 +129,6 @@ public final class DivergenceMonitor implements LoopPart {
                 context, versions, checks, lineage, machine.codeVersion(), config.comparesResults(), hasher.format);
         Parts on = new Parts(
                 config.checkIntervalNs(),
-                hasher,
                 reports,
                 new Comparison(checks, votes, hasher, reports.digestFormat),
                 new Fence(journal, config.repairBackoffNs()));
@@ -154,7 +136,7 @@ public final class DivergenceMonitor implements LoopPart {
         if (!context.pool().isElastic()) {
             checks.reserve();
         }
-        beginInterval(on, appliedIndex, stamp);
+        taker.start(on.intervalNs, hasher, appliedIndex);
         resume(on);
     }
 
@@ -175,15 +157,13 @@ public final class DivergenceMonitor implements LoopPart {
     /** The state machine has the state of a snapshot, at its start or from the leader. Checks of its earlier state say nothing about it. */
     public void onRestored(SnapshotHead head) {
         appliedIndex = head.index();
-        stamp = head.clusterTimeMs();
+        taker.onRestored(head);
         isRestored = true;
         lineage.onRestored(head);
         Parts on = parts;
         if (on != null) {
-            on.hasher.cancel();
             hasNews |= on.reports.isDisputed;
             on.comparison.reset();
-            beginInterval(on, appliedIndex, stamp);
             if (service.isFenced()) {
                 on.fence.onInstalled(head);
             } else if (dispute != null && snapshots != null) {
@@ -201,65 +181,7 @@ public final class DivergenceMonitor implements LoopPart {
 
     /** The next entry is about to be applied, or to fire its timers. May be called again for the same entry. */
     public void beforeEntry(EntryFrame entry) {
-        if (entry.clusterTimeMs() >= endStamp || entry.index() > endIndex) {
-            endInterval(entry.index() - 1, Math.max(stamp, entry.clusterTimeMs()));
-        }
-    }
-
-    private void endInterval(long index, long nextStamp) {
-        Parts on = parts;
-        if (on != null) {
-            long intervalMs = on.intervalNs / NS_PER_MS;
-            boolean isStalled = nextStamp < endStamp && stride < MAX_INTERVAL_INDEXES;
-            check(on, index, isStalled || on.hasher.isDue(stamp / intervalMs, nextStamp / intervalMs));
-            stride = isStalled ? Math.min(2 * stride, strideUpTo(on, index)) : MAX_INTERVAL_INDEXES;
-            beginInterval(on, index, nextStamp);
-        }
-    }
-
-    private void beginInterval(Parts on, long afterIndex, long firstStamp) {
-        long intervalMs = on.intervalNs / NS_PER_MS;
-        machine.resetDigest();
-        from = afterIndex;
-        stamp = firstStamp;
-        endStamp = (firstStamp / intervalMs + 1) * intervalMs;
-        endIndex = (afterIndex / stride + 1) * stride;
-        beganAtNs = context.clock().nowNs();
-    }
-
-    /**
-     * Cluster time stands still after a clock was ahead. Then intervals end by index: at the multiples of the power of two that this replica
-     * applies in about an interval. The others see the same rate, and mostly choose the same.
-     */
-    private void watchClusterTime(Parts on) {
-        if (appliedIndex > from && hasPassed(2 * on.intervalNs, beganAtNs)) {
-            stride = strideUpTo(on, appliedIndex);
-            endIndex = Math.min(endIndex, (appliedIndex / stride + 1) * stride);
-        }
-    }
-
-    private long strideUpTo(Parts on, long index) {
-        double intervals = Math.max(1, context.clock().nowNs() - beganAtNs) / (double) on.intervalNs;
-        return Long.highestOneBit(Math.clamp((long) ((index - from) / intervals), 1, MAX_INTERVAL_INDEXES / 2));
-    }
-
-    /** The state machine is between two entries, at that index. A second call for the same index may add the state hash. */
-    private void check(Parts on, long index, boolean mayHash) {
-        if (!isRestored && !machine.hasApplied()) {
-            // A group that was never written to has nothing to compare.
-            return;
-        }
-        if (index > checks.newestIndex()) {
-            checks.add(from, index, machine.digest(), machine.digestCoversCommands());
-            votes.forgetBefore(checks.oldestIndex());
-            unsentChecks = Math.min(unsentChecks + 1, Checks.MAX_COUNT);
-            isHashOwed = true;
-        }
-        if (isHashOwed && mayHash && on.hasher.isReady()) {
-            isHashOwed = false;
-            checks.setStateHash(on.hasher.hash(index, snapshots == null ? null : snapshots.tasks()));
-            unsentChecks = Math.max(unsentChecks, 1);
-        }
+        taker.beforeEntry(entry);
     }
 
     private void onHashFinished(long index, long hash) {
@@ -271,9 +193,9 @@ public final class DivergenceMonitor implements LoopPart {
     }
 
     /** The digest goes on, so the check at the end of the interval covers these entries again. */
-    private void checkEndOfLog(Parts on) {
+    private void checkEndOfLog() {
         if (!service.isFenced() && service.isBetweenEntries()) {
-            check(on, appliedIndex, true);
+            taker.check(appliedIndex, true);
         }
     }
 
@@ -293,22 +215,16 @@ public final class DivergenceMonitor implements LoopPart {
         if (service.isFenced()) {
             repair(on, nowNs);
         }
-        if (hasNews || hasPassed(on.intervalNs / REPORTS_PER_INTERVAL, lookedAtNs)) {
+        if (hasNews || context.clock().hasPassed(on.intervalNs / REPORTS_PER_INTERVAL, lookedAtNs)) {
             lookedAtNs = nowNs;
             look(on);
         }
     }
 
-    /** The monotonic clock has any origin, so a time that was never set may seem to be ahead. */
-    private boolean hasPassed(long ns, long sinceNs) {
-        long passedNs = context.clock().nowNs() - sinceNs;
-        return passedNs >= ns || passedNs < 0;
-    }
-
     private void look(Parts on) {
-        watchClusterTime(on);
-        if (!isAsleep && hasPassed(on.intervalNs / 2, appliedAtNs)) {
-            checkEndOfLog(on);
+        taker.watchClusterTime(appliedIndex);
+        if (!isAsleep && context.clock().hasPassed(on.intervalNs / 2, appliedAtNs)) {
+            checkEndOfLog();
         }
         if (service.isFenced() && on.fence.mayResume() && votes.isLastOfAllFenced(on.reports.divergedAt)) {
             // No member could give its state to the others. This one was right for longest.
@@ -317,16 +233,16 @@ public final class DivergenceMonitor implements LoopPart {
         } else if (!service.isFenced()) {
             countVotes(on);
         }
-        boolean isRepeatDue = !isAsleep && checks.count() > 0 && hasPassed(on.intervalNs, sentAtNs);
-        if (hasNews || unsentChecks > 0 || isRepeatDue || service.isFenced()) {
-            on.reports.sendToAll(hasNews ? Checks.MAX_COUNT : unsentChecks);
+        boolean isRepeatDue = !isAsleep && checks.count() > 0 && context.clock().hasPassed(on.intervalNs, sentAtNs);
+        if (hasNews || taker.unsent > 0 || isRepeatDue || service.isFenced()) {
+            on.reports.sendToAll(hasNews ? Checks.MAX_COUNT : taker.unsent);
             onSent();
         }
     }
 
     private void onSent() {
         sentAtNs = context.clock().nowNs();
-        unsentChecks = 0;
+        taker.unsent = 0;
         hasNews = false;
     }
 
@@ -337,7 +253,9 @@ public final class DivergenceMonitor implements LoopPart {
             hasNews |= votes.hasDissent();
         }
         Dissent dissent = votes.undecided();
-        if (dispute == null && dissent != null && hasPassed(DISPUTE_INTERVALS * on.intervalNs, dissent.seenAtNs())) {
+        if (dispute == null
+                && dissent != null
+                && context.clock().hasPassed(DISPUTE_INTERVALS * on.intervalNs, dissent.seenAtNs())) {
             dispute = new Dispute(disputeNote, rangeOf(dissent));
         }
         if (dispute != null) {
@@ -376,12 +294,12 @@ public final class DivergenceMonitor implements LoopPart {
             return;
         }
         isAsleep = true;
-        checkEndOfLog(on);
+        checkEndOfLog();
         if (checks.count() > 0 && (owesChecks || dispute != null || !lineage.isIndependent())) {
             owesChecks = false;
-            on.reports.sendToAll(unsentChecks);
-        } else if (unsentChecks > 0 && context.leaderId() != 0) {
-            on.reports.send(context.leaderId(), unsentChecks, false);
+            on.reports.sendToAll(taker.unsent);
+        } else if (taker.unsent > 0 && context.leaderId() != 0) {
+            on.reports.send(context.leaderId(), taker.unsent, false);
         }
         onSent();
         checks.shrink();

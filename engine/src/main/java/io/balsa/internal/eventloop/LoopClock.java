@@ -56,6 +56,12 @@ public final class LoopClock {
         return wallMs;
     }
 
+    /** Whether that long has passed. The monotonic clock has any origin, so a time that was never set may seem to be ahead. */
+    public boolean hasPassed(long ns, long sinceNs) {
+        long passedNs = nowNs - sinceNs;
+        return passedNs >= ns || passedNs < 0;
+    }
+
     /** Nanoseconds since this turn began. */
     public long elapsedNs() {
         return monotonic.nanoTime() - nowNs;
