@@ -127,7 +127,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} differs from another member, and no majority agrees with either"
-          action: "Nothing is fenced or overwritten, so clients may get different answers: see docs/divergence.md."
+          action: "Clients may get different answers. Name the member that is right with balsa dispute resolve: see docs/disputes.md."
 
       - alert: BalsaDiskNearlyFull
         expr: balsa_disk_free_bytes < balsa_disk_free_limit_bytes

@@ -232,6 +232,8 @@
         <field name="configurationIndex" id="6" type="int64" description="Of the entry that put the configuration in force"/>
         <field name="length" id="7" type="int64" description="Of the whole snapshot, in bytes"/>
         <field name="history" id="40" type="int64" sinceVersion="5"/>
+        <field name="decisionId" id="24" type="int64" sinceVersion="14" description="Of the operator's decision that the snapshot follows. Without one, the block ends before this field"/>
+        <field name="chosenMember" id="25" type="int32" sinceVersion="14" description="The member that this decision names"/>
         <data name="configuration" id="8" type="varDataEncoding" description="Template `configuration`"/>
     </sbe:message>
 
@@ -435,6 +437,10 @@
         <field name="restoredIndex" id="21" type="int64" sinceVersion="10" description="Of the snapshot that the sender last restored; its earlier checks are void"/>
         <field name="source" id="22" type="int32" sinceVersion="10" description="The member that the sender counts as: itself, or the author of a snapshot that it has copied; else no member's id"/>
         <field name="isDisputed" id="23" type="BooleanType" sinceVersion="10" description="The sender differs from a member, and no majority has decided"/>
+        <field name="decisionId" id="24" type="int64" sinceVersion="14" description="Of the operator's decision that the sender's state follows; 0 for none. If the sender knows of none, the block ends before this field"/>
+        <field name="chosenMember" id="25" type="int32" sinceVersion="14" description="The member that this decision names"/>
+        <field name="newestDecisionId" id="26" type="int64" sinceVersion="14" description="Higher than decisionId while the sender waits for a chosen state"/>
+        <field name="commitIndex" id="27" type="int64" sinceVersion="14" description="Of the sender"/>
         <data name="checks" id="6" type="varDataEncoding" description="Oldest first, four int64 each: index, index after which the digest begins, digest, state hash or 0"/>
     </sbe:message>
 
@@ -537,6 +543,11 @@
     <sbe:message name="TakeSnapshot" id="79" sinceVersion="13" description="From a client to one member, without a hello or a leader. Answered by StatusReply; repeated until that has the result">
         <field name="nonce" id="1" type="int64" sinceVersion="13" description="Echoed"/>
         <field name="requestId" id="2" type="int64" sinceVersion="13" description="Random. The member takes one snapshot for each"/>
+    </sbe:message>
+
+    <sbe:message name="ResolveDispute" id="96" sinceVersion="14" description="From a client to the member whose state is right, without a hello. Answered by StatusReply; repeated until that has the result">
+        <field name="nonce" id="1" type="int64" sinceVersion="14" description="Echoed"/>
+        <field name="token" id="2" type="int64" sinceVersion="14" description="From an earlier reply of that member. 0 only asks for the token and the member's decision"/>
     </sbe:message>
 
     <sbe:message name="StatusReply" id="71" sinceVersion="8">

@@ -155,7 +155,7 @@ tests:
         alertname: BalsaReplicasDisagree
         exp_alerts: [ { exp_labels: { job: balsa, instance: b, severity: critical }, exp_annotations: {
           summary: "b differs from another member, and no majority agrees with either",
-          action: "Nothing is fenced or overwritten, so clients may get different answers: see docs/divergence.md." } } ]
+          action: "Clients may get different answers. Name the member that is right with balsa dispute resolve: see docs/disputes.md." } } ]
 
   - name: the disk of the leader is full, and no majority has room
     interval: 1m

@@ -65,7 +65,7 @@ public record NodeStatus(
             DISPUTED,
             /** A majority differs from this node. It stores entries and votes, but applies nothing, answers no queries and does not lead. */
             FENCED,
-            /** It was fenced, has taken over the leader's state, and serves again. */
+            /** It was fenced, has taken over the leader's state or one that an operator chose, and serves again. */
             REPAIRED
         }
     }

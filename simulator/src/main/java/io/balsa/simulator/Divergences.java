@@ -26,11 +26,14 @@ public final class Divergences {
         STATE
     }
 
+    public final DisputeOperator operator;
+
     private final Simulation simulation;
     private @Nullable DivergenceConfig config;
 
     Divergences(Simulation simulation) {
         this.simulation = simulation;
+        this.operator = new DisputeOperator(simulation);
     }
 
     /** Switches the checks on, for all nodes from now on. Before the first step; 0 leaves them off. A repeated repair waits for one interval. */
@@ -58,9 +61,15 @@ public final class Divergences {
         }
         simulation.note("the state machine of node %d diverges", node.id());
         node.host().wasMadeToDiverge = true;
+        operator.onFault();
         replica.symptom = symptom;
         replica.isFaultInstalled = false;
         return true;
+    }
+
+    /** That of the node's cluster. */
+    public static DisputeOperator operatorOf(Node node) {
+        return node.host().simulation.divergences.operator;
     }
 
     /** Whether its state machine has the fault now. */

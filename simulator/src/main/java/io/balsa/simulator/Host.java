@@ -252,6 +252,11 @@ abstract class Host implements Caller {
         }
     }
 
+    /** Its loop was called directly, and has work to do. */
+    void giveTurn() {
+        wake();
+    }
+
     /** What a loop tells of itself. */
     final class Told implements RaftListener {
         @Override

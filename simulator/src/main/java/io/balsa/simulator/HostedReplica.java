@@ -303,6 +303,11 @@ public final class HostedReplica extends Host {
     @Override
     void takeSnapshot() {
         super.takeSnapshot();
+        giveTurn();
+    }
+
+    @Override
+    void giveTurn() {
         machine.giveTurn(simulation.groupId());
     }
 

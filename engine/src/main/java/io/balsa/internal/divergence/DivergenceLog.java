@@ -24,14 +24,39 @@ final class DivergenceLog {
                         : " This state may be a copy of another member's, and has no vote of its own.");
     }
 
+    static void logChosen(Envelope self, long index) {
+        log(
+                self,
+                Level.WARNING,
+                "was chosen by an operator to end a dispute, at index " + index
+                        + ". The other members fetch its state");
+    }
+
+    static void logOverruled(Envelope self, int chosen) {
+        log(
+                self,
+                Level.WARNING,
+                "is fenced, because an operator has chosen the state of node " + chosen
+                        + ". It keeps its own as *.diverged, and answers no reads until it has fetched the chosen one."
+                        + " If that is lost, name another member with balsa dispute resolve: see docs/disputes.md");
+    }
+
+    static void logIgnored(Envelope self, int member) {
+        log(
+                self,
+                Level.ERROR,
+                "cannot fetch the chosen state from node " + member
+                        + ", which is behind the start of this log. If no other member has that state, name another"
+                        + " with balsa dispute resolve: see docs/disputes.md");
+    }
+
     static void logWithheld(Envelope self, int member) {
         log(
                 self,
                 Level.ERROR,
                 "sends no snapshot to node " + member
                         + ", which has lost its state, while it differs from another member. Find out which state is"
-                        + " right, stop all other nodes, delete their snapshots and start them again:"
-                        + " see docs/disputes.md");
+                        + " right, and name its member with balsa dispute resolve: see docs/disputes.md");
     }
 
     static void logReplaced(Envelope self, long index) {
@@ -59,11 +84,12 @@ final class DivergenceLog {
                         + " machine that is not deterministic: see docs/divergence.md";
             case DISPUTED ->
                 "differs from another member " + range + ", and no majority agrees on either state. Nothing is fenced"
-                        + " or overwritten." + sides + " Start the members that are down. If the dispute stays, choose"
-                        + " the right state as docs/disputes.md describes, and look for code in the state machine"
+                        + " or overwritten." + sides + " Start the members that are down. If the dispute stays, name"
+                        + " the member that is right with balsa dispute resolve (see docs/disputes.md), and look for"
+                        + " code in the state machine"
                         + " that is not deterministic";
             case REPAIRED ->
-                "has the leader's state and serves again. The state that diverged " + range
+                "has another member's state and serves again. The state that diverged " + range
                         + " is kept in the folder snapshots, as *.diverged";
             case NONE -> "is no longer in dispute with another member";
         };

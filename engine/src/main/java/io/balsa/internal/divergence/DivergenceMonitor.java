@@ -13,11 +13,13 @@ import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.statemachine.GuardedStateMachine;
 import io.balsa.internal.statemachine.Service;
+import io.balsa.internal.wire.Decision;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.node.Counter;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.SnapshotHead;
+import java.util.Objects;
 import java.util.function.IntPredicate;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,8 @@ public final class DivergenceMonitor implements LoopPart {
     /** Intervals for which the other members' reports are awaited before a difference counts as undecided. */
     private static final int DISPUTE_INTERVALS = 2;
 
+    public final Resolution resolution;
+
     private final CheckReportDecoder report = new CheckReportDecoder();
     private final Checks checks = new Checks();
     private final IntPredicate isFenced = this::isFenced;
@@ -52,11 +56,14 @@ public final class DivergenceMonitor implements LoopPart {
     private final Lineage lineage;
     private final Votes votes;
     private final CheckTaker taker;
-    private @Nullable Snapshots snapshots;
+    private final Decisions decisions;
+
+    @Nullable
+    Snapshots snapshots;
     /** Null while checks are off. */
     private @Nullable Parts parts;
 
-    private long appliedIndex;
+    long appliedIndex;
     private boolean isRestored;
 
     private boolean hasNews;
@@ -91,6 +98,8 @@ public final class DivergenceMonitor implements LoopPart {
         this.lineage = new Lineage(journal, context.raft().envelope().nodeId());
         this.votes = new Votes(context.raft(), lineage);
         this.taker = new CheckTaker(context, machine, checks, votes);
+        this.decisions = new Decisions(journal);
+        this.resolution = new Resolution(this, context, machine, versions, decisions, votes, lineage);
     }
 
     /** Without them, a fenced replica stays so until it restarts. Before the first turn. */
@@ -112,6 +121,7 @@ public final class DivergenceMonitor implements LoopPart {
     /** As {@link #start(DivergenceConfig)}, with the budget that the groups of a host share. */
     public void start(DivergenceConfig config, @Nullable HashBudget budget) {
         lineage.readNote();
+        decisions.readNote(lineage.restoredIndex());
         dispute = Dispute.read(disputeNote, appliedIndex, votes.otherVoters());
         if (!isRestored || config.checkIntervalNs() == 0) {
             closeDispute();
@@ -126,7 +136,14 @@ public final class DivergenceMonitor implements LoopPart {
         machine.keepDigest(config.comparesResults());
         StateHasher hasher = new StateHasher(context, machine, config, budget, this::onHashFinished);
         Reports reports = new Reports(
-                context, versions, checks, lineage, machine.codeVersion(), config.comparesResults(), hasher.format);
+                context,
+                versions,
+                checks,
+                lineage,
+                decisions,
+                machine.codeVersion(),
+                config.comparesResults(),
+                hasher.format);
         Parts on = new Parts(
                 config.checkIntervalNs(),
                 reports,
@@ -138,6 +155,7 @@ public final class DivergenceMonitor implements LoopPart {
         }
         taker.start(on.intervalNs, hasher, appliedIndex);
         resume(on);
+        fenceIfOverruled(on);
     }
 
     /** Goes on with the fence or the dispute of the last run. */
@@ -160,6 +178,9 @@ public final class DivergenceMonitor implements LoopPart {
         taker.onRestored(head);
         isRestored = true;
         lineage.onRestored(head);
+        if (!service.isFenced()) {
+            decisions.onInstalled(head.index());
+        }
         Parts on = parts;
         if (on != null) {
             hasNews |= on.reports.isDisputed;
@@ -212,6 +233,8 @@ public final class DivergenceMonitor implements LoopPart {
             sentAtNs = isAsleep ? nowNs : sentAtNs;
             isAsleep = false;
         }
+        hasNews |= decisions.pollStored();
+        fenceIfOverruled(on);
         if (service.isFenced()) {
             repair(on, nowNs);
         }
@@ -226,15 +249,17 @@ public final class DivergenceMonitor implements LoopPart {
         if (!isAsleep && context.clock().hasPassed(on.intervalNs / 2, appliedAtNs)) {
             checkEndOfLog();
         }
-        if (service.isFenced() && on.fence.mayResume() && votes.isLastOfAllFenced(on.reports.divergedAt)) {
+        boolean mayResume = service.isFenced() && on.fence.mayResume() && !decisions.isOverruled();
+        if (mayResume && votes.isLastOfAllFenced(on.reports.divergedAt, decisions.followed())) {
             // No member could give its state to the others. This one was right for longest.
             on.comparison.reset();
             lift(on, State.DISPUTED);
         } else if (!service.isFenced()) {
             countVotes(on);
         }
-        boolean isRepeatDue = !isAsleep && checks.count() > 0 && context.clock().hasPassed(on.intervalNs, sentAtNs);
-        if (hasNews || taker.unsent > 0 || isRepeatDue || service.isFenced()) {
+        boolean isRepeatDue = context.clock().hasPassed(on.intervalNs, sentAtNs)
+                && (isAsleep ? resolution.isUnannounced() : checks.count() > 0);
+        if (hasNews || taker.unsent > 0 || isRepeatDue || service.isFenced() || decisions.isOverruled()) {
             on.reports.sendToAll(hasNews ? Checks.MAX_COUNT : taker.unsent);
             onSent();
         }
@@ -317,6 +342,7 @@ public final class DivergenceMonitor implements LoopPart {
     public void onHeard(int member, long incarnation) {
         if (votes.hasRestarted(member, incarnation)) {
             onSender(member, incarnation, 0);
+            hasNews |= decisions.followed().exists();
         }
     }
 
@@ -338,7 +364,10 @@ public final class DivergenceMonitor implements LoopPart {
         report.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
         int member = received.sender();
         Peer peer = onSender(member, received.senderIncarnation(), report.divergedAt());
-        if (report.codeVersion() != on.reports.codeVersion || service.isFenced()) {
+        peer.onReport(report);
+        if (report.codeVersion() != on.reports.codeVersion
+                || !resolution.onReport(peer, report, on.reports)
+                || service.isFenced()) {
             return;
         }
         if (report.divergedAt() == 0) {
@@ -392,6 +421,35 @@ public final class DivergenceMonitor implements LoopPart {
         return new Fence.Range(dissent.agreedAt() + 1, dissent.index());
     }
 
+    /** Another member has a state that follows that decision. */
+    void onDecision(Decision decision) {
+        Parts on = parts;
+        if (on != null && decisions.learn(decision)) {
+            fenceIfOverruled(on);
+            on.fence.skipBackoff();
+        }
+    }
+
+    /** A replica without a state only waits for the right snapshot, so a new member raises no alarm. */
+    private void fenceIfOverruled(Parts on) {
+        if (decisions.isOverruled() && !service.isFenced() && hasState()) {
+            fence(on, dispute == null ? new Fence.Range(1, appliedIndex) : dispute.range);
+            on.fence.skipBackoff();
+        }
+    }
+
+    /** An operator has chosen this state. */
+    void onChosen() {
+        Parts on = Objects.requireNonNull(parts);
+        closeDispute();
+        votes.forgetAll();
+        if (service.isFenced()) {
+            range = null;
+            lift(on, State.NONE);
+        }
+        countVotes(on);
+    }
+
     private void fence(Parts on, Fence.Range diverged) {
         range = diverged;
         on.fence.close(diverged, context.clock().nowNs());
@@ -403,9 +461,14 @@ public final class DivergenceMonitor implements LoopPart {
     }
 
     private void repair(Parts on, long nowNs) {
-        if (on.fence.poll(snapshots, service.isBetweenEntries())) {
-            context.counters().add(Counter.DIVERGENCE_REPAIRS, 1);
-            lift(on, State.REPAIRED);
+        if (on.fence.poll(snapshots, service.isBetweenEntries(), decisions.isOverruled())) {
+            decisions.onInstalled(appliedIndex);
+            if (decisions.isOverruled()) {
+                on.fence.fetchAgain();
+            } else {
+                context.counters().add(Counter.DIVERGENCE_REPAIRS, 1);
+                lift(on, State.REPAIRED);
+            }
         }
         long wantedIndex = on.fence.asksForState(nowNs) ? appliedIndex : 0;
         hasNews |= wantedIndex != on.reports.wantedIndex;
@@ -434,7 +497,12 @@ public final class DivergenceMonitor implements LoopPart {
     private void report(State next) {
         state = next;
         Divergence divergence = status();
-        DivergenceLog.log(context.raft().envelope(), divergence, dispute, lineage);
+        if (next == State.FENCED && decisions.isOverruled()) {
+            DivergenceLog.logOverruled(
+                    context.raft().envelope(), decisions.newest().member());
+        } else {
+            DivergenceLog.log(context.raft().envelope(), divergence, dispute, lineage);
+        }
         listener.onDivergence(divergence);
     }
 
@@ -445,6 +513,9 @@ public final class DivergenceMonitor implements LoopPart {
 
     /** The lowest index to keep, so that the other side of a dispute needs no snapshot; {@link Long#MAX_VALUE} for none. */
     public long neededFrom() {
+        if (resolution.awaitedMember() != 0) {
+            return context.raft().firstIndex();
+        }
         return dispute == null ? Long.MAX_VALUE : dispute.neededFrom(votes);
     }
 
@@ -487,7 +558,19 @@ public final class DivergenceMonitor implements LoopPart {
     /** Whether it needs no turn until a report arrives or an entry is applied. */
     @Override
     public boolean isIdle() {
-        return !service.isFenced() && !awaitsVotes;
+        return !service.isFenced() && !awaitsVotes && !decisions.isStoring();
+    }
+
+    boolean isOn() {
+        return parts != null;
+    }
+
+    boolean hasState() {
+        return appliedIndex > 0 && !service.isDiscarded();
+    }
+
+    void reportSoon() {
+        hasNews = true;
     }
 
     /** For the simulator's checker. */

@@ -98,6 +98,11 @@ final class Fence {
         keep(lines);
     }
 
+    /** An operator has asked for this repair. */
+    void skipBackoff() {
+        waitNs = 0;
+    }
+
     void open(long nowNs) {
         step = Step.OPEN;
         installed = null;
@@ -110,6 +115,11 @@ final class Fence {
     void onInstalled(SnapshotHead head) {
         installed = head;
         step = Step.INSTALLED;
+    }
+
+    /** The installed snapshot was overruled while it was being read. */
+    void fetchAgain() {
+        step = Step.FETCHING;
     }
 
     /** Whether the evidence is kept, and the state may be replaced. */
@@ -127,15 +137,22 @@ final class Fence {
         return step == Step.FETCHING || step == Step.NO_SNAPSHOTS;
     }
 
-    /** Once a turn while it is closed. @return whether the repair is complete */
-    boolean poll(@Nullable Snapshots snapshots, boolean isBetweenEntries) {
+    /**
+     * Once a turn while it is closed.
+     *
+     * @param needsEvidence whether the state may be the right one, and so is not replaced before it is saved
+     * @return whether the repair is complete
+     */
+    boolean poll(@Nullable Snapshots snapshots, boolean isBetweenEntries, boolean needsEvidence) {
         SnapshotHead head = installed;
         if (snapshots == null || !snapshots.isSupported()) {
             step = Step.NO_SNAPSHOTS;
         } else if (step == Step.STOPPING && isBetweenEntries && journal.hasKeptNotes()) {
             step = Step.KEEPING_EVIDENCE;
             snapshots.want();
-        } else if (step == Step.KEEPING_EVIDENCE && !snapshots.isTaking()) {
+        } else if (step == Step.KEEPING_EVIDENCE
+                && !snapshots.isTaking()
+                && !(needsEvidence && snapshots.awaitsRetry())) {
             step = Step.FETCHING;
         } else if (step == Step.INSTALLED && head != null && !snapshots.isTaking()) {
             step = Step.SETTING_ASIDE;

@@ -46,8 +46,21 @@ final class Lineage {
         return restoredIndex;
     }
 
+    long restoredId() {
+        return restoredId;
+    }
+
+    /** False for another member's snapshot that the state was not restored from. */
+    boolean mayBeOwn(SnapshotHead head) {
+        return head.id() == restoredId || authorOf(head) == self || authorOf(head) == UNKNOWN;
+    }
+
+    private static int authorOf(SnapshotHead head) {
+        return (int) head.id() ^ mask((int) (head.id() >>> Integer.SIZE), head.index());
+    }
+
     void onRestored(SnapshotHead head) {
-        source = (int) head.id() ^ mask((int) (head.id() >>> Integer.SIZE), head.index());
+        source = authorOf(head);
         restoredIndex = head.index();
         restoredId = head.id();
         newestId = head.id();

@@ -39,6 +39,7 @@ final class Reports {
     private final MemberVersions versions;
     private final Checks checks;
     private final Lineage lineage;
+    private final Decisions decisions;
     private final long stateHashFormat;
 
     Reports(
@@ -46,6 +47,7 @@ final class Reports {
             MemberVersions versions,
             Checks checks,
             Lineage lineage,
+            Decisions decisions,
             long codeVersion,
             boolean comparesResults,
             long stateHashFormat) {
@@ -54,6 +56,7 @@ final class Reports {
         this.versions = versions;
         this.checks = checks;
         this.lineage = lineage;
+        this.decisions = decisions;
         this.codeVersion = codeVersion;
         this.digestFormat = comparesResults ? WITH_RESULTS : WITHOUT_RESULTS;
     }
@@ -88,12 +91,16 @@ final class Reports {
 
     private void sendRange(int member, int first, int count, boolean isReply) {
         if (member == context.raft().envelope().nodeId()
+                || decisions.isStoring()
                 || versions.of(member, context.raft()) < Features.DIVERGENCE_CHECKS) {
             return;
         }
         context.pool().grow(frame, HEAD_LENGTH + count * Checks.LENGTH, 0);
         Link link = context.links().to(member);
-        link.envelope(frame, CheckReportEncoder.TEMPLATE_ID, CheckReportEncoder.BLOCK_LENGTH);
+        int blockLength = decisions.newest().exists()
+                ? CheckReportEncoder.BLOCK_LENGTH
+                : CheckReportEncoder.decisionIdEncodingOffset();
+        link.envelope(frame, CheckReportEncoder.TEMPLATE_ID, blockLength);
         report.wrap(frame, Envelope.LENGTH)
                 .codeVersion(codeVersion)
                 .divergedAt(divergedAt)
@@ -104,7 +111,12 @@ final class Reports {
                 .source(lineage.source())
                 .isDisputed(isDisputed ? BooleanType.TRUE : BooleanType.FALSE)
                 .isReply(isReply ? BooleanType.TRUE : BooleanType.FALSE)
-                .putChecks(checks.bytes(), first * Checks.LENGTH, count * Checks.LENGTH);
+                .decisionId(decisions.followed().id())
+                .chosenMember(decisions.followed().member())
+                .newestDecisionId(decisions.newest().id())
+                .commitIndex(context.raft().commitIndex())
+                .limit(Envelope.LENGTH + blockLength);
+        report.putChecks(checks.bytes(), first * Checks.LENGTH, count * Checks.LENGTH);
         if (stateHashFormat != 0
                 && versions.of(member, context.raft()) < CheckReportEncoder.stateHashFormatSinceVersion()) {
             // That release would compare them with its stateHash().

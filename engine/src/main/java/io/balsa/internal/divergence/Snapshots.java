@@ -2,6 +2,7 @@ package io.balsa.internal.divergence;
 
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.spi.SnapshotHead;
+import org.jspecify.annotations.Nullable;
 
 /** What the repair of a diverged replica needs of a node's snapshots. Loop thread. */
 public interface Snapshots {
@@ -20,7 +21,14 @@ public interface Snapshots {
     /** False once the state machine is known to have no snapshots. */
     boolean isSupported();
 
-    /** Leader: offers a member a snapshot that reaches at least that index, or takes one for its next request. */
+    /** The newest one that is not known to be unreadable. */
+    @Nullable
+    SnapshotHead newest();
+
+    /** Whether another member's is being fetched or installed. */
+    boolean isFetching();
+
+    /** Offers a member a snapshot that reaches at least that index, or takes one for its next request. */
     void offerRepair(int member, long leastIndex);
 
     /** Moves the snapshots from before a repair out of use, in the background. {@code then} runs in a later turn. */

@@ -1,14 +1,17 @@
 package io.balsa.internal.divergence;
 
 import io.balsa.api.Membership;
+import io.balsa.codec.CheckReportDecoder;
 import io.balsa.core.Raft;
 import io.balsa.internal.membership.Quorum;
+import io.balsa.internal.wire.Decision;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +49,12 @@ final class Votes {
         /** Its newest check. */
         long reportedIndex;
 
+        long codeVersion;
+        /** That its state follows. */
+        Decision decision = Decision.NONE;
+
+        long newestDecisionId;
+
         /** The newest check on which it agreed with this replica. */
         private long agreedAt;
         /** The same while it counted as itself. */
@@ -61,6 +70,12 @@ final class Votes {
 
         private Peer(int id) {
             this.id = id;
+        }
+
+        void onReport(CheckReportDecoder report) {
+            codeVersion = report.codeVersion();
+            decision = Decision.of(report, decision);
+            newestDecisionId = Decision.isIn(report) ? report.newestDecisionId() : 0;
         }
 
         void onEqualCheck(long index, boolean showsEqualStates) {
@@ -226,7 +241,18 @@ final class Votes {
         return IntStream.of(quorum().voters()).filter(id -> id != self());
     }
 
-    private boolean isMember(int id) {
+    /** The other members that have reported. */
+    Stream<Peer> members() {
+        return Stream.of(peers).filter(peer -> isMember(peer.id));
+    }
+
+    /** Whether all other members have reported a state that follows that decision, or a later one. */
+    boolean doAllFollow(Decision decision) {
+        return members().filter(peer -> !decision.isAfter(peer.decision)).count() + 1
+                >= membership().all().size();
+    }
+
+    boolean isMember(int id) {
         return membership().find(id) != null;
     }
 
@@ -247,17 +273,27 @@ final class Votes {
     }
 
     /** Whether all voters are fenced, and this one was outvoted last. Of several at the same check, the lowest id counts as the last. */
-    boolean isLastOfAllFenced(long divergedAt) {
+    boolean isLastOfAllFenced(long divergedAt, Decision followed) {
         Quorum quorum = quorum();
         for (int voter : quorum.voters()) {
             Peer peer = find(voter);
             long other = peer == null ? 0 : peer.divergedAt;
-            boolean isEarlier = other != 0 && (other < divergedAt || (other == divergedAt && voter > self()));
+            boolean isOverruled = peer != null && followed.isAfter(peer.decision);
+            boolean isEarlier =
+                    other != 0 && (isOverruled || other < divergedAt || (other == divergedAt && voter > self()));
             if (voter != self() && !isEarlier) {
                 return false;
             }
         }
         return quorum.isVoter(self());
+    }
+
+    /** The state of that member follows another decision, so it neither supports nor contradicts this one. */
+    void forget(Peer peer) {
+        onStateReplaced(peer.id, Long.MAX_VALUE);
+        peer.isDisputed = false;
+        peer.backedAt = 0;
+        peer.matchedAt = 0;
     }
 
     /** This replica has another state. */

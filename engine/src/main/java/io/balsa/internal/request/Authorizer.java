@@ -119,10 +119,16 @@ public final class Authorizer {
         return client == null ? null : refusal(client, Role.READ);
     }
 
-    /** After {@link #authenticate}: why that client may not have the node take a snapshot; null if it may. */
-    public @Nullable Reason refusalOfSnapshot(long link) {
+    /** After {@link #authenticate}: why that client may not make an operator's request, as a message for it; null if it may. */
+    public @Nullable String refusalOfOperator(long link) {
         Principal client = principalOf(link);
-        return client == null ? null : refusal(client, Role.OPERATE);
+        Reason refusal = client == null ? null : refusal(client, Role.OPERATE);
+        if (refusal == null) {
+            return null;
+        }
+        return refusal == Reason.REMOVED_MEMBER
+                ? "the certificate belongs to a removed member; use one with the role operate"
+                : "this needs a certificate with the role operate";
     }
 
     /** The feed shows every caller's commands, and bypasses what the state machine allows in queries, so the role {@code read} is not enough. */

@@ -17,6 +17,7 @@ import io.balsa.codec.RepairReplyDecoder;
 import io.balsa.codec.RepairRequestDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.RequestsDecoder;
+import io.balsa.codec.ResolveDisputeDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
@@ -26,6 +27,7 @@ import io.balsa.codec.TakeSnapshotDecoder;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.core.Raft;
 import io.balsa.internal.divergence.DivergenceMonitor;
+import io.balsa.internal.divergence.ResolveReply;
 import io.balsa.internal.feed.Feed;
 import io.balsa.internal.repair.Repairer;
 import io.balsa.internal.request.Authorizer;
@@ -46,6 +48,7 @@ import io.balsa.node.Counter;
 import io.balsa.node.DropReason;
 import io.balsa.node.LoopCounters;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Passes each received frame through {@link Admission}, and dispatches it to its handler. Loop thread. */
@@ -215,6 +218,7 @@ final class FrameRouter implements FrameReceiver {
             case GoodbyeDecoder.TEMPLATE_ID -> onGoodbye(clientLink);
             case FeedRequestDecoder.TEMPLATE_ID -> onFeedRequest(clientLink, frame);
             case TakeSnapshotDecoder.TEMPLATE_ID -> onTakeSnapshot(clientLink, frame);
+            case ResolveDisputeDecoder.TEMPLATE_ID -> onResolveDispute(clientLink, frame);
             case Admission.HELLO_TO_ANOTHER_CLUSTER -> clients.onStranger(clientLink, length);
             default -> {}
         }
@@ -223,6 +227,18 @@ final class FrameRouter implements FrameReceiver {
     private void onTakeSnapshot(long clientLink, DirectBuffer frame) {
         remoteSnapshots = remoteSnapshots == null ? new RemoteSnapshots(context, snapshots) : remoteSnapshots;
         remoteSnapshots.onRequest(clientLink, received, frame);
+    }
+
+    private void onResolveDispute(long clientLink, DirectBuffer frame) {
+        ResolveDisputeDecoder request = new ResolveDisputeDecoder()
+                .wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
+        String refusal = authorizer.refusalOfOperator(clientLink);
+        ResolveReply answer = refusal == null
+                ? divergence.resolution.onRequest(request.token())
+                : ResolveReply.refused(raft.envelope().nodeId(), refusal);
+        ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
+        int length = StatusFrames.writeReply(reply, raft.envelope(), request.nonce(), answer.values());
+        context.transport().reply(clientLink, reply, 0, length);
     }
 
     private void onHello(long clientLink, DirectBuffer frame) {

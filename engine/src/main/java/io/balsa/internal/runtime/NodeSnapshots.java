@@ -8,6 +8,7 @@ import io.balsa.codec.SnapshotRequestDecoder;
 import io.balsa.codec.SnapshotUnavailableDecoder;
 import io.balsa.codec.SnapshotWantedDecoder;
 import io.balsa.core.Raft;
+import io.balsa.internal.divergence.Resolution;
 import io.balsa.internal.divergence.Snapshots;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.eventloop.LoopPart;
@@ -30,6 +31,7 @@ import io.balsa.internal.snapshot.SnapshotTaker;
 import io.balsa.internal.snapshot.UsableSnapshots;
 import io.balsa.internal.statemachine.FeedState;
 import io.balsa.internal.statemachine.Service;
+import io.balsa.internal.wire.Decision;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.metrics.FlightEvents;
 import io.balsa.node.Counter;
@@ -58,6 +60,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, SnapshotOffers.Permis
     private final SnapshotStore store;
     private final Applier applier;
     private final Service service;
+    private final Resolution resolution;
     private final LongSupplier ids;
     private final MemberVersions versions;
     private final BackgroundTasks tasks;
@@ -95,6 +98,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, SnapshotOffers.Permis
         this.sharesDisk = sharesDisk;
         this.context = context;
         this.applier = applier;
+        this.resolution = applier.divergence.resolution;
         this.service = service;
         this.ids = ids;
         this.versions = versions;
@@ -159,7 +163,23 @@ final class NodeSnapshots implements SnapshotFetch.Target, SnapshotOffers.Permis
     }
 
     @Override
-    public void offerRepair(int member, long leastIndex) {
+    public @Nullable SnapshotHead newest() {
+        return usable.newest();
+    }
+
+    @Override
+    public boolean isFetching() {
+        return !fetch.isIdle();
+    }
+
+    @Override
+    public Decision decisionOf(SnapshotHead head) {
+        return resolution.decisionOf(head);
+    }
+
+    @Override
+    public void offerRepair(int member, long wantedIndex) {
+        long leastIndex = resolution.leastOfferedIndex(wantedIndex);
         boolean isOffered = offers.offerFrom(context.raft(), member, leastIndex);
         if (!isOffered && !taker.isWriting() && applier.appliedIndex() >= leastIndex) {
             taker.want();
@@ -171,6 +191,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, SnapshotOffers.Permis
     public boolean mayOfferTo(int member) {
         Raft raft = context.raft();
         return raft.isTermDurable()
+                && resolution.mayOffer()
                 && !service.isFenced()
                 && (!applier.divergence.isUndecided() || raft.needsSnapshot(member));
     }
@@ -235,7 +256,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, SnapshotOffers.Permis
         }
         requests.complete(taker);
         source.poll(nowNs);
-        fetch.poll(nowNs);
+        pollFetch(nowNs);
         if (!service.isFenced()) {
             offers.poll(context.raft(), nowNs);
         }
@@ -264,6 +285,14 @@ final class NodeSnapshots implements SnapshotFetch.Target, SnapshotOffers.Permis
         return feed.cursors() != null
                 && MembershipCodec.decode(new UnsafeBuffer(snapshot.configuration()), 0).all().stream()
                         .anyMatch(member -> member.id() != nodeId);
+    }
+
+    /** A source that was overruled is fenced, and would leave the transfer waiting. */
+    private void pollFetch(long nowNs) {
+        if (!fetch.isIdle() && !resolution.admitsFetched()) {
+            fetch.cancel();
+        }
+        fetch.poll(nowNs);
     }
 
     private void pollBackfill(long nowNs) {
@@ -374,7 +403,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, SnapshotOffers.Permis
     /** What is fetched may end with an entry of this term, and so the term is durable first (Rule 1). */
     void onOffer(int member, SnapshotOfferDecoder offer) {
         Raft raft = context.raft();
-        if (raft.backfillTarget() != null) {
+        if (!resolution.onOffer(Decision.of(offer)) || raft.backfillTarget() != null) {
             return;
         }
         if (lost != null) {
@@ -383,15 +412,26 @@ final class NodeSnapshots implements SnapshotFetch.Target, SnapshotOffers.Permis
             }
             lost.onOffer(member);
             if (raft.holdsCommitted(offer.term(), offer.index(), offer.indexTerm())) {
-                fetch.onOffer(member, offer, context.clock().nowNs());
+                fetch(member, offer);
                 return;
             }
         }
         boolean isOfLeader = offer.term() == raft.term() && raft.isTermDurable() && member == context.leaderId();
-        if (isOfLeader
+        // Rule 70: the chosen state comes from any member. It commits nothing here, so the sender's term does not
+        // matter.
+        boolean isChosen =
+                resolution.awaitedMember() != 0 && raft.isTermDurable() && offer.index() <= raft.commitIndex();
+        if ((isOfLeader || isChosen)
                 && applier.divergence.acceptsSnapshots()
                 && raft.admitsSnapshot(offer.index(), offer.indexTerm())) {
-            fetch.onOffer(member, offer, context.clock().nowNs());
+            fetch(member, offer);
+        }
+    }
+
+    private void fetch(int member, SnapshotOfferDecoder offer) {
+        Decision decision = Decision.of(offer);
+        if (fetch.onOffer(member, offer, context.clock().nowNs())) {
+            resolution.onFetching(decision);
         }
     }
 
@@ -427,7 +467,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, SnapshotOffers.Permis
         if (!raft.isTermDurable()
                 || service.isFenced()
                 || applier.divergence.withholdsStateFrom(member)
-                || offers.offerFrom(raft, member, wanted.leastIndex())) {
+                || offers.offerFrom(raft, member, resolution.leastOfferedIndex(wanted.leastIndex()))) {
             return;
         }
         long nowNs = context.clock().nowNs();

@@ -1,6 +1,5 @@
 package io.balsa.internal.runtime;
 
-import io.balsa.api.Reason;
 import io.balsa.codec.TakeSnapshotDecoder;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.wire.ReceivedFrame;
@@ -35,12 +34,9 @@ final class RemoteSnapshots {
     }
 
     private Map<String, ?> answer(long link) {
-        Reason refusal = context.authorizer().refusalOfSnapshot(link);
+        String refusal = context.authorizer().refusalOfOperator(link);
         if (refusal != null) {
-            return failure(
-                    refusal == Reason.REMOVED_MEMBER
-                            ? "the certificate belongs to a removed member; use one with the role operate"
-                            : "this needs a certificate with the role operate");
+            return failure(refusal);
         }
         if (snapshots == null) {
             return failure("the journal keeps no snapshots");

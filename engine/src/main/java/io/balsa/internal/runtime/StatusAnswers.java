@@ -99,6 +99,10 @@ final class StatusAnswers {
         values.put(StatusFrames.KIND, StatusFrames.NODE);
         values.put("cluster_name", envelope.clusterName());
         values.put("group_id", envelope.groupId());
+        int chosen = loop.divergence().resolution.awaitedMember();
+        if (chosen != 0) {
+            values.put(StatusFrames.AWAITS_STATE_OF, chosen);
+        }
         values.put("clock_ms", context.clock().wallMs());
         values.put("refused_by_members", StatusValues.word(refusals.refusedBy()));
         for (MemberStatus member : status.members()) {

@@ -119,20 +119,20 @@ public final class SnapshotFetch {
         this.patienceNs = patienceNs;
     }
 
-    /** A member, usually the leader, has a snapshot, and this node needs one. */
-    public void onOffer(int leader, SnapshotOfferDecoder offer, long nowNs) {
+    /** A member, usually the leader, has a snapshot, and this node needs one. Returns whether the offer is taken. */
+    public boolean onOffer(int leader, SnapshotOfferDecoder offer, long nowNs) {
         long index = offer.index();
         Fetched present = fetched;
         boolean isUseful = index > target.appliedIndex();
         boolean isFree = state == State.IDLE || state == State.ASKING && nowNs - heardAtNs >= patienceNs;
         boolean isPaused = pauseNs > 0 && nowNs - failedAtNs < pauseNs;
         if (!isUseful || !isFree || isPaused) {
-            return;
+            return false;
         }
         if (present != null && present.head().id() == offer.snapshotId()) {
             // Whoever fetched the same snapshot has the same bytes.
             fetched = new Fetched(present.head(), present.length(), leader, present.file());
-            return;
+            return true;
         }
         giveUp();
         byte[] configuration = new byte[offer.configurationLength()];
@@ -155,6 +155,14 @@ public final class SnapshotFetch {
                     goOn(begun);
                 },
                 this::failed);
+        return true;
+    }
+
+    /** Gives up a transfer that waits for its next piece. A snapshot that is complete is still installed, because it is in the store. */
+    public void cancel() {
+        if (state == State.ASKING) {
+            giveUp();
+        }
     }
 
     /** Bytes came from a member. */

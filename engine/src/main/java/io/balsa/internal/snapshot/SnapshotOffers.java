@@ -8,6 +8,7 @@ import io.balsa.core.Raft;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
+import io.balsa.internal.wire.Decision;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.SnapshotHead;
@@ -56,6 +57,9 @@ public final class SnapshotOffers {
     /** Asked just before each offer, because an offer can wait for its snapshot to be measured. */
     public interface Permission {
         boolean mayOfferTo(int member);
+
+        /** The operator's decision that a snapshot follows. */
+        Decision decisionOf(SnapshotHead head);
     }
 
     public SnapshotOffers(
@@ -150,7 +154,10 @@ public final class SnapshotOffers {
         }
         isOfferOverdue = false;
         Link link = links.to(member);
-        link.envelope(frame, SnapshotOfferEncoder.TEMPLATE_ID, SnapshotOfferEncoder.BLOCK_LENGTH);
+        Decision decision = permission.decisionOf(head);
+        int blockLength =
+                decision.exists() ? SnapshotOfferEncoder.BLOCK_LENGTH : SnapshotOfferEncoder.decisionIdEncodingOffset();
+        link.envelope(frame, SnapshotOfferEncoder.TEMPLATE_ID, blockLength);
         offer.wrap(frame, Envelope.LENGTH)
                 .term(raft.term())
                 .index(head.index())
@@ -159,7 +166,10 @@ public final class SnapshotOffers {
                 .clusterTimeMs(head.clusterTimeMs())
                 .configurationIndex(head.configurationIndex())
                 .length(length)
-                .putConfiguration(head.configuration(), 0, head.configuration().length);
+                .decisionId(decision.id())
+                .chosenMember(decision.member())
+                .limit(Envelope.LENGTH + blockLength);
+        offer.putConfiguration(head.configuration(), 0, head.configuration().length);
         link.send(frame, 0, offer.limit());
     }
 

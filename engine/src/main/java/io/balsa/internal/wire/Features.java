@@ -76,5 +76,8 @@ public final class Features {
     /** A host answers {@code LogEndsRequest}. */
     public static final int LOG_ENDS = 14;
 
+    /** An operator's decision ends a dispute. */
+    public static final int DECISIONS = 14;
+
     private Features() {}
 }

@@ -25,6 +25,7 @@ import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.RepliesDecoder.ReplyDecoder;
 import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.RequestsDecoder.RequestDecoder;
+import io.balsa.codec.ResolveDisputeDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
@@ -268,7 +269,7 @@ public final class ReceivedFrame {
             case ReadIndexReplyDecoder.TEMPLATE_ID -> ReadIndexReplyDecoder.BLOCK_LENGTH;
             case RequestsDecoder.TEMPLATE_ID -> RequestsDecoder.BLOCK_LENGTH;
             case RepliesDecoder.TEMPLATE_ID -> RepliesDecoder.BLOCK_LENGTH;
-            case SnapshotOfferDecoder.TEMPLATE_ID -> SnapshotOfferDecoder.BLOCK_LENGTH;
+            case SnapshotOfferDecoder.TEMPLATE_ID -> SnapshotOfferDecoder.decisionIdEncodingOffset();
             case SnapshotRequestDecoder.TEMPLATE_ID -> SnapshotRequestDecoder.BLOCK_LENGTH;
             case SnapshotChunkDecoder.TEMPLATE_ID -> SnapshotChunkDecoder.BLOCK_LENGTH;
             case SnapshotWantedDecoder.TEMPLATE_ID -> SnapshotWantedDecoder.BLOCK_LENGTH;
@@ -277,7 +278,7 @@ public final class ReceivedFrame {
             case BackfillReplyDecoder.TEMPLATE_ID -> BackfillReplyDecoder.BLOCK_LENGTH;
             case IntroductionDecoder.TEMPLATE_ID -> IntroductionDecoder.BLOCK_LENGTH;
             case CampaignNowDecoder.TEMPLATE_ID -> CampaignNowDecoder.BLOCK_LENGTH;
-            case CheckReportDecoder.TEMPLATE_ID -> CheckReportDecoder.BLOCK_LENGTH;
+            case CheckReportDecoder.TEMPLATE_ID -> CheckReportDecoder.decisionIdEncodingOffset();
             case ReadmissionDecoder.TEMPLATE_ID -> ReadmissionDecoder.BLOCK_LENGTH;
             case ReadmissionReplyDecoder.TEMPLATE_ID -> ReadmissionReplyDecoder.BLOCK_LENGTH;
             case ClockNoticeDecoder.TEMPLATE_ID -> ClockNoticeDecoder.BLOCK_LENGTH;
@@ -297,6 +298,7 @@ public final class ReceivedFrame {
             case FeedRequestDecoder.TEMPLATE_ID -> inVersion(version, templateId, FeedRequestDecoder.BLOCK_LENGTH);
             case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.reasonEncodingOffset();
             case TakeSnapshotDecoder.TEMPLATE_ID -> TakeSnapshotDecoder.BLOCK_LENGTH;
+            case ResolveDisputeDecoder.TEMPLATE_ID -> ResolveDisputeDecoder.BLOCK_LENGTH;
             default -> NOT_SPOKEN;
         };
     }

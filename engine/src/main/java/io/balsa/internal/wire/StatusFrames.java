@@ -1,6 +1,7 @@
 package io.balsa.internal.wire;
 
 import io.balsa.codec.MessageHeaderDecoder;
+import io.balsa.codec.ResolveDisputeEncoder;
 import io.balsa.codec.StatusReplyDecoder;
 import io.balsa.codec.StatusReplyEncoder;
 import io.balsa.codec.StatusRequestDecoder;
@@ -37,6 +38,11 @@ public final class StatusFrames {
 
     public static final int TAKE_SNAPSHOT_LENGTH = Envelope.LENGTH + TakeSnapshotEncoder.BLOCK_LENGTH;
 
+    public static final int RESOLVE_DISPUTE_LENGTH = Envelope.LENGTH + ResolveDisputeEncoder.BLOCK_LENGTH;
+
+    /** In a status: the member whose state an operator has chosen, while this one does not have it yet. */
+    public static final String AWAITS_STATE_OF = "awaits_state_of";
+
     private StatusFrames() {}
 
     /** Whether a client's frame is a valid request. Called for every frame, and allocates only for those of this template. */
@@ -70,6 +76,12 @@ public final class StatusFrames {
     public static void writeTakeSnapshot(MutableDirectBuffer frame, Envelope envelope, long nonce, long requestId) {
         envelope.write(frame, 0, TakeSnapshotEncoder.TEMPLATE_ID, TakeSnapshotEncoder.BLOCK_LENGTH);
         new TakeSnapshotEncoder().wrap(frame, Envelope.LENGTH).nonce(nonce).requestId(requestId);
+    }
+
+    /** As {@link #writeTakeSnapshot}, with {@link #RESOLVE_DISPUTE_LENGTH} bytes. */
+    public static void writeResolveDispute(MutableDirectBuffer frame, Envelope envelope, long nonce, long token) {
+        envelope.write(frame, 0, ResolveDisputeEncoder.TEMPLATE_ID, ResolveDisputeEncoder.BLOCK_LENGTH);
+        new ResolveDisputeEncoder().wrap(frame, Envelope.LENGTH).nonce(nonce).token(token);
     }
 
     /** @return the length of the frame */

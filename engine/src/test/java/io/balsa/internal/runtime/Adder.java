@@ -64,6 +64,8 @@ final class Adder implements StateMachine {
     /** Runs within every {@link #stateHash}. */
     Runnable hashing = () -> {};
 
+    boolean declinesSnapshots;
+
     private long sum;
     private long lastIndex;
     private @Nullable Effects effects;
@@ -178,7 +180,10 @@ final class Adder implements StateMachine {
     }
 
     @Override
-    public StateSnapshot snapshot() {
+    public @Nullable StateSnapshot snapshot() {
+        if (declinesSnapshots) {
+            return null;
+        }
         long sumThen = sum;
         long indexThen = lastIndex;
         return out -> {

@@ -1,20 +1,12 @@
 package io.balsa.internal.runtime;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.api.MembershipChange;
-import io.balsa.api.NodeStatus.Divergence;
 import io.balsa.api.NodeStatus.Divergence.State;
-import io.balsa.api.RaftListener;
-import io.balsa.config.DivergenceConfig;
 import io.balsa.config.SnapshotConfig;
-import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
 import io.balsa.spi.SnapshotHead;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -22,20 +14,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rule 53. Node 1 leads at first. A turn of the cluster takes a millisecond. */
+/** Rule 53. */
 @Timeout(60)
-class CopiedStateTest {
-    private static final long INTERVAL_NS = 100_000_000;
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    /** The result of adding this number is not compared, as if it did not depend on the wrong part of the state. */
-    private static final long UNRELATED = 7;
-
-    private final TurnedCluster cluster = new TurnedCluster(3);
-    private final List<Integer> fenced = new ArrayList<>();
-    private SnapshotConfig snapshots = new SnapshotConfig(1 << 30, 0, 0, 1 << 30);
-    private boolean hasStateHash;
-    private long rightSum;
-
+class CopiedStateTest extends DisputeFixture {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aCopyOfTheWrongLeaderDoesNotDecideADisputeAlsoAfterRestarts(boolean hashes) {
@@ -290,117 +271,5 @@ class CopiedStateTest {
         assertThat(stateOf(2)).isEqualTo(State.NONE);
         start(3);
         cluster.until("the repair", () -> stateOf(2) == State.REPAIRED);
-    }
-
-    private void begin(boolean hashes) {
-        hasStateHash = hashes;
-        cluster.listeners = id -> new RaftListener() {
-            @Override
-            public void onDivergence(Divergence divergence) {
-                if (divergence.state() == State.FENCED) {
-                    fenced.add(id);
-                }
-            }
-        };
-        cluster.keepSnapshots(snapshots);
-        cluster.keepNotes();
-        cluster.nodes.values().forEach(this::enableChecks);
-        lead(1);
-        write(1);
-    }
-
-    /** Node 3 is down and behind the log, and node 1 has miscounted. */
-    private void dispute(boolean hashes) {
-        begin(hashes);
-        cluster.kill(node(3));
-        node(1).adder.corrupt(100);
-        write(1);
-        purge();
-        assertDisputeStays();
-    }
-
-    private void assertDisputeStays() {
-        assertThat(fenced).isEmpty();
-        assertThat(node(2).adder.sum()).isEqualTo(rightSum);
-        assertThat(List.of(stateOf(1), stateOf(2))).containsOnly(State.DISPUTED);
-    }
-
-    private void assertOutvoted(int id) {
-        fenced.clear();
-        node(id).adder.corrupt(100);
-        write(1);
-        cluster.until("the repair of node " + id, () -> node(id).adder.sum() == rightSum);
-        write(1);
-        assertThat(fenced).containsExactly(id);
-        assertThat(cluster.nodes.values()).allMatch(node -> node.adder.sum() == rightSum);
-    }
-
-    private void purge() {
-        for (int i = 0; i < 2; i++) {
-            add(UNRELATED);
-            cluster.turns(100);
-            cluster.nodes.values().forEach(node -> node.loop.wantSnapshot());
-            cluster.turns(10);
-        }
-    }
-
-    private void copyTo(int id) {
-        start(id);
-        cluster.until("the install", () -> node(id).count(Counter.SNAPSHOTS_INSTALLED) == 1);
-        cluster.turns(150);
-    }
-
-    /** A node keeps the log after a snapshot that it has sent, for half a minute or until it restarts. */
-    private void endTransfer() {
-        restart(1);
-        write(1);
-        lead(1);
-        write(1);
-    }
-
-    private void lead(int id) {
-        cluster.outcome(cluster.leader().cluster.transfer(id, TIMEOUT));
-        assertThat(cluster.leader().id).isEqualTo(id);
-    }
-
-    private void change(UnaryOperator<MembershipChange> edit) {
-        Node leader = cluster.leader();
-        long index = leader.loop.raft().members().configurationIndex();
-        cluster.outcome(leader.cluster.change(edit.apply(MembershipChange.from(index)), TIMEOUT));
-    }
-
-    /** One command in each of several intervals. */
-    private void write(long number) {
-        for (int i = 0; i < 6; i++) {
-            add(number);
-            cluster.turns(110);
-        }
-    }
-
-    private void add(long number) {
-        assertThat(cluster.outcome(cluster.leader().add(number)).isApplied()).isTrue();
-        rightSum += number;
-    }
-
-    private void restart(int id) {
-        cluster.kill(node(id));
-        start(id);
-    }
-
-    private void start(int id) {
-        enableChecks(cluster.start(id));
-    }
-
-    private void enableChecks(Node node) {
-        node.adder.excludedNumber = UNRELATED;
-        node.loop.divergence().start(new DivergenceConfig(INTERVAL_NS, true, hasStateHash ? 2 : 0, INTERVAL_NS));
-    }
-
-    private State stateOf(int id) {
-        return node(id).loop.status().divergence().state();
-    }
-
-    private Node node(int id) {
-        return requireNonNull(cluster.nodes.get(id));
     }
 }

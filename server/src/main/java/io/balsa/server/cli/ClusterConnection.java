@@ -1,6 +1,7 @@
 package io.balsa.server.cli;
 
 import io.balsa.RaftClient;
+import io.balsa.RaftHost;
 import io.balsa.RaftHostClient;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.ClusterRefusal;
@@ -116,6 +117,14 @@ final class ClusterConnection implements AutoCloseable {
         } catch (CompletionException e) {
             throw new Failure(String.valueOf((e.getCause() == null ? e : e.getCause()).getMessage()));
         }
+    }
+
+    /** The catalogue's entry for a group. */
+    RaftHost.Group findGroup(String name) throws Failure {
+        return await(client().groups()).stream()
+                .filter(listed -> listed.name().equals(name))
+                .findAny()
+                .orElseThrow(() -> new UserError("there is no group " + name + "; balsa group list shows the names"));
     }
 
     /** The client of hosts. */

@@ -9,6 +9,7 @@ import io.balsa.server.cluster.StatusProbe;
 import io.balsa.server.console.StillBusy;
 import io.balsa.server.survey.RaftPorts;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -81,11 +82,7 @@ final class SnapshotCommand implements Callable<Integer> {
         }
         int host = hostId(address, member);
         connection.hosts();
-        RaftHost.Group found = connection.await(connection.client().groups()).stream()
-                .filter(listed -> listed.name().equals(group.name))
-                .findAny()
-                .orElseThrow(
-                        () -> new UserError("there is no group " + group.name + "; balsa group list shows the names"));
+        RaftHost.Group found = connection.findGroup(Objects.requireNonNull(group.name));
         if (!found.hosts().contains(host)) {
             throw new UserError(
                     "host " + host + " has no replica of group " + group.name + "; ask one of " + found.hosts());

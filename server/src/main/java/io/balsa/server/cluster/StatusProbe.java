@@ -47,7 +47,8 @@ public final class StatusProbe implements AutoCloseable {
 
     private static final int FRAMES_PER_POLL = 16;
 
-    private final UnsafeBuffer request = new UnsafeBuffer(new byte[StatusFrames.TAKE_SNAPSHOT_LENGTH]);
+    private final UnsafeBuffer request = new UnsafeBuffer(
+            new byte[Math.max(StatusFrames.TAKE_SNAPSHOT_LENGTH, StatusFrames.RESOLVE_DISPUTE_LENGTH)]);
     private final UnsafeBuffer hello = new UnsafeBuffer(new byte[Envelope.LENGTH + HELLO_BLOCK_LENGTH]);
     private final ClientTransport transport;
     private final String address;
@@ -79,6 +80,13 @@ public final class StatusProbe implements AutoCloseable {
     public synchronized Inquiry takeSnapshot(long requestId) {
         StatusFrames.writeTakeSnapshot(request, envelope, ++nonce, requestId);
         requestLength = StatusFrames.TAKE_SNAPSHOT_LENGTH;
+        return exchange();
+    }
+
+    /** As {@link #ask}, to choose this member's state in the expected group. The answer has the values of a {@code ResolveReply}. */
+    public synchronized Inquiry resolveDispute(long token) {
+        StatusFrames.writeResolveDispute(request, envelope, ++nonce, token);
+        requestLength = StatusFrames.RESOLVE_DISPUTE_LENGTH;
         return exchange();
     }
 

@@ -141,7 +141,11 @@ public record HostsStatus(
         add(problems, report.blocked(), "blocked");
         add(problems, report.stopped(), "stopped");
         advise(problems, report, HostReport.FENCED, "diverged, and fenced until repaired");
-        advise(problems, report, HostReport.DISPUTED, "disputed, see docs/disputes.md");
+        advise(
+                problems,
+                report,
+                HostReport.DISPUTED,
+                "disputed, see balsa dispute resolve --group and docs/disputes.md");
         advise(problems, report, HostReport.TIME_AHEAD, "cluster time ahead, see balsa time reset --group");
         NodeInfo catalogue = new NodeInfo(report.values());
         Stream.of(DivergenceNotes.of(catalogue), ClockNotes.of(catalogue, null))

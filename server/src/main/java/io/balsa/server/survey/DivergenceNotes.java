@@ -1,5 +1,6 @@
 package io.balsa.server.survey;
 
+import io.balsa.internal.wire.StatusFrames;
 import io.balsa.server.cluster.NodeInfo;
 
 /** What a member says of how its data compares with the others', as a note of {@code status}. */
@@ -8,6 +9,11 @@ public final class DivergenceNotes {
 
     /** Empty when nothing is wrong, also after a repair. */
     public static String of(NodeInfo member) {
+        String chosen = member.text(StatusFrames.AWAITS_STATE_OF);
+        if (!chosen.isEmpty()) {
+            return "it answers no reads until it has fetched the state of member " + chosen
+                    + ", which an operator has chosen; if that is lost, name another with balsa dispute resolve";
+        }
         String range = "between index " + member.text("diverged_from") + " and " + member.text("diverged_to");
         return switch (member.text("divergence")) {
             case "fenced" ->
@@ -15,7 +21,8 @@ public final class DivergenceNotes {
                         + ": it answers no reads until it has fetched the leader's snapshot";
             case "disputed" ->
                 "its data differs from another member's " + range
-                        + ", and no majority agrees: start the members that are down, then see docs/disputes.md";
+                        + ", and no majority agrees: start the members that are down, or name the right one with"
+                        + " balsa dispute resolve (docs/disputes.md)";
             default -> "";
         };
     }

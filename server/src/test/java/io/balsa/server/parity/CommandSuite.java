@@ -7,6 +7,7 @@ import static io.balsa.server.parity.Tally.COUNT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.api.Identity.Role;
 import io.balsa.api.Outcome;
 import io.balsa.api.RoleName;
 import io.balsa.internal.security.TestCertificates;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -255,8 +257,8 @@ abstract class CommandSuite {
 
     @Test
     @Tag("thorough")
-    @Covers({"status", "backup"})
-    void aDisputeAndTheCertificatesAreShown(@TempDir Path folder) throws IOException {
+    @Covers({"status", "backup", "dispute resolve"})
+    void aDisputeAndTheCertificatesAreShownAndAnOperatorEndsIt(@TempDir Path folder) throws IOException {
         TestCertificates authority = new TestCertificates(folder, "parity");
         try (EmbeddedCluster pair = new EmbeddedCluster(cluster.kind, folder, 2, "")) {
             for (int id : pair.ids()) {
@@ -267,7 +269,7 @@ abstract class CommandSuite {
 
             eventually(() -> {
                 pair.replica(1).node().submitAndWait(ADD, TIMEOUT);
-                assertThat(expect(1, "status --config " + pair.file(1), "disputes.md"))
+                assertThat(expect(1, "status --config " + pair.file(1), "disputes.md", "balsa dispute resolve"))
                         .containsPattern("2 +require +\\d{4}-\\S+ +1 +none");
             });
             pair.takeSnapshots(1);
@@ -284,6 +286,66 @@ abstract class CommandSuite {
             try (EmbeddedCluster next = new EmbeddedCluster(cluster.kind, folder.resolve("next"), 1, "")) {
                 expect(0, "restore " + stopped + " --config " + next.file(1), "disputes.md");
             }
+            pair.startAll();
+            endDispute(pair, authority);
+        }
+    }
+
+    private void endDispute(EmbeddedCluster pair, TestCertificates authority) throws IOException {
+        Replica right = pair.follower();
+        Replica wrong = pair.replica(3 - right.id);
+        long count = right.node().queryAndWait(COUNT, TIMEOUT).asLong();
+        String command = "dispute resolve " + right.id + pair.groupOption() + " --address " + pair.address(wrong.id);
+        String asOperator = command + as(authority.client("o", Role.OPERATE));
+
+        expect(1, command + as(authority.client("w", Role.WRITE)), "nothing was changed", "role operate");
+        expect(0, asOperator, "is chosen", "member " + wrong.id + " has fetched");
+
+        eventually(() -> assertThat(wrong.tally.count).isEqualTo(count));
+        try (Stream<Path> files = Files.walk(pair.directory(wrong.id))) {
+            assertThat(files).anyMatch(file -> file.toString().endsWith(".diverged"));
+        }
+        expect(0, asOperator, "was already chosen");
+        eventually(() -> expect(0, "status --config " + pair.file(1)));
+    }
+
+    private static String as(TestCertificates.Issued client) {
+        return " --cert " + client.certificate() + " --key " + client.key() + " --cacert " + client.authorities();
+    }
+
+    @Test
+    @Covers("dispute resolve")
+    void aStateIsChosenOnlyInADisputeAndOfAMember() {
+        eventually(() -> expect(1, "dispute resolve 2" + byFile + cluster.groupOption(), "no dispute"));
+        expect(2, "dispute resolve 9" + byAddress + cluster.groupOption(), "name one of [1, 2, 3]");
+    }
+
+    @Test
+    @Tag("thorough")
+    @Covers("dispute resolve")
+    void aDisputeIsEndedWhileAMemberIsDown(@TempDir Path folder) throws IOException {
+        try (EmbeddedCluster own = new EmbeddedCluster(cluster.kind, folder, 3, "")) {
+            own.startAll();
+            own.replica(3).node().submitAndWait(ADD, TIMEOUT).asLong();
+            own.replica(3).close();
+            String file = " --config " + own.file(1);
+            expect(1, "dispute resolve 2" + file, own.groupOption().isEmpty() ? "no dispute" : "add --group");
+            expect(2, "dispute resolve 2 --group none" + file, "group");
+            own.replica(2).tally.count = 100;
+            eventually(() -> {
+                own.replica(1).node().submitAndWait(ADD, TIMEOUT);
+                expect(1, "status" + file, "balsa dispute resolve");
+            });
+
+            expect(1, "dispute resolve 3" + file + own.groupOption(), "nothing was changed", "does not answer");
+            expect(
+                    0,
+                    "dispute resolve 2" + file + own.groupOption(),
+                    "member 1 has fetched",
+                    "member 3 does not answer");
+
+            Replica returned = own.start(3);
+            eventually(() -> assertThat(returned.tally.count).isGreaterThan(100).isEqualTo(own.replica(2).tally.count));
         }
     }
 

@@ -11,7 +11,9 @@ class DivergenceNotesTest {
     @Test
     void aFencedMemberIsNotedWithItsRangeAndARepairedOneIsWell() {
         assertThat(DivergenceNotes.of(member("fenced"))).contains("between index 7 and 9", "answers no reads");
-        assertThat(DivergenceNotes.of(member("disputed"))).contains("no majority");
+        assertThat(DivergenceNotes.of(member("disputed"))).contains("no majority", "balsa dispute resolve");
+        assertThat(DivergenceNotes.of(new NodeInfo(Map.of("divergence", "fenced", "awaits_state_of", "2"))))
+                .contains("state of member 2");
         assertThat(DivergenceNotes.of(member("repaired"))).isEmpty();
         assertThat(DivergenceNotes.of(new NodeInfo(Map.of()))).isEmpty();
     }

@@ -57,6 +57,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             FreshReads::new,
             SnapshotTruth::new,
             DivergedFenced::new,
+            ChosenStateStays::new,
             StateRecovery::new,
             WithinLimits::new,
             LatestConfiguration::new,

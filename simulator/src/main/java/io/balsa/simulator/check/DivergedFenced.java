@@ -2,6 +2,7 @@ package io.balsa.simulator.check;
 
 import io.balsa.api.Command;
 import io.balsa.api.NodeStatus.Divergence.State;
+import io.balsa.simulator.DisputeOperator;
 import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
@@ -9,7 +10,7 @@ import io.balsa.spi.Recovered;
 import org.agrona.collections.IntHashSet;
 
 /**
- * 39: no node raises an alarm unless one has diverged, and only that one is fenced. A fenced node begins no entry, passes on no
+ * 39: no node raises an alarm unless one has diverged, and only that one is fenced, unless an operator names another. A fenced node begins no entry, passes on no
  * snapshot and takes no command, and its fence is lifted only when its state was replaced. Copies of a wrong state never outvote a
  * right one, unless the fault has reached every node.
  */
@@ -21,6 +22,9 @@ final class DivergedFenced extends Checker {
 
     /** Nodes whose fence is from an earlier run. Their restored state may be right. */
     private final IntHashSet fencedAtStart = new IntHashSet();
+
+    /** Nodes that have waited for the state of a node that the operator named. */
+    private final IntHashSet overruled = new IntHashSet();
 
     DivergedFenced(ClusterView cluster) {
         super(cluster);
@@ -60,13 +64,23 @@ final class DivergedFenced extends Checker {
         Node node = view.node();
         State state = node == null ? State.NONE : Divergences.stateOf(node);
         if (node == null || state == State.NONE) {
+            // The operator has chosen a fenced node.
+            fenced.remove(view.id());
+            fencedAtStart.remove(view.id());
+            stopped.remove(view.id());
             return;
         }
         if (state == State.DISPUTED) {
             require(isAnyFaulty(), view, "reports a divergence, and no node has diverged");
             return;
         }
-        require(Divergences.wasMadeToDiverge(node), view, "was fenced, and has not diverged");
+        if (isOverruled(node)) {
+            overruled.add(view.id());
+        }
+        require(
+                Divergences.wasMadeToDiverge(node) || overruled.contains(view.id()),
+                view,
+                "was fenced, and has not diverged");
         if (state == State.FENCED) {
             onFenced(view, node);
         } else if (fenced.remove(view.id())) {
@@ -80,11 +94,18 @@ final class DivergedFenced extends Checker {
         var raft = node.raft();
         require(raft == null || !raft.takesCommands(), view, "takes commands while it is fenced");
         if (fenced.add(view.id()) && !fencedAtStart.remove(view.id())) {
-            require(Divergences.hasDiverged(node) || wereAllFaulty(), view, "has the right state, and was outvoted");
+            require(
+                    Divergences.hasDiverged(node) || wereAllFaulty() || isOverruled(node),
+                    view,
+                    "has the right state, and was outvoted");
         }
         if (Divergences.isBetweenEntries(node)) {
             stopped.add(view.id());
         }
+    }
+
+    private static boolean isOverruled(Node node) {
+        return Divergences.operatorOf(node).hasNamed(DisputeOperator.awaitedMember(node));
     }
 
     private boolean wereAllFaulty() {

@@ -55,6 +55,9 @@ public record Mutant(
     /** In place of a plan: drawn ones with TLS, and clients that exchange their certificates. */
     public static final String IDENTITIES = "with-identities";
 
+    /** In place of a plan: drawn ones with a dispute that the operator ends. */
+    public static final String DISPUTES = "with-disputes";
+
     /** After the name in {@code checked-by}: the plans are played on hosts. */
     public static final String ON_HOSTS = "@hosts";
 

@@ -13,8 +13,12 @@ public sealed interface Action
     /** Whether hosts get it once for each group. Any other action is performed on the first group, and hits all that share the machine or link. */
     default boolean isPerGroup() {
         return switch (this) {
-            case LoadAction _, DemandAction _, MemberAction.Transfer _, LifeAction.Diverge _, LifeAction.Upgrade _ ->
-                true;
+            case LoadAction _,
+                    DemandAction _,
+                    MemberAction.Transfer _,
+                    LifeAction.Diverge _,
+                    LifeAction.ResolveDispute _,
+                    LifeAction.Upgrade _ -> true;
             case DiskAction.TakeSnapshot _,
                     DiskAction.DamageSnapshot _,
                     DiskAction.DeleteSnapshot _,

@@ -46,7 +46,7 @@ final class DivergenceTrouble {
     }
 
     /** A repair can be demanded only if the other members stay a majority, and have their data once all is healed. */
-    private static boolean leavesAllMembers(Action action) {
+    static boolean leavesAllMembers(Action action) {
         return switch (action) {
             case LifeAction life -> !(life instanceof LifeAction.Wipe);
             case MemberAction member -> member instanceof MemberAction.Transfer;

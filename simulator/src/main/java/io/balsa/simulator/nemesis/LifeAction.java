@@ -89,6 +89,16 @@ public sealed interface LifeAction extends Action {
         }
     }
 
+    /** The operator names that node. Once it confirms, the node {@code crash} is down for {@code ms}, unless that is 0. */
+    record ResolveDispute(int node, int crash, long ms) implements LifeAction {
+        @Override
+        public boolean perform(Stage stage) {
+            Runnable then = ms == 0 ? () -> {} : () -> stage.crashUnlessHealed(crash, Duration.ofMillis(ms));
+            return stage.ifThere(
+                    node, named -> stage.simulation().divergences.operator.resolve(named, then));
+        }
+    }
+
     /** Its state machine begins to differ from the others'. Needs {@code check-ms}, and snapshots for the repair. */
     record Diverge(int node, Divergences.Symptom in) implements LifeAction {
         @Override

@@ -34,6 +34,7 @@ public final class Nemesis {
     private static final int FEED = 5_201;
     private static final int CLIENT_RESTARTS = 1 << 22;
     private static final int DIVERGENCES = 48 << 20;
+    private static final int DISPUTES = 55 << 20;
     private static final int FULL_DISKS = 46 << 20;
     private static final int REPAIRS = 50 << 20;
     private static final long MIN_GAP_MS = 100;
@@ -69,7 +70,15 @@ public final class Nemesis {
     /** The plan of a seed for a cluster of that many nodes, at first. */
     public static Plan draw(long seed, int nodes) {
         Plan plan = DivergenceTrouble.draw(new Chance(seed).branch(DIVERGENCES), drawUnchecked(seed, nodes));
+        plan = DisputeTrouble.draw(new Chance(seed).branch(DISPUTES), plan);
         return plan.and(new RepairTrouble(new Chance(seed).branch(REPAIRS), plan).draw());
+    }
+
+    /** The plan of a seed with a dispute that the operator ends, if it has snapshots and several nodes. */
+    public static Plan drawWithDispute(long seed) {
+        Plan plan = draw(seed);
+        boolean hasOne = plan.actions().stream().anyMatch(timed -> timed.action() instanceof LifeAction.ResolveDispute);
+        return hasOne ? plan : DisputeTrouble.addTo(new Chance(seed).branch(DISPUTES), plan);
     }
 
     private static Plan drawUnchecked(long seed, int nodes) {

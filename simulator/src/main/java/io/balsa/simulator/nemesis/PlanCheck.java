@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class PlanCheck {
     private static final int ALL_PERCENT = 100;
     private static final String PERCENT = "percent";
-    private static final Set<String> NODES = Set.of("node", "by");
+    private static final Set<String> NODES = Set.of("node", "by", "crash");
     /** Where 0 stands for everybody, or for anybody. */
     private static final Set<String> ENDS = Set.of("from", "to", "successor");
     /** Clocks go back, too. */

@@ -179,6 +179,12 @@ public final class Stage {
         return true;
     }
 
+    void crashUnlessHealed(int id, Duration away) {
+        if (operator.isThere()) {
+            ifUp(id, node -> crash(node, away));
+        }
+    }
+
     boolean damageSnapshot(int id) {
         Node node = find(id);
         // Where the log of a node begins that could not start is not known, and the snapshot may be all that there is

@@ -1,17 +1,21 @@
 package io.balsa.simulator.run;
 
 import io.balsa.api.NodeStatus.Divergence.State;
+import io.balsa.internal.wire.Decision;
+import io.balsa.simulator.DisputeOperator;
 import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Simulation;
+import java.util.Comparator;
 import java.util.List;
 
-/** Plays the operator of docs/divergence.md, who knows the right state. It acts only in a dispute that the nodes must not decide. */
+/** Plays the operator of docs/disputes.md, who knows the right state. It acts only in a dispute that the nodes must not decide. */
 final class Disputes {
-    /** A wrong snapshot that was being written or fetched may survive one intervention. */
+    /** A command can time out, for instance while a failed snapshot waits for its retry. */
     private static final int MAX_INTERVENTIONS = 3;
 
     private final Simulation simulation;
+    private final DisputeOperator operator;
     private final long delayNs;
     private long decidableAtNs;
     private int interventions;
@@ -19,6 +23,7 @@ final class Disputes {
     /** @param delayNs how long a dispute lasts before the operator acts, so that a wrong decision of the nodes would show */
     Disputes(Simulation simulation, long delayNs) {
         this.simulation = simulation;
+        this.operator = simulation.divergences.operator;
         this.delayNs = delayNs;
         this.decidableAtNs = simulation.nowNs();
     }
@@ -36,39 +41,54 @@ final class Disputes {
         boolean areEqual =
                 up.stream().noneMatch(Divergences::hasDiverged) || up.stream().allMatch(Divergences::hasWrongState);
         return areEqual
+                && !operator.isRunning()
+                && up.stream().allMatch(this::followsNewestDecision)
                 && up.stream().noneMatch(Divergences::isFenced)
                 && (up.size() < simulation.nodes().size()
                         || up.stream().allMatch(node -> hasOwnVote(node) && !isDisputed(node)));
     }
 
-    /** Stops the nodes with the wrong state, deletes their snapshots and starts them again. */
+    /** Names a node with the right state. If the state that was chosen before is lost, any other will do. */
     void interveneIfUndecidable() {
-        if (!isUndecidable()) {
+        if (operator.isRunning() || !(isUndecidable() || isChosenStateLost())) {
             decidableAtNs = simulation.nowNs();
         } else if (simulation.nowNs() - decidableAtNs >= delayNs && interventions < MAX_INTERVENTIONS) {
             interventions++;
             decidableAtNs = simulation.nowNs();
-            List<Node> wrong = up().stream().filter(Divergences::hasDiverged).toList();
-            simulation.tell(() -> "the operator ends a dispute against " + wrong);
-            wrong.forEach(Node::crash);
-            wrong.forEach(node -> node.storage().deleteAllSnapshots());
-            wrong.forEach(Node::start);
+            up().stream()
+                    .filter(node -> canCatchUp(node) && (!Divergences.isFenced(node) || !followsNewestDecision(node)))
+                    .min(Comparator.comparing(Divergences::hasDiverged))
+                    .ifPresent(node -> operator.resolve(node, () -> {}));
         }
     }
 
-    /** Whether the right state has no majority of independent voters, and one of its nodes has applied all that the others purged. */
+    /** Whether the right state has no majority of independent voters, and one of its nodes can catch up. */
     private boolean isUndecidable() {
-        List<Node> up = up();
+        List<Node> up = up().stream().filter(this::followsNewestDecision).toList();
         if (up.stream().noneMatch(Disputes::isDisputed) || up.stream().noneMatch(Divergences::hasDiverged)) {
             return false;
         }
         List<Node> right = up.stream()
                 .filter(node -> !Divergences.hasDiverged(node) && !Divergences.isFenced(node) && !node.isMissingState())
                 .toList();
-        long purged = up.stream().mapToLong(Node::firstIndex).max().orElseThrow() - 1;
         return 2 * right.stream().filter(Disputes::hasOwnVote).count()
                         <= simulation.nodes().size()
-                && right.stream().anyMatch(node -> node.appliedIndex() >= purged);
+                && right.stream().anyMatch(this::canCatchUp);
+    }
+
+    private boolean isChosenStateLost() {
+        return !up().stream().allMatch(this::followsNewestDecision)
+                && up().stream().filter(this::followsNewestDecision).noneMatch(this::canCatchUp);
+    }
+
+    /** Whether it has applied all that the others purged. */
+    private boolean canCatchUp(Node node) {
+        return !node.isMissingState() && up().stream().allMatch(other -> node.appliedIndex() >= other.firstIndex() - 1);
+    }
+
+    private boolean followsNewestDecision(Node node) {
+        Decision followed = DisputeOperator.followed(node);
+        return up().stream().noneMatch(other -> DisputeOperator.newest(other).isAfter(followed));
     }
 
     private static boolean hasOwnVote(Node node) {

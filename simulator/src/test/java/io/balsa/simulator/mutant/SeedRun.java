@@ -37,6 +37,7 @@ public final class SeedRun {
             case Mutant.SNAPSHOTS -> Nemesis.drawFixedMembers(seed);
             case Mutant.CHANGES -> Nemesis.drawLastingSessions(seed);
             case Mutant.EXPIRY, Mutant.BATCHES -> Nemesis.draw(seed);
+            case Mutant.DISPUTES -> Nemesis.drawWithDispute(seed);
             case Mutant.IDENTITIES -> Nemesis.drawWithIdentities(seed);
             default -> Plan.parse("seed=" + seed + " " + plan);
         };

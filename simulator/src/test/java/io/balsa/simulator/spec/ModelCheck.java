@@ -156,6 +156,18 @@ class ModelCheck {
     }
 
     @ParameterizedTest
+    @MethodSource("decisions")
+    void chosenStateSurvives(Path configuration) throws IOException, InterruptedException {
+        requireSafe("BalsaDecisions", configuration);
+    }
+
+    @ParameterizedTest
+    @MethodSource("decisionMutants")
+    void decisionThatBreaksARuleIsCaught(Path configuration) throws IOException, InterruptedException {
+        requireCaught("BalsaDecisions", configuration);
+    }
+
+    @ParameterizedTest
     @MethodSource("schemas")
     void commandHasOneFate(Path configuration) throws IOException, InterruptedException {
         requireSafe("BalsaSchemas", configuration);
@@ -181,6 +193,14 @@ class ModelCheck {
 
     static List<Path> copyMutants() throws IOException {
         return configurations("copy-mutants");
+    }
+
+    static List<Path> decisions() throws IOException {
+        return configurations("decisions");
+    }
+
+    static List<Path> decisionMutants() throws IOException {
+        return configurations("decision-mutants");
     }
 
     static List<Path> repairs() throws IOException {

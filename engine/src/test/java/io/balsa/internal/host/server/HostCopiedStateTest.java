@@ -3,6 +3,8 @@ package io.balsa.internal.host.server;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.internal.divergence.Resolution;
+import io.balsa.internal.divergence.ResolveReply;
 import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.node.Counter;
 import io.balsa.spi.SnapshotHead;
@@ -11,8 +13,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rule 53 in a group that sleeps after each command. Host 1 leads it. */
+/** Rules 53 and 70 in a group that sleeps after each command. Host 1 leads it. */
 @Timeout(60)
 class HostCopiedStateTest {
     private final TurnedHosts hosts = new TurnedHosts(3, "balsa.host.sleep-after = 20ms", true);
@@ -50,6 +54,39 @@ class HostCopiedStateTest {
         add();
         assertThat(hosts.up.values())
                 .allMatch(host -> host.summary().disputed() == 0 && count(host.id).value == commands);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aDecisionReachesASleepingReplicaWhoseHostReturns(boolean restarts) {
+        count(1).value += 100;
+        copyToTheThirdHost();
+        hosts.untilAsleep();
+        if (restarts) {
+            hosts.kill(3);
+        } else {
+            hosts.network.isolate(3);
+        }
+
+        Resolution resolution = loop(2).divergence().resolution;
+        long token = resolution.onRequest(ResolveReply.QUERY).token();
+        hosts.until("the decision", () -> {
+            hosts.host(2).shard.queue.add(requireNonNull(hosts.host(2).shard.find(1)));
+            return resolution.onRequest(token).step() == ResolveReply.Step.DONE;
+        });
+        hosts.pass(5_000);
+        assertThat(count(1).value).isEqualTo(commands);
+        hosts.network.heal();
+        if (restarts) {
+            hosts.start(3);
+        }
+        hosts.pass(5_000);
+
+        assertThat(hosts.up.values())
+                .allMatch(host ->
+                        host.summary().disputed() + host.summary().fenced() == 0 && count(host.id).value == commands);
+        assertThat(hosts.store(3).ofGroup(1).evidence()).isNotEmpty();
+        hosts.untilAsleep();
     }
 
     @Test

@@ -1,0 +1,136 @@
+package io.balsa.simulator;
+
+import io.balsa.internal.divergence.Resolution;
+import io.balsa.internal.divergence.ResolveReply;
+import io.balsa.internal.divergence.ResolveReply.Step;
+import io.balsa.internal.wire.Decision;
+import io.balsa.simulator.machine.Incarnation;
+import java.time.Duration;
+import org.agrona.collections.IntHashSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the requests of {@code balsa dispute resolve}, and records what was asked for and confirmed.
+ *
+ * @hidden Internal, not part of the API.
+ */
+public final class DisputeOperator {
+    private static final Duration REPEAT = Duration.ofMillis(50);
+    private static final Duration RETRY = Duration.ofMillis(500);
+    private static final Duration TIMEOUT = Duration.ofSeconds(8);
+
+    private final Simulation simulation;
+    private final IntHashSet named = new IntHashSet();
+    private @Nullable Node chosen;
+    private Decision confirmed = Decision.NONE;
+    private boolean isWrongStateNamed;
+    /** Whether both states were named, or a fault followed a request. Then either state may remain. */
+    private boolean isAmbiguous;
+
+    private int running;
+
+    DisputeOperator(Simulation simulation) {
+        this.simulation = simulation;
+    }
+
+    /** Runs the command, and again if it is refused, for some seconds. {@code then} runs if the node confirms it. */
+    public void resolve(Node node, Runnable then) {
+        simulation.note("the operator names node %d to end a dispute", node.id());
+        running++;
+        request(node, ResolveReply.QUERY, simulation.nowNs() + TIMEOUT.toNanos(), then);
+    }
+
+    private void request(Node node, long token, long deadlineNs, Runnable then) {
+        if (simulation.nowNs() >= deadlineNs) {
+            running--;
+            return;
+        }
+        ResolveReply reply = send(node, token);
+        if (reply == null || reply.step() == Step.REFUSED) {
+            simulation.in(RETRY, () -> request(node, ResolveReply.QUERY, deadlineNs, then));
+        } else if (token == ResolveReply.QUERY) {
+            simulation.in(REPEAT, () -> request(node, reply.token(), deadlineNs, then));
+        } else if (reply.step() == Step.WAITING) {
+            onNamed(node);
+            simulation.in(REPEAT, () -> request(node, token, deadlineNs, then));
+        } else {
+            simulation.note("node %d confirms that its state is chosen", node.id());
+            onNamed(node);
+            chosen = node;
+            confirmed = reply.followed();
+            running--;
+            then.run();
+        }
+    }
+
+    private @Nullable ResolveReply send(Node node, long token) {
+        Resolution resolution = resolutionOf(node);
+        if (resolution == null || !node.isUp() || node.isPaused()) {
+            return null;
+        }
+        ResolveReply reply = resolution.onRequest(token);
+        node.host().giveTurn();
+        if (!reply.reason().isEmpty()) {
+            simulation.tell(() -> node + " answers the operator: " + reply.reason());
+        }
+        return reply;
+    }
+
+    private void onNamed(Node node) {
+        isAmbiguous |= !named.isEmpty() && isWrongStateNamed != Divergences.hasWrongState(node);
+        isWrongStateNamed = Divergences.hasWrongState(node);
+        named.add(node.id());
+    }
+
+    void onFault() {
+        isAmbiguous |= !named.isEmpty();
+    }
+
+    public boolean isRunning() {
+        return running > 0;
+    }
+
+    /** Whether that node has accepted a request, so that its state may have been chosen. */
+    public boolean hasNamed(int id) {
+        return named.contains(id);
+    }
+
+    /** The node that last confirmed a command; null for none, or if it is open which state must remain. */
+    public @Nullable Node chosen() {
+        return isAmbiguous ? null : chosen;
+    }
+
+    /** The decision in that node's reply. */
+    public Decision confirmed() {
+        return confirmed;
+    }
+
+    /** Whether a node has the state of the {@link #chosen} one, as that was when it was named. */
+    public boolean hasChosenState(Node node) {
+        return Divergences.hasWrongState(node) == isWrongStateNamed;
+    }
+
+    /** See {@link Resolution#awaitedMember}. */
+    public static int awaitedMember(Node node) {
+        Resolution resolution = resolutionOf(node);
+        return resolution == null ? 0 : resolution.awaitedMember();
+    }
+
+    /** See {@link Resolution#followed}. */
+    public static Decision followed(Node node) {
+        Resolution resolution = resolutionOf(node);
+        return resolution == null ? Decision.NONE : resolution.followed();
+    }
+
+    /** See {@link Resolution#newest}. */
+    public static Decision newest(Node node) {
+        Resolution resolution = resolutionOf(node);
+        return resolution == null ? Decision.NONE : resolution.newest();
+    }
+
+    /** Null until a host has started the replica. */
+    private static @Nullable Resolution resolutionOf(Node node) {
+        Incarnation process = node.host().process();
+        return process == null ? null : process.loop().divergence().resolution;
+    }
+}
