@@ -218,7 +218,9 @@ final class GroupSleep {
     }
 
     private boolean afterLeaderTurn(long nowNs, boolean isIdle, boolean hasSentAppend) {
-        boolean isSettled = isIdle && core.isLeaderSettled();
+        // A successor that sleeps no longer sends anything, so this leader stays awake until it has stepped down.
+        boolean isDeposed = term > raft.term();
+        boolean isSettled = isIdle && !isDeposed && core.isLeaderSettled();
         if (!isSettled || (isQuiescent && hasSentAppend) || (!isQuiescent && loop.isLively())) {
             busyAtNs = nowNs;
             isQuiescent = false;

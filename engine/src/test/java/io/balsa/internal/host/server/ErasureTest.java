@@ -52,6 +52,21 @@ class ErasureTest {
         assertThat(add(3)).isEqualTo(4);
     }
 
+    @Test
+    void aDeposedLeaderThatMissedTheAppendsOfItsSuccessorDoesNotSleepOn() {
+        TurnedHosts.Host paused = requireNonNull(hosts.up.remove(1));
+        dropFramesTo(1, header -> true);
+        hosts.pass(3_000);
+        assertThat(add(2)).isEqualTo(2);
+        dropFramesTo(1, header -> header.groupId() == GROUP);
+        hosts.up.put(1, paused);
+        hosts.pass(5_000);
+
+        dropFramesTo(1, header -> false);
+
+        hosts.until("it has caught up", () -> requireNonNull(paused.counts.get("g")).value == 2);
+    }
+
     /** A deposed leader of release 0.3.0 records such an end. */
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
