@@ -12,6 +12,7 @@ EXTENDS Naturals, Sequences
 
 CONSTANTS Count,     \* of batches
           Stream,    \* the batches that belong to the stream
+          Rejected,  \* those of them in which the state machine rejects a command (Rule 72)
           MaxNumber, Mutant
 
 Batch == 1..Count
@@ -19,7 +20,7 @@ Batch == 1..Count
 VARIABLES next,     \* replica: no lower number is applied any more
           hasChain, \* replica: whether the number before next was applied
           applied,  \* replica: the requests that it applied, in order
-          outcome,  \* sender: batch -> "open", "applied", "never" or "unknown"
+          outcome,  \* sender: batch -> "open", "applied", "rejected", "never" or "unknown"
           number,   \* sender: batch -> its number in the chain, or 0
           first,    \* sender: the number that began the chain
           fresh,    \* sender: the next unused number
@@ -38,7 +39,7 @@ Init ==
 
 Open == {b \in Batch : outcome[b] = "open"}
 IsOldest(b) == \A a \in Open : a >= b
-IsCancelled(b) == b \in Stream /\ \E a \in Stream : a < b /\ outcome[a] \in {"never", "unknown"}
+IsCancelled(b) == b \in Stream /\ \E a \in Stream : a < b /\ outcome[a] \in {"rejected", "never", "unknown"}
 AppliedNumbers == {applied[i].number : i \in DOMAIN applied}
 AppliedBatches == {applied[i].batch : i \in DOMAIN applied}
 
@@ -50,7 +51,8 @@ Apply(r) ==
         /\ r.number >= next \/ Mutant = "late batch applied"
         /\ isInOrder \/ r.order = "OLDEST"
         /\ next' = r.number + 1
-        /\ hasChain' = (isInOrder \/ Mutant = "ended chain goes on")
+        /\ hasChain' = IF isInOrder THEN r.batch \notin Rejected \/ Mutant = "chain survives a rejection"
+                       ELSE Mutant = "ended chain goes on"
         /\ applied' = IF isInOrder THEN Append(applied, [batch |-> r.batch, number |-> r.number]) ELSE applied
         /\ UNCHANGED <<sender, requests>>
 
@@ -76,12 +78,12 @@ VoidFrom(b) == number' = [a \in Batch |-> IF a >= b THEN 0 ELSE number[a]] /\ ma
 
 End(b, how) ==
     /\ outcome' = [outcome EXCEPT ![b] = how]
-    /\ IF how = "never" /\ number[b] # 0
+    /\ IF how \in {"never", "rejected"} /\ number[b] # 0
        THEN VoidFrom(b)
        ELSE number' = [number EXCEPT ![b] = 0] /\ UNCHANGED mayJoin
     /\ UNCHANGED <<replica, first, fresh, requests>>
 
-HearApplied(b) == number[b] \in AppliedNumbers /\ End(b, "applied")
+HearApplied(b) == number[b] \in AppliedNumbers /\ End(b, IF b \in Rejected THEN "rejected" ELSE "applied")
 
 GiveUp(b) == End(b, IF \E r \in requests : r.number = number[b] THEN "unknown" ELSE "never")
 
@@ -99,7 +101,7 @@ Next ==
 \* Also: a batch that got new numbers is applied at most once.
 InOrder == \A i, k \in DOMAIN applied : i < k => applied[i].batch < applied[k].batch
 
-Prefix == \A a, b \in Stream : a < b /\ b \in AppliedBatches => a \in AppliedBatches
+Prefix == \A a, b \in Stream : a < b /\ b \in AppliedBatches => a \in AppliedBatches \ Rejected
 
 ToldTruth == \A b \in Batch : outcome[b] = "never" => b \notin AppliedBatches
 =============================================================================

@@ -87,6 +87,9 @@
             <validValue name="FIRST" description="Begins a chain: unless the session has passed its number">1</validValue>
             <validValue name="NEXT" description="Only directly after the command with the number before">2</validValue>
             <validValue name="OLDEST" description="NEXT from a sender that waits for no earlier command. If it is refused, the chain ends">3</validValue>
+            <validValue name="GUARDED_FIRST" sinceVersion="14" description="FIRST, and a result that is the one byte '-' ends the batch and its chain (Rule 72)">4</validValue>
+            <validValue name="GUARDED_NEXT" sinceVersion="14">5</validValue>
+            <validValue name="GUARDED_OLDEST" sinceVersion="14">6</validValue>
         </enum>
         <enum name="ReplyStatus" encodingType="uint8">
             <validValue name="APPLIED">1</validValue>
@@ -146,6 +149,9 @@
             <validValue name="RESUME" sinceVersion="8" description="The index of the entry becomes the id in the commands of the session, if `command` is the present one">7</validValue>
             <validValue name="ORDER" sinceVersion="11" description="Switches `CommandOrder` on for all sessions">8</validValue>
             <validValue name="BEGIN_ORDERED" sinceVersion="11" description="ORDER and BEGIN in one entry; never in a request">9</validValue>
+            <validValue name="STRICT" sinceVersion="14" description="ORDER, and switches guarded batches and held numbers on. So do the following changes">10</validValue>
+            <validValue name="BEGIN_STRICT" sinceVersion="14" description="STRICT and BEGIN in one entry; never in a request">11</validValue>
+            <validValue name="HOLD" sinceVersion="14" description="`command` stays usable until it is settled (Rule 71). The result is one byte: 1 if the client may release that number">12</validValue>
         </enum>
         <enum name="MemberChange" encodingType="uint8">
             <validValue name="PUT">1</validValue>
@@ -586,7 +592,7 @@
         <field name="term" id="4" type="int64"/>
         <field name="clusterTimeMs" id="5" type="int64" description="Leader's clock, never falling along the log; the bits from 50 on are the era of `io.balsa.spi.TimeStamps`"/>
         <field name="session" id="6" type="int64"/>
-        <field name="sequence" id="7" type="int64"/>
+        <field name="sequence" id="7" type="int64" description="In a NO_OP, unless 0: the leader has heard a member with this schema version"/>
         <field name="payloadLength" id="8" type="int32"/>
         <field name="entryType" id="9" type="EntryType"/>
         <!-- Since version 11, the byte of padding here is the `CommandOrder` of ONCE and ONCE_BATCH. Earlier versions wrote 0. -->
@@ -625,6 +631,7 @@
         <field name="idleMs" id="2" type="int64" description="As granted"/>
         <field name="messages" id="3" type="int64" description="Number of the newest message to the session"/>
         <field name="ordered" id="4" type="BooleanType" sinceVersion="11" description="Absent until `CommandOrder` is on"/>
+        <field name="strict" id="5" type="BooleanType" sinceVersion="14" description="Absent until the change STRICT"/>
     </sbe:message>
 
     <!-- In the journal: templates from 30 on. A record is RecordHeader, one of the others, and a trailing copy of the checksum. -->

@@ -9,7 +9,7 @@ package io.balsa.api;
  *       {@link Outcome.NotAppended} with {@link Reason#STREAM_BROKEN}, until {@link #resume}. After an {@link Outcome.Unknown}, commands that were
  *       already sent can also end as unknown, or as applied if all before them were applied.
  *   <li>A call that returns false or throws, and a claim that is aborted, was not submitted and does not break the stream. Neither does a failed
- *       query, or a command that the state machine rejects in its result.
+ *       query, or a command that the state machine rejects in its result, unless a typed client uses the stream.
  *   <li>A query sees all earlier commands of the stream and no later one, whatever its {@link Freshness}.
  *   <li>Handlers are called in the order of their calls, and futures complete in that order, one at a time. So an outcome can arrive after its
  *       timeout, if an earlier call has a longer one. A dependent stage that waits for a later future of the stream gets an
@@ -19,6 +19,13 @@ package io.balsa.api;
  * <p>A stream is not ordered with other streams or with the other calls of its node or client, and its failures do not affect them.
  */
 public interface CommandStream extends ReplicatedStateMachine {
+    /**
+     * The whole result of a command that a typed state machine has rejected.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    byte REJECTED = '-';
+
     /** Whether a command has failed since the last {@link #resume}. True before the outcome of that command is delivered. */
     boolean isBroken();
 
@@ -31,4 +38,14 @@ public interface CommandStream extends ReplicatedStateMachine {
      * not applied.
      */
     void resume();
+
+    /**
+     * From now on, the result {@link #REJECTED} breaks the stream, and no later command is applied.
+     *
+     * @return false if this implementation cannot do that
+     * @hidden Internal, not part of the API.
+     */
+    default boolean breakOnRejection() {
+        return false;
+    }
 }

@@ -59,7 +59,9 @@ public enum Reason {
     /** The client's group has been deleted. A new group of the same name needs a new client. */
     GROUP_DELETED(25),
     /** The client could not connect: the node has no room for another client. The logs of both name the limit. */
-    TOO_MANY_CLIENTS(26);
+    TOO_MANY_CLIENTS(26),
+    /** The client has no session, and {@code balsa.sessions.max-open} are open. Close unused clients or raise that limit, then submit again. */
+    NO_FREE_SESSION(27);
 
     private static final Reason[] BY_CODE = new Reason[values().length + 1];
 

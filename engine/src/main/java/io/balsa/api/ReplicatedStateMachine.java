@@ -15,7 +15,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * the node or client, which allocates nothing. All methods are thread safe. They copy the bytes of a call before they return, so an array
  * or buffer can be reused at once.
  *
- * <p>The commands of a node or client are applied in the order of their calls, once every member of the cluster supports that. A command that
+ * <p>The commands of a node or client are applied in the order of their calls, unless a member is older than 0.3.0. A command that
  * fails does not stop later ones, and a query does not wait for commands in flight: {@link #newStream} gives both.
  *
  * <p>The event loop must not wait for itself: inside an {@link OutcomeHandler} the blocking forms, and {@code get} and {@code join} of an

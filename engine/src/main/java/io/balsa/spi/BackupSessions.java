@@ -34,6 +34,9 @@ public final class BackupSessions {
     /** As {@link #FEED_WITH_OWNERS}, with the recorded events before the cursors. */
     public static final long FEED_WITH_EVENTS = -16;
 
+    /** As {@link #ORDER}, and each session has its held numbers. */
+    public static final long STRICT_ORDER = -17;
+
     private BackupSessions() {}
 
     public static void mark(ByteBuffer into, long mark) {
@@ -95,7 +98,7 @@ public final class BackupSessions {
         if (hasFeed(sessions)) {
             return afterRestore(withoutFeed(sessions));
         }
-        if (!hasMark(sessions, EVENTS) && !hasMark(sessions, ORDER)) {
+        if (!hasMark(sessions, EVENTS) && !hasMark(sessions, ORDER) && !hasMark(sessions, STRICT_ORDER)) {
             return hasMark(sessions, EVICTED) ? sessions : new byte[0];
         }
         ByteBuffer bytes = ByteBuffer.allocate(MARK_LENGTH + sessions.length).order(ByteOrder.LITTLE_ENDIAN);

@@ -178,6 +178,7 @@ final class ErrorText {
             case OPERATE_ROLE_NEEDED -> "this needs a certificate with the role operate";
             case REMOVED_MEMBER -> "the certificate belongs to a removed member";
             case DISK_FULL -> "the disk is full on this node, or on too many others";
+            case NO_FREE_SESSION -> "all of balsa.sessions.max-open sessions are in use";
             case FORGOTTEN -> "the cluster no longer has the outcome of the command";
             case LEADER_LOST -> "the leader changed, or the connection to it was lost, while the command was in flight";
         };

@@ -2,6 +2,7 @@ package io.balsa.typed;
 
 import io.balsa.api.Command;
 import io.balsa.api.CommandFeed;
+import io.balsa.api.CommandStream;
 import io.balsa.api.MessageListener;
 import io.balsa.api.Outcome;
 import io.balsa.api.ReplicatedStateMachine;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Protocol<C, Q, R> {
     private static final byte ACCEPTED = '+';
-    private static final byte REJECTED = '-';
+    private static final byte REJECTED = CommandStream.REJECTED;
 
     /** Null for a binary protocol without Jackson. */
     private final Codec.@Nullable Factory codecs;

@@ -36,10 +36,14 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
     /** Null while a thread uses it. Not a thread local, because callers may be short-lived virtual threads. */
     private final AtomicReference<BinaryCodec<C>.@Nullable Encoder> spare = new AtomicReference<>();
 
+    /** Whether it calls an application's own implementation of a stream, which does not notice rejections itself. */
+    private final boolean reportsRejections;
+
     TypedClient(Protocol<C, Q, R> protocol, ReplicatedStateMachine cluster) {
         this.protocol = protocol;
         this.cluster = cluster;
         this.decode = protocol::decode;
+        this.reportsRejections = cluster instanceof CommandStream stream && !stream.breakOnRejection();
     }
 
     /** Opens a stream on the same node or client; see {@link ReplicatedStateMachine#newStream}. */
@@ -105,12 +109,12 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
     private CompletableFuture<TypedOutcome<R>> typedOutcome(CompletableFuture<Outcome> outcome) {
         CompletableFuture<TypedOutcome<R>> decoded = outcome.thenApply(decodeCommandOutcome);
         // A stage that its caller has cancelled or timed out does not run, and would miss a rejection.
-        return cluster instanceof CommandStream ? decoded.copy() : decoded;
+        return reportsRejections ? decoded.copy() : decoded;
     }
 
     private TypedOutcome<R> decodeCommandOutcome(Outcome outcome) {
         TypedOutcome<R> decoded = protocol.decode(outcome);
-        if (decoded instanceof TypedOutcome.Rejected) {
+        if (reportsRejections && decoded instanceof TypedOutcome.Rejected) {
             breakStream();
         }
         return decoded;

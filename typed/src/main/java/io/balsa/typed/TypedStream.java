@@ -9,8 +9,8 @@ import io.balsa.api.CommandStream;
  *
  * <ul>
  *   <li>A command cannot be encoded. Its call throws, earlier commands go on, and no later one is applied.
- *   <li>A command is {@linkplain TypedOutcome.Rejected rejected}. The stream breaks before that outcome is delivered. The replicas reject a
- *       command only after it is committed, so <em>commands that were submitted in the meantime are still applied</em>.
+ *   <li>A command is {@linkplain TypedOutcome.Rejected rejected}. The stream breaks before that outcome is delivered. No later command is
+ *       applied, even if it was already sent.
  * </ul>
  *
  * @param <C> commands

@@ -28,10 +28,11 @@ public final class CallStream {
     @Nullable
     Request open;
 
-    /** Whether {@link PendingCalls} has it in its queue of streams to advance. */
+    /** Whether {@link StreamScheduler} has it in its queue of streams to advance. */
     boolean isScheduled;
 
     private volatile Segment segment = new Segment(false);
+    private volatile boolean breaksOnRejection;
     private @Nullable Request first;
     private @Nullable Request last;
 
@@ -62,6 +63,11 @@ public final class CallStream {
         }
     }
 
+    /** As {@link io.balsa.api.CommandStream#breakOnRejection}. Any thread. */
+    public void breakOnRejection() {
+        breaksOnRejection = true;
+    }
+
     /** A command of that segment failed on its caller's thread. The calls before it go on, so their segment stays intact. Any thread. */
     synchronized void breakAfter(Segment failed) {
         if (segment == failed && !failed.isBroken) {
@@ -73,6 +79,7 @@ public final class CallStream {
     void add(Request request) {
         request.isCancelled = Objects.requireNonNull(request.segment).isBroken;
         request.isGated = true;
+        request.breaksOnRejection = breaksOnRejection && !request.isRead();
         link(last, request);
         link(request, null);
         if (firstGated == null) {
@@ -83,6 +90,8 @@ public final class CallStream {
     /** Inserts a part of a released batch that is being split. */
     void insert(Request part, Request batch) {
         part.isCancelled = batch.isCancelled;
+        part.breaksOnRejection = batch.breaksOnRejection;
+        part.isGuarded = batch.isGuarded;
         link(batch.previousInStream, part);
         link(part, batch);
     }
@@ -103,10 +112,11 @@ public final class CallStream {
     /**
      * Releases the next request if it may be in flight together with the earlier ones.
      *
+     * @param hasGuards as {@link StreamScheduler#hasGuards}
      * @return null if there is none, or it has to wait
      */
     @Nullable
-    Request release() {
+    Request release(boolean hasGuards) {
         Request request = firstGated;
         if (request == null) {
             return null;
@@ -115,10 +125,22 @@ public final class CallStream {
         if (previous != null && previous.isRead() != request.isRead()) {
             return null;
         }
+        if (previous != null && previous.breaksOnRejection && !(hasGuards && previous.isGuarded)) {
+            return null;
+        }
+        request.isGuarded = request.breaksOnRejection && hasGuards;
         firstGated = request.nextInStream;
         request.isGated = false;
         request.raiseLeastIndex(appliedIndex);
         return request;
+    }
+
+    /** Holds back the other parts of a batch that was released and then split. */
+    void gateAfter(Request firstPart) {
+        firstGated = firstPart.nextInStream;
+        for (Request part = firstGated; part != null && !part.isGated; part = part.nextInStream) {
+            part.isGated = true;
+        }
     }
 
     void onCommandApplied(Request request) {

@@ -60,7 +60,7 @@ final class KeptSession implements OutcomeHandler {
     void poll(long turnNs, int version) {
         nowNs = turnNs;
         if (version == 0) {
-            forgetFullDisk();
+            forgetLackOfRoom();
         }
         if (asked != null || refusal == Reason.FENCED || version == 0 || (pauseNs > 0 && nowNs - askedAtNs < pauseNs)) {
             return;
@@ -101,33 +101,33 @@ final class KeptSession implements OutcomeHandler {
             return;
         }
         reply.wrap(result, offset, SessionReplyDecoder.BLOCK_LENGTH, SessionReplyDecoder.SCHEMA_VERSION);
-        boolean isOrdered = OwnSession.saysOrdered(result, offset, length);
+        OrderLevel level = OrderLevel.of(result, offset, length);
         SessionChange change = asked;
         SessionCalls.Name resumed = wanted.resumed();
         asked = null;
         pauseNs = 0;
-        forgetFullDisk();
+        forgetLackOfRoom();
         if (change == SessionChange.KEEP_ALIVE) {
             onKeepAlive(reply.holder());
         } else if (change == SessionChange.BEGIN) {
             heardBefore = Math.min(heardBefore, 0);
-            onOpened(index, new SessionCalls.Name(index, session.ownCheck()), isOrdered);
+            onOpened(index, new SessionCalls.Name(index, session.ownCheck()), level);
         } else if (reply.holder() == index && resumed != null) {
             heardBefore = Math.min(wanted.lastMessage(), reply.messages());
-            onOpened(index, resumed, isOrdered);
+            onOpened(index, resumed, level);
         } else {
             replaced = reply.holder();
             heardBefore = replaced == 0 ? -1 : 0;
         }
     }
 
-    private void onOpened(long id, SessionCalls.Name name, boolean isOrdered) {
+    private void onOpened(long id, SessionCalls.Name name, OrderLevel level) {
         replaced = 0;
         last = id;
         refusal = null;
         intervalNs = TimeUnit.MILLISECONDS.toNanos(Math.max(1, reply.idleMs())) / KEEP_ALIVES;
         pauseNs = intervalNs;
-        session.onOpened(id, name, isOrdered);
+        session.onOpened(id, name, level);
     }
 
     private void onKeepAlive(long holder) {
@@ -144,9 +144,9 @@ final class KeptSession implements OutcomeHandler {
 
     @Override
     public void onNotAppended(long correlationId, Reason reason) {
-        boolean isFinal = reason == Reason.FAILED || OwnSession.isDenial(reason);
-        forgetFullDisk();
-        if (OwnSession.isDenial(reason) || (reason == Reason.DISK_FULL && !session.isOpen())) {
+        boolean isFinal = reason == Reason.FAILED || reason == Reason.NO_FREE_SESSION || OwnSession.isDenial(reason);
+        forgetLackOfRoom();
+        if (OwnSession.isDenial(reason) || (OwnSession.isLackOfRoom(reason) && !session.isOpen())) {
             refusal = reason;
         } else if (reason == Reason.FAILED) {
             warn();
@@ -163,8 +163,8 @@ final class KeptSession implements OutcomeHandler {
     }
 
     /** That refusal holds only until the next answer, or until the leader is lost. */
-    private void forgetFullDisk() {
-        if (refusal == Reason.DISK_FULL) {
+    private void forgetLackOfRoom() {
+        if (OwnSession.isLackOfRoom(refusal)) {
             refusal = null;
         }
     }
@@ -176,7 +176,7 @@ final class KeptSession implements OutcomeHandler {
             Thread.startVirtualThread(() -> LOG.log(
                     System.Logger.Level.WARNING,
                     "the cluster opens no session with a timeout for this client, so its commands wait: upgrade and"
-                            + " start every member, or raise balsa.sessions.max-open"));
+                            + " start every member, and set balsa.sessions.max-open above 0"));
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.balsa.internal.client;
 
+import java.util.Arrays;
+
 /** Numbers for the commands of this process, and which of them have no known outcome yet. They rise for as long as the process lives. Loop thread. */
 public final class OpenNumbers {
     private static final int FIRST_WORDS = 2;
@@ -43,6 +45,16 @@ public final class OpenNumbers {
         if (first <= lowest) {
             findLowest();
         }
+    }
+
+    /** Their session has ended, so they must not count against the limits of the next. */
+    void closeAll() {
+        Arrays.fill(open, 0);
+        lowest = next;
+    }
+
+    boolean isOpen(long number) {
+        return number >= lowest && (open[word(number)] & 1L << number) != 0;
     }
 
     /** The lowest number without a known outcome, or the next one. */

@@ -6,7 +6,6 @@ import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionEntryEncoder;
-import io.balsa.codec.SessionReplyDecoder;
 import io.balsa.codec.SessionTermsEncoder;
 import io.balsa.internal.client.UnknownOutcomes.Doubt;
 import io.balsa.internal.wire.Features;
@@ -19,23 +18,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The session of this process in the cluster, by which a command that is sent again takes effect once. It is opened when the first command
- * waits for it. Where the cluster has no sessions, or no room for another one, commands go without. Loop thread.
+ * waits for it. Commands are refused while the cluster has no room for it, and go without one only where the cluster has none at all.
+ * Loop thread.
  */
 public final class OwnSession {
     private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
     static final long PATIENCE_NS = 1_000 * MS;
     static final long PAUSE_NS = 10 * MS;
     /** After a cluster said that it has no session for this process. */
-    private static final long LONG_PAUSE_NS = 1_000 * MS;
+    static final long LONG_PAUSE_NS = 1_000 * MS;
 
     private static final int MOST_DOUBLINGS = 4;
 
-    /** In flight at a time, about commands with an unknown outcome. They need no room in the queue. */
-    private static final int MOST_QUESTIONS = 4;
-
     private final PendingCalls calls;
+    private final RequestWindow settlements = new RequestWindow();
 
-    private int questionsInFlight;
     /** Of the timeout of requests about the session. */
     private byte doublings;
 
@@ -43,8 +40,17 @@ public final class OwnSession {
     private @Nullable Closing closing;
     private @Nullable Reservations reservations;
 
-    /** Null unless a session has opened before the cluster switched the order on. */
-    private @Nullable Ordering ordering;
+    /** Null if the session has the highest {@link OrderLevel}. */
+    private @Nullable OrderUpgrade upgrade;
+
+    /** Why the last attempt to open a session failed, until the next is due. Commands end with it. */
+    private @Nullable Reason refusal;
+
+    private boolean isRefusalNew;
+    private boolean hasUnorderedMember;
+
+    /** The last that was known; 0 before. */
+    private int leaderVersion;
 
     private long id;
 
@@ -91,30 +97,65 @@ public final class OwnSession {
                 || reason == Reason.REMOVED_MEMBER;
     }
 
-    /** Whether commands may leave: with a session, or without one where there is none to be had. */
+    static boolean isLackOfRoom(@Nullable Reason reason) {
+        return reason == Reason.DISK_FULL || reason == Reason.NO_FREE_SESSION;
+    }
+
+    /** Whether commands may leave, or be refused. */
     public boolean isReady() {
-        isWanted |= id == 0;
-        if (id != 0) {
-            return ordering == null || !ordering.holdsCommands();
+        if (id == 0) {
+            isWanted |= refusal == null;
+            return isWithout || refusal() != null;
         }
-        return isWithout || refusal() != null;
+        boolean isAsking = upgrade != null && upgrade.level() == OrderLevel.NONE && upgrade.ask(leaderVersion);
+        // The older member may have been upgraded since the last answer.
+        return !(isAsking && hasUnorderedMember);
     }
 
     /** Whether the session is open, and the cluster enforces the order of its commands (Rule 60). */
     boolean isOrdered() {
-        return id != 0 && ordering == null;
+        return id != 0 && (upgrade == null || upgrade.level() != OrderLevel.NONE);
     }
 
-    /** Whether that {@code SessionReply} says that the order is on. */
-    static boolean saysOrdered(DirectBuffer reply, int offset, int length) {
-        int at = SessionReplyDecoder.orderedEncodingOffset();
-        return length > at && reply.getByte(offset + at) != 0;
+    /** Whether a member runs a release without the order, so that commands are pipelined as in that release. */
+    boolean mayReorder() {
+        return hasUnorderedMember && !isOrdered();
+    }
+
+    void onOrderRefused(Reason reason) {
+        hasUnorderedMember = reason == Reason.OUT_OF_ORDER || (hasUnorderedMember && reason != Reason.FAILED);
+    }
+
+    void onUpgraded() {
+        upgrade = upgrade == null || upgrade.level() == OrderLevel.STRICT ? null : upgrade;
+        hasUnorderedMember &= !isOrdered();
+        calls.streams().hasGuards = upgrade == null;
     }
 
     /** Why commands end without being sent; null when they do not. */
     @Nullable
     Reason refusal() {
-        return id != 0 || kept == null ? null : kept.refusal();
+        if (id != 0) {
+            return null;
+        }
+        return kept == null ? refusal : kept.refusal();
+    }
+
+    /** As {@link #refusal}, for a batch that is about to leave. Asks for guards if it could use them. */
+    @Nullable
+    Reason refusalOf(Request request) {
+        if (!request.breaksOnRejection || refusal() != null || (id != 0 && upgrade == null)) {
+            return refusal();
+        }
+        if (id != 0 && upgrade != null) {
+            upgrade.ask(leaderVersion);
+        }
+        // Its stream released it in an earlier session, which had guards.
+        return request.isGuarded ? Reason.FORGOTTEN : null;
+    }
+
+    long nowNs() {
+        return nowNs;
     }
 
     /** As {@link KeptSession#heardBefore}. */
@@ -161,7 +202,7 @@ public final class OwnSession {
     }
 
     CommandId reserve(long timeoutNs) {
-        reservations = reservations == null ? new Reservations(calls) : reservations;
+        reservations = reservations == null ? new Reservations(calls, this) : reservations;
         return reservations.add(id, check, CallQueue.deadlineNs(nowNs, timeoutNs));
     }
 
@@ -199,7 +240,7 @@ public final class OwnSession {
 
     /** What a command says of itself beside the session. */
     public long sequence(long number) {
-        return CommandNumber.pack(number, calls.numbers().lowest());
+        return CommandNumber.pack(number, Math.min(number, calls.numbers().lowest()));
     }
 
     /** Whether a command of that number belongs to the present session. */
@@ -218,6 +259,8 @@ public final class OwnSession {
     public void onEnded(long session) {
         if (id == session) {
             id = 0;
+            calls.numbers().closeAll();
+            calls.streams().hasGuards = false;
             isWanted = kept == null && !isClosing();
             if (kept != null) {
                 kept.askAtOnce();
@@ -233,15 +276,15 @@ public final class OwnSession {
         }
     }
 
-    void onOpened(long index, SessionCalls.Name name, boolean isOrdered) {
-        // A new session would have switched the order on if it could; a resumed one has not tried.
-        ordering = isOrdered ? null : new Ordering(name.id() == index ? nowNs + LONG_PAUSE_NS : nowNs);
+    void onOpened(long index, SessionCalls.Name name, OrderLevel level) {
         isWithout = false;
         isWanted = false;
         id = index;
         publicId = name.id();
         check = name.check();
         firstNumber = calls.numbers().next();
+        upgrade = new OrderUpgrade(this, level);
+        onUpgraded();
     }
 
     /**
@@ -262,6 +305,11 @@ public final class OwnSession {
         if (id == 0 && !isAnswered && kept == null) {
             isWithout = true;
         }
+        leaderVersion = version == 0 ? leaderVersion : version;
+        hasUnorderedMember |= version != 0 && version < Features.ORDER;
+        // The sender sees a refusal for at least one turn, however late that comes.
+        refusal = isRefusalNew || nowNs - openAtNs < 0 ? refusal : null;
+        isRefusalNew = false;
         answerQuestions();
         if (closing != null && calls.isClosed() && calls.isQuiet()) {
             closing.poll(version);
@@ -270,11 +318,8 @@ public final class OwnSession {
         } else if (isWanted && id == 0 && !isOpening && version >= Features.SESSIONS && nowNs - openAtNs >= 0) {
             open();
         }
-        if (ordering != null) {
-            ordering.isKnownToLeader = version >= Features.ORDER;
-        }
         if (reservations != null) {
-            reservations.expire(nowNs);
+            reservations.poll(nowNs, version);
         }
         // Until none is left, or there is no room for a question.
         Doubt doubt = nextDoubt();
@@ -322,7 +367,7 @@ public final class OwnSession {
     }
 
     private @Nullable Doubt nextDoubt() {
-        boolean isDue = nowNs - settleAtNs >= 0 && questionsInFlight < MOST_QUESTIONS && !calls.isClosed();
+        boolean isDue = nowNs - settleAtNs >= 0 && settlements.hasRoom(calls.queue()) && !calls.isClosed();
         return isDue ? calls.unknownOutcomes().next() : null;
     }
 
@@ -340,11 +385,11 @@ public final class OwnSession {
             end(doubt, new Outcome.Unknown(Reason.FORGOTTEN));
             return true;
         }
-        questionsInFlight++;
+        settlements.onSent();
         DirectBuffer request = encode(SessionChange.SETTLE, command.session(), command.number(), command.check(), 0);
         boolean isAsked = askWithBackOff(request, new Settling(doubt));
         if (!isAsked) {
-            questionsInFlight--;
+            settlements.onFailed();
             calls.unknownOutcomes().putBack(doubt);
         }
         return isAsked;
@@ -455,43 +500,6 @@ public final class OwnSession {
         }
     }
 
-    /** Asks the leader to switch the order on, at most once a second and only before a command. Commands wait for the answer. */
-    private final class Ordering implements OutcomeHandler {
-        private boolean isKnownToLeader;
-        private boolean isAsking;
-        private long askAtNs;
-
-        Ordering(long askAtNs) {
-            this.askAtNs = askAtNs;
-        }
-
-        boolean holdsCommands() {
-            if (!isAsking && isKnownToLeader && nowNs - askAtNs >= 0) {
-                isAsking = true;
-                askWithBackOff(encode(SessionChange.ORDER, id, 0, check, 0), this);
-            }
-            return isAsking;
-        }
-
-        @Override
-        public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
-            if (ordering == this) {
-                ordering = null;
-            }
-        }
-
-        @Override
-        public void onNotAppended(long correlationId, Reason reason) {
-            isAsking = false;
-            askAtNs = nowNs + LONG_PAUSE_NS;
-        }
-
-        @Override
-        public void onUnknown(long correlationId, Reason reason) {
-            onNotAppended(correlationId, reason);
-        }
-    }
-
     /** Hears of the new session. */
     private final class Opening implements OutcomeHandler {
         @Override
@@ -501,15 +509,17 @@ public final class OwnSession {
             onOpened(
                     index,
                     new SessionCalls.Name(index, length == 0 ? 0 : ownCheck()),
-                    saysOrdered(result, offset, length));
+                    OrderLevel.of(result, offset, length));
         }
 
         @Override
         public void onNotAppended(long correlationId, Reason reason) {
             isOpening = false;
-            // After a denial the commands leave without a session, and each gets that refusal.
-            isWithout |= reason == Reason.FAILED || isDenial(reason);
-            isWanted &= !isDenial(reason);
+            isRefusalNew = isDenial(reason) || isLackOfRoom(reason);
+            refusal = isRefusalNew ? reason : null;
+            isWithout = !isRefusalNew && (isWithout || reason == Reason.FAILED || reason == Reason.OUT_OF_ORDER);
+            isWanted &= !isRefusalNew;
+            onOrderRefused(reason);
             onRefused(reason);
             openAtNs = nowNs + (isWithout ? LONG_PAUSE_NS : PAUSE_NS);
         }
@@ -531,13 +541,13 @@ public final class OwnSession {
 
         @Override
         public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
-            questionsInFlight--;
+            settlements.onAnswered();
             end(doubt, SettledCommand.read(result, offset, length));
         }
 
         @Override
         public void onNotAppended(long correlationId, Reason reason) {
-            questionsInFlight--;
+            settlements.onFailed();
             if (isDenial(reason)) {
                 end(doubt, new Outcome.Unknown(reason));
             } else {
@@ -547,7 +557,7 @@ public final class OwnSession {
 
         @Override
         public void onUnknown(long correlationId, Reason reason) {
-            questionsInFlight--;
+            settlements.onFailed();
             askLater(doubt);
         }
     }

@@ -8,8 +8,8 @@ import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.internal.eventloop.Wakeup;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.platform.Interrupts;
+import io.balsa.internal.wire.Guards;
 import io.balsa.internal.wire.ResultBlock;
-import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -43,9 +43,7 @@ public final class PendingCalls {
     private final OpenNumbers numbers = new OpenNumbers();
     private final UnknownOutcomes unknownOutcomes = new UnknownOutcomes();
     private final Sequencer sequencer = new Sequencer(numbers, unknownOutcomes);
-
-    /** Streams in which a request has ended, so that others may be released or cancelled; null until there is one. */
-    private @Nullable ArrayDeque<CallStream> dueStreams;
+    private final StreamScheduler streams = new StreamScheduler(this);
 
     private int endedRequests;
 
@@ -108,10 +106,7 @@ public final class PendingCalls {
     /** Takes what callers have queued. Requests that expired meanwhile end here. @return how many calls there were */
     public int take(long nowNs, Consumer<Request> taker) {
         sequencer.onTurn(nowNs);
-        int calls = 0;
-        while (dueStreams != null && !dueStreams.isEmpty()) {
-            calls += advance(dueStreams.remove(), taker);
-        }
+        int calls = streams.advanceDue(taker);
         taken = queue.take(nowNs);
         for (Request request = nextTaken(); request != null; request = nextTaken()) {
             calls += request.count();
@@ -124,42 +119,27 @@ public final class PendingCalls {
             } else if (request.isCancelled) {
                 notAppended(request, Reason.STREAM_BROKEN);
             } else {
-                release(stream, taker);
+                streams.release(stream, taker);
             }
         }
         return calls;
     }
 
-    /** Ends the cancelled requests of a stream that cannot be applied any more, and releases others. @return calls that were released */
-    private int advance(CallStream stream, Consumer<Request> taker) {
-        stream.isScheduled = false;
-        for (Request request = stream.takeCancellations(); request != null; ) {
-            Request next = request.nextInStream;
-            if (request.isCancelled && !request.mayApply()) {
-                notAppended(request, Reason.STREAM_BROKEN);
-            }
-            request = next;
+    /** Requests are sent in the order of their list, and later ones have left while a stream held this one back. */
+    void moveToEnd(Request request) {
+        if (request != last) {
+            link(request.previous, request.next);
+            link(last, request);
+            link(request, null);
         }
-        return release(stream, taker);
     }
 
-    private int release(CallStream stream, Consumer<Request> taker) {
-        int calls = 0;
-        for (Request request = stream.release(); request != null; request = stream.release()) {
-            calls += request.count();
-            if (request != last) {
-                // Requests are sent in the order of this list, and later ones have left meanwhile.
-                link(request.previous, request.next);
-                link(last, request);
-                link(request, null);
-            }
-            if (request.isCancelled) {
-                notAppended(request, Reason.STREAM_BROKEN);
-            } else {
-                taker.accept(request);
-            }
-        }
-        return calls;
+    StreamScheduler streams() {
+        return streams;
+    }
+
+    CallQueue queue() {
+        return queue;
     }
 
     /** Changes whenever a request ends. */
@@ -333,6 +313,10 @@ public final class PendingCalls {
         if (stream != null && !request.isRead()) {
             stream.onCommandApplied(request);
         }
+        boolean isRejected = request.breaksOnRejection && Guards.endsWithRejection(block);
+        if (stream != null && isRejected) {
+            stream.onCommandFailed(request);
+        }
         DirectBuffer results = block.buffer();
         if (count == 1) {
             delivery.applied(request, block.index(), block.term(), results, block.offset(), block.length());
@@ -344,8 +328,22 @@ public final class PendingCalls {
                 at += ResultBlock.PREFIX_LENGTH + length;
             }
         }
+        if (isRejected) {
+            endAtRejection(request);
+        } else if (request.unanswered() == 0) {
+            remove(request);
+        }
+    }
+
+    /** Rule 72: the replicas skip the rest of a guarded batch, and of its chain. */
+    private void endAtRejection(Request request) {
+        if (request.isGuarded && request.isChained()) {
+            sequencer.voidFrom(request);
+        }
         if (request.unanswered() == 0) {
             remove(request);
+        } else {
+            fail(request, Reason.STREAM_BROKEN, false);
         }
     }
 
@@ -406,18 +404,9 @@ public final class PendingCalls {
         CallStream stream = request.stream();
         if (stream != null) {
             stream.remove(request);
-            schedule(stream);
+            streams.schedule(stream);
         }
         queue.recycle(request);
-    }
-
-    /** The stream advances in {@link #take}, because requests end while their list is being iterated. */
-    private void schedule(CallStream stream) {
-        if (stream.hasWork() && !stream.isScheduled) {
-            stream.isScheduled = true;
-            dueStreams = dueStreams == null ? new ArrayDeque<>() : dueStreams;
-            dueStreams.add(stream);
-        }
     }
 
     /** Ends requests whose deadline has passed. @return how many */

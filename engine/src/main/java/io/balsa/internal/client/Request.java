@@ -8,6 +8,7 @@ import io.balsa.api.CommandClaim;
 import io.balsa.api.CommandId;
 import io.balsa.codec.CommandOrder;
 import io.balsa.codec.RequestKind;
+import io.balsa.internal.wire.Guards;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.CommandBatch;
 import java.util.Arrays;
@@ -111,6 +112,12 @@ public final class Request implements CommandClaim.Owner {
 
     @Nullable
     Request nextInStream;
+
+    /** Whether it holds commands of a typed stream. */
+    boolean breaksOnRejection;
+
+    /** Whether the replicas end its chain at a rejection. Decided when its stream releases it. */
+    boolean isGuarded;
 
     /** Whether its stream has not released it yet. */
     boolean isGated;
@@ -270,6 +277,8 @@ public final class Request implements CommandClaim.Owner {
         previousInStream = null;
         nextInStream = null;
         isGated = false;
+        breaksOnRejection = false;
+        isGuarded = false;
         isCancelled = false;
         deferred = null;
     }
@@ -314,8 +323,9 @@ public final class Request implements CommandClaim.Owner {
         return order != CommandOrder.NONE;
     }
 
+    /** As the wire names it. */
     public CommandOrder order() {
-        return order;
+        return isGuarded ? Guards.guarded(order) : order;
     }
 
     @Nullable
@@ -323,9 +333,9 @@ public final class Request implements CommandClaim.Owner {
         return segment == null ? null : segment.stream();
     }
 
-    /** Of a single call: whether its caller blocks until the outcome. */
+    /** Of a single call: whether its caller is blocked until the outcome. */
     boolean isBlocking() {
-        return lastCaller instanceof Waiter waiter && waiter.future() == null;
+        return lastCaller instanceof Waiter waiter && waiter.isBlocked();
     }
 
     /** Makes a read with a freshness reflect that index too. */

@@ -61,7 +61,7 @@ final class RequestFrame {
                 .sequence(isFresh ? request.ageNs() : sequence)
                 .timeoutMs(Math.clamp(Math.ceilDiv(request.deadlineNs() - nowNs, NS_PER_MS), 1, Integer.MAX_VALUE))
                 .kind(isFresh ? RequestKind.READ : request.wireKind())
-                .order(request.order)
+                .order(request.order())
                 .putPayload(request.buffer(), request.offset(), request.length());
     }
 

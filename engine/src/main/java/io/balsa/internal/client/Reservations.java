@@ -1,21 +1,49 @@
 package io.balsa.internal.client;
 
 import io.balsa.api.CommandId;
-import java.util.LinkedHashMap;
-import java.util.Objects;
+import io.balsa.api.OutcomeHandler;
+import io.balsa.api.Reason;
+import io.balsa.codec.SessionChange;
+import io.balsa.internal.wire.Features;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeSet;
+import org.agrona.DirectBuffer;
 
 /**
- * Ids that callers have reserved and not used yet. Each holds its number open, and with it the results of all later commands, so one that
- * is not used in time is settled as never applied. Loop thread.
+ * Ids that callers have reserved. An open number retains the results of all later commands. So if one stays open, the cluster is asked to hold
+ * it, and it is closed here (Rule 71). An id that is not used in time is settled as never applied. Loop thread.
  */
 final class Reservations {
-    private final LinkedHashMap<Long, Reservation> byNumber = new LinkedHashMap<>();
+    /** An id that is used promptly needs no entry for a hold. */
+    private static final long HOLD_AFTER_NS = 50_000_000;
+
+    /** Half of the lowest {@code balsa.sessions.max-commands}. */
+    private static final int HOLD_AFTER_COMMANDS = 512;
+
+    private final Map<Long, Reservation> byNumber = new HashMap<>();
+    private final TreeSet<Reservation> byDeadline = new TreeSet<>(Reservations::compareDeadlines);
+
+    /** Oldest first. Also used ones, whose commands may wait behind those that they hold up. */
+    private final ArrayDeque<Reservation> toHold = new ArrayDeque<>();
+
+    private final RequestWindow holds = new RequestWindow();
     private final PendingCalls calls;
+    private final OwnSession session;
+    private long pausedUntilNs;
 
-    private record Reservation(CommandId id, long untilNs) {}
+    private record Reservation(CommandId id, long reservedAtNs, long untilNs) {}
 
-    Reservations(PendingCalls calls) {
+    Reservations(PendingCalls calls, OwnSession session) {
         this.calls = calls;
+        this.session = session;
+        this.pausedUntilNs = session.nowNs();
+    }
+
+    private static int compareDeadlines(Reservation one, Reservation other) {
+        long difference = one.untilNs() - other.untilNs();
+        return Long.signum(difference == 0 ? one.id().number() - other.id().number() : difference);
     }
 
     /** A session and its check in one number. It only has to tell an id from those of other processes. */
@@ -23,9 +51,12 @@ final class Reservations {
         return session ^ ((long) check << Integer.SIZE);
     }
 
-    CommandId add(long session, int check, long untilNs) {
-        CommandId id = new CommandId(session, calls.numbers().take(1), check);
-        byNumber.put(id.number(), new Reservation(id, untilNs));
+    CommandId add(long sessionId, int check, long untilNs) {
+        CommandId id = new CommandId(sessionId, calls.numbers().take(1), check);
+        Reservation reservation = new Reservation(id, session.nowNs(), untilNs);
+        byNumber.put(id.number(), reservation);
+        byDeadline.add(reservation);
+        toHold.add(reservation);
         return id;
     }
 
@@ -39,6 +70,7 @@ final class Reservations {
         }
         CommandId id = reservation.id();
         byNumber.remove(id.number());
+        byDeadline.remove(reservation);
         request.kind = CallForms.SUBMIT;
         request.isReserved = true;
         request.number = id.number();
@@ -47,19 +79,65 @@ final class Reservations {
         return true;
     }
 
-    /** In the order of their numbers, because only the lowest holds anything up. */
-    void expire(long nowNs) {
-        while (!byNumber.isEmpty() && nowNs - oldest().untilNs() >= 0) {
-            calls.unknownOutcomes().begin(oldest().id());
-            byNumber.pollFirstEntry();
+    /** Once a turn. {@code version}: of the leader, or 0. */
+    void poll(long nowNs, int version) {
+        while (!byDeadline.isEmpty() && nowNs - byDeadline.first().untilNs() >= 0) {
+            CommandId expired = byDeadline.removeFirst().id();
+            byNumber.remove(expired.number());
+            calls.unknownOutcomes().begin(expired);
+        }
+        boolean mayAsk = version >= Features.STRICT_ORDER && nowNs - pausedUntilNs >= 0 && !calls.isClosed();
+        while (!toHold.isEmpty()) {
+            CommandId id = toHold.element().id();
+            if (!calls.numbers().isOpen(id.number())) {
+                toHold.remove();
+            } else if (mayAsk && needsHold(toHold.element(), nowNs) && holds.hasRoom(calls.queue())) {
+                holds.onSent();
+                session.askWithBackOff(
+                        OwnSession.encode(SessionChange.HOLD, id.session(), id.number(), id.check(), 0),
+                        new Hold(toHold.remove()));
+            } else {
+                return;
+            }
         }
     }
 
-    private Reservation oldest() {
-        return Objects.requireNonNull(byNumber.firstEntry()).getValue();
+    private boolean needsHold(Reservation reservation, long nowNs) {
+        long later = calls.numbers().next() - reservation.id().number() - 1;
+        return later >= HOLD_AFTER_COMMANDS || (later > 0 && nowNs - reservation.reservedAtNs() >= HOLD_AFTER_NS);
     }
 
     boolean isEmpty() {
         return byNumber.isEmpty();
+    }
+
+    /** Handles the reply to a request for a hold. */
+    private final class Hold implements OutcomeHandler {
+        private final Reservation reservation;
+
+        Hold(Reservation reservation) {
+            this.reservation = reservation;
+        }
+
+        @Override
+        public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
+            holds.onAnswered();
+            if (length > 0 && result.getByte(offset) != 0) {
+                calls.numbers().close(reservation.id().number(), 1);
+            }
+        }
+
+        @Override
+        public void onNotAppended(long correlationId, Reason reason) {
+            holds.onFailed();
+            toHold.addFirst(reservation);
+            boolean isLasting = reason == Reason.FAILED || OwnSession.isDenial(reason);
+            pausedUntilNs = session.nowNs() + (isLasting ? OwnSession.LONG_PAUSE_NS : OwnSession.PAUSE_NS);
+        }
+
+        @Override
+        public void onUnknown(long correlationId, Reason reason) {
+            onNotAppended(correlationId, reason);
+        }
     }
 }

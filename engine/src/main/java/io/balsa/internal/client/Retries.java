@@ -61,6 +61,9 @@ final class Retries {
             calls.unknown(request, Reason.LEADER_LOST);
         } else if ((OwnSession.isDenial(reason) || reason == Reason.DISK_FULL) && request.isInDoubt) {
             calls.unknown(request, reason);
+        } else if (request.isReserved && reason == Reason.DEADLINE) {
+            // A lookup has settled its id. Retries would hold up all later commands.
+            calls.notAppended(request, reason);
         } else if (reason == Reason.TOO_LARGE && request.count() > 1) {
             request.isTooLarge = true;
             sendAgain(request);

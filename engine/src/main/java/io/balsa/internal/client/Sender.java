@@ -54,7 +54,7 @@ public final class Sender {
 
     private boolean waitsForSession;
     private boolean waitsForNewerLeader;
-    private boolean waitsForStream;
+    private boolean waitsForEarlier;
     /** {@link PendingCalls#endedRequests} when {@link #unsent} was last made. */
     private int listedAtEnded;
     /** The kinds of calls that the node at the other end takes. */
@@ -219,7 +219,7 @@ public final class Sender {
 
     /** The next request that can leave, ready to be sent; null when there is none. It stays the next until {@link #head} moves. */
     private @Nullable Request peek(long nowNs) {
-        isStale |= waitsForStream && listedAtEnded != calls.endedRequests();
+        isStale |= waitsForEarlier && listedAtEnded != calls.endedRequests();
         Request request = isStale ? null : peekOn(nowNs);
         while (isStale || (waitsForSession && session.isReady()) || (waitsForNewerLeader && session.isAnswered())) {
             listUnsent();
@@ -278,7 +278,7 @@ public final class Sender {
         isStale = false;
         waitsForSession = false;
         waitsForNewerLeader = false;
-        waitsForStream = false;
+        waitsForEarlier = false;
         listedAtEnded = calls.endedRequests();
         for (Request request = calls.first(); request != null; request = request.next) {
             if (request.isUnsent() && !request.isGated) {
@@ -319,7 +319,7 @@ public final class Sender {
             waitsForSession = true;
             return false;
         }
-        Reason refusal = session.refusal();
+        Reason refusal = session.refusalOf(request);
         if (refusal != null) {
             calls.notAppended(request, refusal);
         }
@@ -333,17 +333,23 @@ public final class Sender {
             }
             sequencer.admit(request, session);
         }
-        if (request.segment != null
-                && !request.isChained()
-                && (request.previousInStream != null || calls.unknownOutcomes().mayApplyAny())) {
-            // The replicas do not check this batch's order, so its stream has only one in flight.
-            waitsForStream = true;
+        if (!request.isChained() && mustWaitUnchained(request)) {
+            waitsForEarlier = true;
             return false;
         }
         if (request.number == 0 && session.isOpen()) {
             session.number(request);
         }
         return true;
+    }
+
+    /** Also for the parts of a batch that was admitted whole. A stream keeps its order even beside a member without one. */
+    private boolean mustWaitUnchained(Request request) {
+        if (!session.mayReorder()) {
+            return !sequencer.mayLeaveUnchained(request);
+        }
+        return request.segment != null
+                && (request.previousInStream != null || calls.unknownOutcomes().mayApplyAny());
     }
 
     /** A frame of replies came, and was found whole. A reply to nothing in flight is late or repeated, and ignored. */

@@ -1,6 +1,8 @@
 package io.balsa.internal.client;
 
 import io.balsa.codec.CommandOrder;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +24,9 @@ final class Sequencer {
         NONE,
         /** To be admitted, perhaps again. An earlier sending may still be answered. */
         WAITING,
-        ADMITTED
+        ADMITTED,
+        /** A blocking call with a reserved id, in flight. Calls that are made before it returns are concurrent with it, and need not wait. */
+        CONCURRENT
     }
 
     private final OpenNumbers numbers;
@@ -33,6 +37,9 @@ final class Sequencer {
 
     /** This batch and all later ones wait; all earlier ones are admitted. */
     private @Nullable Request cursor;
+
+    /** The requests in {@link Stage#CONCURRENT}; null until there is one. */
+    private @Nullable List<Request> concurrent;
 
     /** The number that continues the chain; 0 if none can. */
     private long chainEnd;
@@ -70,13 +77,15 @@ final class Sequencer {
     }
 
     private boolean mayAdmit(Request request, OwnSession session) {
-        if (!session.isOrdered()) {
+        if (!request.isChained() && hasAbandonedCall()) {
+            return false;
+        }
+        if (session.mayReorder()) {
             // Waits for the chain of an ended session: a rewind would send a command without a session twice.
             return request.isChained() || !Objects.requireNonNull(oldest).isChained();
         }
-        if (request.isReserved) {
-            // Its number is out of sequence, so it is sent alone.
-            return request == oldest && !unknownOutcomes.mayApplyAny();
+        if (request.isReserved || !session.isOrdered()) {
+            return request.isChained() || mayLeaveUnchained(request);
         }
         if (!request.isChained() && unknownOutcomes.mayApplyUnchained()) {
             return false;
@@ -86,6 +95,21 @@ final class Sequencer {
         }
         boolean follows = request.isChained() || (chainEnd == numbers.next() && session.has(chainEnd - 1));
         return follows && inFlightBefore(request.isChained() ? request.number : chainEnd) <= window;
+    }
+
+    /** The replicas do not check the order of a batch outside a chain, so it leaves only when no earlier command can still be applied. */
+    boolean mayLeaveUnchained(Request request) {
+        return request.stage == Stage.CONCURRENT || (request == oldest && !unknownOutcomes.mayApplyAny());
+    }
+
+    /** An interrupted caller has returned, so its next command must follow. */
+    private boolean hasAbandonedCall() {
+        for (int i = 0; concurrent != null && i < concurrent.size(); i++) {
+            if (!concurrent.get(i).isBlocking()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private long inFlightBefore(long number) {
@@ -99,8 +123,10 @@ final class Sequencer {
         if (request.isReserved || !session.isOrdered()) {
             chainEnd = 0;
             if (request.isReserved && request.segment == null && request.isBlocking()) {
-                // Calls that are made before this one returns are concurrent with it, and need not wait.
                 remove(request);
+                request.stage = Stage.CONCURRENT;
+                concurrent = concurrent == null ? new ArrayList<>() : concurrent;
+                concurrent.add(request);
             }
         } else if (!request.isChained()) {
             request.order = request == oldest ? CommandOrder.FIRST : CommandOrder.NEXT;
@@ -196,6 +222,9 @@ final class Sequencer {
 
     /** Before a request leaves the list of pending requests. */
     void remove(Request request) {
+        if (request.stage == Stage.CONCURRENT) {
+            Objects.requireNonNull(concurrent).remove(request);
+        }
         request.stage = Stage.NONE;
         cursor = cursor == request ? after(request) : cursor;
         oldest = oldest == request ? after(request) : oldest;

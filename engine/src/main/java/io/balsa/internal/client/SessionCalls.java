@@ -77,11 +77,20 @@ public final class SessionCalls {
 
     /** The present session; opens one if there is none. */
     public CompletableFuture<Name> name(long timeoutNs) {
-        return whenOpen(OwnSession::name, timeoutNs);
+        return offLoop(whenOpen(OwnSession::name), timeoutNs);
     }
 
     public CompletableFuture<CommandId> reserveId(long timeoutNs) {
-        return whenOpen(session -> session.reserve(timeoutNs), timeoutNs);
+        return offLoop(reserveIdOnLoop(timeoutNs), timeoutNs);
+    }
+
+    /** As {@link #reserveId}, without another thread: the loop completes the future, which has no timeout. */
+    public CompletableFuture<CommandId> reserveIdOnLoop(long timeoutNs) {
+        return whenOpen(session -> session.reserve(timeoutNs));
+    }
+
+    private <T> CompletableFuture<T> offLoop(CompletableFuture<T> answer, long timeoutNs) {
+        return answer.isCompletedExceptionally() ? answer : forms.offLoop(answer, timeoutNs);
     }
 
     /** Closing this process does not end its session. */
@@ -93,7 +102,7 @@ public final class SessionCalls {
         return staysOpen;
     }
 
-    private <T> CompletableFuture<T> whenOpen(Function<OwnSession, T> source, long timeoutNs) {
+    private <T> CompletableFuture<T> whenOpen(Function<OwnSession, T> source) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         long stamp = queue.lock();
         try {
@@ -107,7 +116,7 @@ public final class SessionCalls {
         } finally {
             queue.unlock(stamp);
         }
-        return forms.offLoop(answer, timeoutNs);
+        return answer;
     }
 
     /** Whether a caller waits for the session to open. Loop thread. */

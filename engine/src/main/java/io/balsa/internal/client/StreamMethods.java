@@ -28,6 +28,12 @@ final class StreamMethods extends CallMethods implements CommandStream {
     }
 
     @Override
+    public boolean breakOnRejection() {
+        stream.breakOnRejection();
+        return true;
+    }
+
+    @Override
     public ReplicatedStateMachine withoutSession() {
         throw new UnsupportedOperationException(
                 "a stream needs its session: call withoutSession() on the node or client");

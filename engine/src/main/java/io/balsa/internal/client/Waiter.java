@@ -78,6 +78,11 @@ final class Waiter {
         return future;
     }
 
+    /** Whether a thread waits for the outcome, and has not given up. */
+    boolean isBlocked() {
+        return future == null && state.get() == WAITING;
+    }
+
     /** Blocks until the outcome is known, that time has come, or the thread is interrupted. */
     Outcome await(NanoClock clock, long untilNs, UnknownOutcomes unknownOutcomes) {
         while (state.get() != DONE) {

@@ -7,6 +7,9 @@ import io.balsa.internal.client.feed.FeedFetch;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.statemachine.FeedEvents;
 import io.balsa.internal.statemachine.FeedState;
+import io.balsa.internal.wire.Guards;
+import io.balsa.spi.Checksum;
+import io.balsa.spi.CommandBatch;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.TimeStamps;
 import org.agrona.DirectBuffer;
@@ -72,11 +75,32 @@ final class PageWriter {
                 addCaller(page, state.callerOf(entry));
             }
             addSession(page, state.sessionOf(entry));
-            page.append(entry.buffer(), entry.frameOffset(), entry.frameLength());
+            if (Guards.isGuarded(entry.orderRaw()) && state.isSkipped(entry.lastIndex())) {
+                addAppliedPart(page, state);
+            } else {
+                page.append(entry.buffer(), entry.frameOffset(), entry.frameLength());
+            }
         }
         page.next = entry.lastIndex() + 1;
         page.term = entry.term();
         page.timeMs = TimeStamps.millis(entry.clusterTimeMs());
+    }
+
+    /** Of a batch that ended at a rejection (Rule 72). */
+    private void addAppliedPart(FeedFetch page, FeedState state) {
+        CommandBatch commands = new CommandBatch().wrap(entry);
+        int count = 0;
+        for (; !state.isSkipped(entry.index() + count); count++) {
+            commands.next();
+        }
+        int length = commands.offset() + commands.length() - entry.offset();
+        int at = page.reserve(EntryFrame.frameLength(length));
+        int frameLength = writer.origin(entry.session(), entry.sequence(), entry.clusterTimeMs())
+                .caller(entry.callerId())
+                .begin(page.page(), at, entry.type(), entry.index(), entry.term(), length);
+        page.page().putBytes(at + EntryFrame.HEADER_LENGTH, entry.buffer(), entry.offset(), length);
+        CommandBatch.seal(page.page(), at + EntryFrame.HEADER_LENGTH, length, count, new Checksum());
+        writer.finish(page.page(), at, frameLength);
     }
 
     /** @return their length */

@@ -12,11 +12,13 @@ public final class MemberVersions {
     private static final int UNKNOWN = 0;
 
     private final Int2IntHashMap versions = new Int2IntHashMap(UNKNOWN);
+    private int lowest = MessageHeaderEncoder.SCHEMA_VERSION;
 
     /** A member was heard. */
     public void onHeard(int member, int version) {
         if (versions.get(member) != version) {
             versions.put(member, version);
+            lowest = Math.clamp(version, 1, lowest);
         }
     }
 
@@ -25,6 +27,11 @@ public final class MemberVersions {
         if (versions.get(member) == UNKNOWN) {
             versions.put(member, version);
         }
+    }
+
+    /** The lowest version that this process has ever heard from a member, or its own. */
+    int lowest() {
+        return lowest;
     }
 
     /** What a node speaks, which may be this one; 0 when it was not heard, or there is none. */

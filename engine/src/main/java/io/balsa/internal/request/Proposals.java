@@ -133,7 +133,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         int raw = request.kindRaw();
         boolean hasOrder =
                 version >= Features.ORDER && (raw == RequestKind.ONCE.value() || raw == RequestKind.ONCE_BATCH.value());
-        if (!isKnownKind(raw) || (hasOrder && request.orderRaw() > CommandOrder.OLDEST.value())) {
+        if (!isKnownKind(raw) || (hasOrder && request.orderRaw() > CommandOrder.GUARDED_OLDEST.value())) {
             // Of a newer version; no reason on the wire says that, so the sender has to find it lost.
             context.counters().dropped(DropReason.CONTENT);
             return;
@@ -205,7 +205,8 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
             answers.notAppended(from, Reason.NOT_LEADER);
         } else if (space.refuses(isBatch(kind), payload, offset, length)) {
             answers.notAppended(from, SpaceGate.reasonFor(version));
-        } else if (order == CommandOrder.NEXT && CommandNumber.number(sequence) > seen.expectedNumber(raft.term())) {
+        } else if ((order == CommandOrder.NEXT || order == CommandOrder.GUARDED_NEXT)
+                && CommandNumber.number(sequence) > seen.expectedNumber(raft.term())) {
             // This only saves space in the log: every replica checks the order when it applies.
             answers.outOfOrder(from, seen.expectedNumber(raft.term()));
         } else if (isOverloaded.getAsBoolean()
@@ -351,9 +352,13 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
 
     /** @param diskFull the refusal for a lack of space that the sender knows */
     private void changeSession(Reason diskFull, DirectBuffer payload, int offset, int length) {
-        Reason refusal = context.isLeader() ? sessions.prepare(payload, offset, length) : Reason.NOT_LEADER;
+        boolean isOlderSender = from.kind != Requester.LOCAL && version < Features.STRICT_ORDER;
+        Reason refusal = context.isLeader()
+                ? sessions.prepare(from.kind != Requester.CLIENT, payload, offset, length)
+                : Reason.NOT_LEADER;
         if (refusal != null) {
-            answers.notAppended(from, refusal);
+            boolean isNewReason = refusal == Reason.NO_FREE_SESSION || refusal == Reason.OUT_OF_ORDER;
+            answers.notAppended(from, isOlderSender && isNewReason ? Reason.FAILED : refusal);
             return;
         }
         long index = append(EntryType.SESSION, 0, 0, sessions.entry(), 0, sessions.entryLength());
@@ -365,8 +370,9 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
             raft.diskSpace().onKeepAliveRefused();
         }
         Reason withoutSpace = switch (change) {
-            // The commands that wait for the session leave without one, and each gets its own refusal.
-            case OPEN, ORDER -> Reason.FAILED;
+            // An older sender's commands then leave without a session, and each gets its own refusal.
+            case OPEN -> isOlderSender ? Reason.FAILED : diskFull;
+            case ORDER, STRICT, HOLD -> Reason.FAILED;
             case BEGIN, RESUME, KEEP_ALIVE -> diskFull;
             default -> Reason.BUSY;
         };
@@ -399,9 +405,10 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         return pending.size() == 0;
     }
 
-    /** Appends the schema of a typed state machine, if it is due. */
+    /** Appends the schema of a typed state machine, and the version of an older member, if they are due. */
     public void proposeSchema() {
         schemas.poll();
+        sessions.recordOlderMember();
     }
 
     /** Counts what this turn appended. */

@@ -1,6 +1,7 @@
 package io.balsa.internal.request;
 
 import io.balsa.api.Reason;
+import io.balsa.codec.EntryType;
 import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionEntryDecoder;
 import io.balsa.codec.SessionEntryEncoder;
@@ -40,6 +41,9 @@ final class SessionRequests {
 
     private long missedSinceNs;
 
+    /** Of the last entry from {@link #recordOlderMember}. */
+    private long recordedIndex;
+
     SessionRequests(LoopContext context, Service service, MemberVersions versions) {
         this.context = context;
         this.raft = context.raft();
@@ -61,9 +65,12 @@ final class SessionRequests {
         return requested;
     }
 
-    /** @return why the request is refused; null when its entry is ready */
+    /**
+     * @param isMember whether a member asks, for the calls of its own process
+     * @return why the request is refused; null when its entry is ready
+     */
     @Nullable
-    Reason prepare(DirectBuffer payload, int offset, int length) {
+    Reason prepare(boolean isMember, DirectBuffer payload, int offset, int length) {
         if (length < TERMS_AT) {
             return Reason.FAILED;
         }
@@ -72,20 +79,51 @@ final class SessionRequests {
         SessionEntryDecoder request =
                 new SessionEntryDecoder().wrap(entry, 0, TERMS_AT, SessionEntryDecoder.SCHEMA_VERSION);
         int raw = request.changeRaw();
-        if (raw < SessionChange.OPEN.value() || raw > SessionChange.ORDER.value() || request.command() > MAX_NUMBER) {
+        boolean needsStrictOrder = raw == SessionChange.STRICT.value() || raw == SessionChange.HOLD.value();
+        boolean isKnown = needsStrictOrder || (raw >= SessionChange.OPEN.value() && raw <= SessionChange.ORDER.value());
+        if (!isKnown || request.command() > MAX_NUMBER || (needsStrictOrder && !mayUseStrictOrder())) {
             return Reason.FAILED;
+        }
+        if (raw == SessionChange.ORDER.value() && !mayUseOrder()) {
+            return refusalOfOrder();
         }
         boolean opens = raw == SessionChange.OPEN.value() || raw == SessionChange.BEGIN.value();
-        if (raw == SessionChange.ORDER.value() && !mayUseOrder()) {
-            return Reason.FAILED;
-        }
-        if (opens && !mayUseOrder() && isFirstLeader() && isOrderImminent()) {
-            return Reason.BUSY;
-        }
-        return prepare(request, opens && !service.hasOrder() && mayUseOrder());
+        return opens ? prepareOpening(request, isMember) : prepare(request);
     }
 
-    private @Nullable Reason prepare(SessionEntryDecoder request, boolean beginsOrder) {
+    /** The first session switches on what all members support. */
+    private @Nullable Reason prepareOpening(SessionEntryDecoder request, boolean isMember) {
+        if (service.sessionConfig().maxOpen() == 0) {
+            return Reason.FAILED;
+        }
+        if (!isMember && !service.limits().mayOpen()) {
+            return expireSessions() ? Reason.BUSY : Reason.NO_FREE_SESSION;
+        }
+        if (!mayUseOrder() && isOrderImminent()) {
+            return Reason.BUSY;
+        }
+        if (!service.hasStrictOrder() && isSupportedByAll(Features.STRICT_ORDER)) {
+            encode(request, SessionChange.BEGIN_STRICT, true);
+        } else if (!service.hasOrder() && (mayUseOrder() || mayAssume(Features.ORDER))) {
+            encode(request, SessionChange.BEGIN_ORDERED, true);
+        } else {
+            return prepare(request);
+        }
+        return null;
+    }
+
+    /** Sessions expire only at an entry, and refused clients cause none. @return whether a session may end soon */
+    private boolean expireSessions() {
+        long nowMs = context.clock().nowMs();
+        boolean isDue = service.isSessionDue(nowMs);
+        if (isDue && raft.commitIndex() == raft.lastIndex()) {
+            raft.origin(0, 0, nowMs);
+            raft.append(EntryType.NO_OP, entry, 0, 0);
+        }
+        return isDue || service.reachedTerm() != raft.term();
+    }
+
+    private @Nullable Reason prepare(SessionEntryDecoder request) {
         int raw = request.changeRaw();
         boolean needsEvents = raw >= SessionChange.BEGIN.value();
         boolean hasEvents = mayUseEvents(needsEvents && raw != SessionChange.CLOSE.value());
@@ -96,8 +134,7 @@ final class SessionRequests {
         SessionChange change = hasEvents ? withEvents(request.change()) : request.change();
         Reason refusal = refusal(change, request);
         if (refusal == null) {
-            requested = request.change();
-            encode(beginsOrder ? SessionChange.BEGIN_ORDERED : change, hasEvents);
+            encode(request, change, hasEvents);
         }
         return refusal;
     }
@@ -112,12 +149,12 @@ final class SessionRequests {
 
     private @Nullable Reason refusal(SessionChange change, SessionEntryDecoder request) {
         return switch (change) {
-            case BEGIN -> service.limits().mayOpen() ? null : Reason.FAILED;
+            case HOLD -> service.limits().mayHold(request.session()) ? null : Reason.FAILED;
             case OPEN -> {
                 if (mayOpen()) {
                     yield null;
                 }
-                yield service.limits().mayOpen() && mayHearSoon(Features.SESSIONS) ? Reason.BUSY : Reason.FAILED;
+                yield mayHearSoon(Features.SESSIONS) ? Reason.BUSY : refusalOfOrder();
             }
             case SETTLE, RESOLVE ->
                 service.limits().maySettle(request.session(), request.command(), change == SessionChange.RESOLVE)
@@ -128,7 +165,8 @@ final class SessionRequests {
     }
 
     /** The limits go into the entry, because those of other replicas may differ. */
-    private void encode(SessionChange change, boolean hasEvents) {
+    private void encode(SessionEntryDecoder request, SessionChange change, boolean hasEvents) {
+        requested = request.change();
         long timeoutMs = service.limits().sessionTimeoutMs();
         new SessionEntryEncoder().wrap(entry, 0).timeoutMs(timeoutMs).change(change);
 
@@ -146,8 +184,12 @@ final class SessionRequests {
                         change == SessionChange.RESOLVE
                                 ? service.sessionConfig().maxResultBytes()
                                 : service.sessionConfig().maxOpen());
-        boolean isOrder = change == SessionChange.ORDER || change == SessionChange.BEGIN_ORDERED;
-        raft.members().requireVersion(isOrder ? Features.ORDER : Features.SESSION_EVENTS);
+        requireVersion(change.value() >= SessionChange.ORDER.value(), change.value() >= SessionChange.STRICT.value());
+    }
+
+    private void requireVersion(boolean hasOrder, boolean hasStrictOrder) {
+        int withoutStrictOrder = hasOrder ? Features.ORDER : Features.SESSION_EVENTS;
+        raft.members().requireVersion(hasStrictOrder ? Features.STRICT_ORDER : withoutStrictOrder);
     }
 
     /** Rule 60: a member of an earlier release would apply batches that the others skip, so it stops at the entry that switches the order on. */
@@ -155,15 +197,45 @@ final class SessionRequests {
         return service.hasOrder() || isSupportedByAll(Features.ORDER);
     }
 
-    /**
-     * The first commands of a new cluster need their order too. So a session waits for the first commit, which its own entry could not
-     * overtake, and then briefly for the last member's reply.
-     */
-    private boolean isOrderImminent() {
-        if (raft.commitIndex() == 0) {
-            return !versions.isAnyBefore(Features.ORDER, raft);
+    /** For a program that needs it, a new cluster does not wait for a member that is away. */
+    private boolean mayUseStrictOrder() {
+        return service.hasStrictOrder() || isSupportedByAll(Features.STRICT_ORDER) || mayAssume(Features.STRICT_ORDER);
+    }
+
+    /** Whether a member is known to run a release without the order. One that is merely away does not count. */
+    private boolean hasUnorderedMember() {
+        return versions.isAnyBefore(Features.ORDER, raft);
+    }
+
+    /** After {@code FAILED} the sender keeps the order itself. Only {@code OUT_OF_ORDER} lets it pipeline without one. */
+    private Reason refusalOfOrder() {
+        return hasUnorderedMember() ? Reason.OUT_OF_ORDER : Reason.FAILED;
+    }
+
+    /** Whether the members that are away are taken to support a version, because no leader of this log has heard an older one. */
+    private boolean mayAssume(int version) {
+        return service.reachedTerm() == raft.term()
+                && service.lowestVersion() >= version
+                && !versions.isAnyBefore(version, raft);
+    }
+
+    /** Tells later leaders of an older member, in an entry that every release ignores. */
+    void recordOlderMember() {
+        if (versions.lowest() < service.lowestVersion()
+                && recordedIndex <= service.reachedIndex()
+                && raft.takesCommands()) {
+            raft.origin(0, versions.lowest(), context.clock().nowMs());
+            recordedIndex = raft.append(EntryType.NO_OP, entry, 0, 0);
         }
-        return mayHearWithin(Features.ORDER, context.raftConfig().heartbeatIntervalNs());
+    }
+
+    /** A session waits until earlier terms are applied, which its own entry could not overtake. In a new log it then waits briefly for the last member. */
+    private boolean isOrderImminent() {
+        if (service.reachedTerm() != raft.term()) {
+            return !hasUnorderedMember();
+        }
+        return mayAssume(Features.ORDER)
+                && mayHearWithin(Features.ORDER, context.raftConfig().heartbeatIntervalNs());
     }
 
     private boolean isSupportedByAll(int version) {
@@ -191,13 +263,13 @@ final class SessionRequests {
 
     /**
      * A member of the first release stops at the first entry about a session. So there is none before all members know sessions, unless the
-     * log began with a leader that knew them.
+     * log began with a leader that knew them. A snapshot does not record that, so then only a member that answers counts.
      */
     private boolean mayOpen() {
-        return service.limits().mayOpen()
-                && (service.sessions() > 0
-                        || service.begunWith() >= Features.SESSIONS
-                        || versions.areAllFrom(Features.SESSIONS, raft));
+        return service.sessions() > 0
+                || service.begunWith() >= Features.SESSIONS
+                || versions.areAllFrom(Features.SESSIONS, raft)
+                || (service.begunWith() < 0 && !hasUnorderedMember() && !mayHearSoon(Features.SESSIONS));
     }
 
     /** A new leader has not heard every member yet. One that is away for longer must not keep commands waiting. */
@@ -218,7 +290,7 @@ final class SessionRequests {
     /** Once a turn. */
     void poll() {
         if (service.hasSessionEvents()) {
-            raft.members().requireVersion(service.hasOrder() ? Features.ORDER : Features.SESSION_EVENTS);
+            requireVersion(service.hasOrder(), service.hasStrictOrder());
         }
         if (service.hasKeptLog()) {
             raft.members().requireVersion(Features.KEPT_LOG);

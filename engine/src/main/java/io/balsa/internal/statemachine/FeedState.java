@@ -45,7 +45,7 @@ public final class FeedState {
     /** 0 until {@link #onRestored}, unless a snapshot said it. */
     private long firstIndex;
 
-    /** First and last index of each run of entries whose commands were not applied. */
+    /** First and last index of each run of commands that were not applied. */
     private final Pairs skipped = new Pairs();
 
     private final FeedEvents events = new FeedEvents();
@@ -111,11 +111,15 @@ public final class FeedState {
 
     /** The commands of this entry are not applied: they were before, or never will be. */
     public void skip(EntryFrame entry) {
+        skip(entry.index(), entry.lastIndex());
+    }
+
+    void skip(long fromIndex, long toIndex) {
         int last = skipped.size() - 1;
-        if (last >= 0 && skipped.second(last) == entry.index() - 1) {
-            skipped.second(last, entry.lastIndex());
+        if (last >= 0 && skipped.second(last) == fromIndex - 1) {
+            skipped.second(last, toIndex);
         } else {
-            skipped.add(entry.index(), entry.lastIndex());
+            skipped.add(fromIndex, toIndex);
         }
     }
 

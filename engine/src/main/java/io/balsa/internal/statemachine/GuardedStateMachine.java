@@ -4,12 +4,14 @@ import io.balsa.api.Command;
 import io.balsa.api.Identity;
 import io.balsa.api.Reason;
 import io.balsa.api.StateInspector;
+import io.balsa.codec.CommandOrder;
 import io.balsa.codec.EntryType;
 import io.balsa.internal.eventloop.TimeBudget;
 import io.balsa.internal.platform.BoundedBuffer;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.ProcessErrors;
+import io.balsa.internal.wire.Guards;
 import io.balsa.internal.wire.ResultBlock;
 import io.balsa.node.Counter;
 import io.balsa.node.LoopCounters;
@@ -48,6 +50,7 @@ public final class GuardedStateMachine {
 
     private @Nullable Identity caller;
     private boolean isRepeated;
+    private boolean isGuarded;
     private boolean hasApplied;
     private boolean digestCoversCommands;
 
@@ -102,6 +105,7 @@ public final class GuardedStateMachine {
         }
         session = null;
         isRepeated = false;
+        isGuarded = Guards.isGuarded(entry.orderRaw()) && service.hasStrictOrder();
         caller = entry.isOnce() || entry.isCommand() ? service.callerOf(entry) : null;
         if (entry.isOnce()) {
             Session known = service.touch(entry.session(), caller);
@@ -110,11 +114,15 @@ public final class GuardedStateMachine {
             }
             long first = CommandNumber.number(entry.sequence());
             known.results.release(CommandNumber.lowest(entry.sequence()));
-            isRepeated = !known.results.areNew(first, entry.indexCount());
-            if (isRepeated && !known.results.areKept(first, entry.indexCount())) {
+            RetainedResults recorded = resultsOf(known, entry);
+            isRepeated = !recorded.areNew(first, entry.indexCount());
+            if (isRepeated
+                    && !recorded.areKept(first, entry.indexCount())
+                    && !(isGuarded && recorded.areKeptUpToRejection(first, entry.indexCount()))) {
                 return Reason.DEADLINE;
             }
-            if (!isRepeated && service.hasOrder() && !known.advance(entry.orderRaw(), first, entry.indexCount())) {
+            int order = isGuarded ? Guards.unguarded(entry.orderRaw()) : entry.orderRaw();
+            if (!isRepeated && service.hasOrder() && !known.advance(order, first, entry.indexCount())) {
                 return Reason.OUT_OF_ORDER;
             }
             session = known;
@@ -124,6 +132,13 @@ public final class GuardedStateMachine {
         }
         service.remaining(entry.indexCount());
         return null;
+    }
+
+    /** A command with a reserved number is sent alone, outside any chain. */
+    private static RetainedResults resultsOf(Session of, EntryFrame entry) {
+        return of.held == null || entry.isBatch() || entry.orderRaw() != CommandOrder.NONE.value()
+                ? of.results
+                : of.resultsOf(CommandNumber.number(entry.sequence()));
     }
 
     /** Whether the commands of the entry that has begun were applied before, so that {@link #next} only returns their results. */
@@ -141,7 +156,7 @@ public final class GuardedStateMachine {
         int done = entry.indexCount() - service.remaining();
         long number = CommandNumber.number(entry.sequence()) + done;
         if (session != null && isRepeated) {
-            block.firstOf(session.results.recall(number, retained), service.remaining(), Integer.MAX_VALUE);
+            block.firstOf(resultsOf(session, entry).recall(number, retained), service.remaining(), Integer.MAX_VALUE);
             block.at(block.index(), block.term(), done > 0);
         } else if (entry.isOnce() || entry.isCommand()) {
             int count = apply(entry, done, most, budget);
@@ -152,14 +167,28 @@ public final class GuardedStateMachine {
             }
             block.prefixed(results.bytes(), 0, results.end(), count).at(entry.index() + done, entry.term(), done > 0);
             if (session != null) {
-                session.results.keep(number, block);
+                resultsOf(session, entry).keep(number, block);
             }
         } else {
             applyOther(entry);
             block.single(results.bytes(), 0, results.end()).at(entry.index(), entry.term(), false);
         }
         service.remaining(service.remaining() - block.count());
+        if (isGuarded && Guards.endsWithRejection(block)) {
+            skipRest(entry);
+        }
         return block;
+    }
+
+    /** Rule 72. A retry changes nothing, because a later chain may have begun. */
+    private void skipRest(EntryFrame entry) {
+        if (session != null && !isRepeated) {
+            session.endChain();
+            if (service.remaining() > 0) {
+                service.feed().skip(entry.lastIndex() - service.remaining() + 1, entry.lastIndex());
+            }
+        }
+        service.remaining(0);
     }
 
     /** An entry about a session may call the state machine. */
@@ -195,6 +224,7 @@ public final class GuardedStateMachine {
             } while (++count < limit
                     && results.end() < BLOCK_LENGTH
                     && !results.endsExcluded()
+                    && !(isGuarded && results.endsWithRejection())
                     && budget.allowsAnother());
         } catch (Exception | StackOverflowError | LinkageError e) {
             interrupts.putAside();

@@ -2,6 +2,7 @@ package io.balsa.internal.statemachine;
 
 import io.balsa.api.ResultWriter;
 import io.balsa.internal.platform.BufferPool;
+import io.balsa.internal.wire.Guards;
 import java.nio.ByteOrder;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
@@ -78,6 +79,10 @@ public final class ResultBuffer implements ResultWriter {
     /** Whether the last result is not compared. Then no other may follow it before {@link #reset}. */
     public boolean endsExcluded() {
         return isExcluded;
+    }
+
+    boolean endsWithRejection() {
+        return Guards.isRejection(bytes, start, length());
     }
 
     /** As {@link #end}, without an excluded result and its length. */

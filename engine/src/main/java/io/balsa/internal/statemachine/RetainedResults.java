@@ -1,5 +1,6 @@
 package io.balsa.internal.statemachine;
 
+import io.balsa.internal.wire.Guards;
 import io.balsa.internal.wire.ResultBlock;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -138,6 +139,15 @@ final class RetainedResults {
             number = block.end();
         }
         return true;
+    }
+
+    /** Whether these commands were applied up to a rejection, and no further. */
+    boolean areKeptUpToRejection(long first, int count) {
+        long number = first;
+        while (number < first + count && areKept(number, 1)) {
+            number++;
+        }
+        return number > first && Guards.endsWithRejection(recall(number - 1, new ResultBlock()));
     }
 
     /** Shows results from a number on, which {@link #areKept}: at least one, and more as far as its block goes. */

@@ -11,6 +11,7 @@ import io.balsa.api.TimeReset;
 import io.balsa.codec.EntryType;
 import io.balsa.config.SessionConfig;
 import io.balsa.internal.wire.CallerCodec;
+import io.balsa.internal.wire.Features;
 import io.balsa.spi.BackupSessions;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotStore;
@@ -51,7 +52,8 @@ public final class Service {
     private long era;
     private boolean isDiscarded;
     private boolean isFenced;
-    private long begunWith;
+    private long begunWith = -1;
+    private long lowestVersion;
     private boolean hasKeptLog;
 
     /** Null while replicas are not compared. */
@@ -265,6 +267,17 @@ public final class Service {
         return sessions.hasOrder();
     }
 
+    /** Whether an entry has switched guarded batches and held numbers on (Rules 71 and 72). */
+    public boolean hasStrictOrder() {
+        return sessions.hasStrictOrder();
+    }
+
+    /** Whether an entry with that time would end a session, or forget an ended one. */
+    public boolean isSessionDue(long clockMs) {
+        long timeMs = clockMs + timers.setBackMs();
+        return sessions.nextEndMs(timeMs) <= timeMs;
+    }
+
     /** Whether the state machine overrides a method for session events. Only a leader may ask: nothing replicated depends on it. */
     public boolean wantsSessionEvents() {
         return wantsSessionEvents;
@@ -314,6 +327,9 @@ public final class Service {
             sessions.evictAll().forEach(session -> reportEnded(session, SessionEnd.EVICTED));
         } else if (entry.index() == 1) {
             begunWith = entry.sequence();
+            lowestVersion = begunWith < Features.STRICT_ORDER ? 0 : begunWith;
+        } else if (entry.typeRaw() == EntryType.NO_OP.value() && entry.sequence() > 0) {
+            lowestVersion = Math.min(lowestVersion, entry.sequence());
         }
     }
 
@@ -352,9 +368,14 @@ public final class Service {
         }
     }
 
-    /** Version of the schema that the cluster's first leader spoke; 0 when an early release began the log, or it no longer says so. */
+    /** Version of the schema that the cluster's first leader spoke; 0 when an early release began the log; -1 unless this process applied entry 1. */
     public long begunWith() {
         return begunWith;
+    }
+
+    /** The lowest version that any leader has heard from a member; 0 if an earlier release began the log, or after a snapshot. */
+    public long lowestVersion() {
+        return lowestVersion;
     }
 
     /** Whether this process has applied the entry that ends a log kept by a restore. Snapshots do not record it. */
@@ -391,7 +412,7 @@ public final class Service {
     /** Whether an open session's client has said that it is done with this command and all before it. None of them is applied from now on. */
     public boolean hasReleased(long session, long number) {
         Session known = sessions.find(session);
-        return known != null && known.results.isReleased(number);
+        return known != null && known.held == null && known.results.isReleased(number);
     }
 
     /** Of messages that wait for one client. */
@@ -506,6 +527,7 @@ public final class Service {
             restoredSchemas.run();
             isDiscarded = false;
             remaining = 0;
+            lowestVersion = 0;
             sessions = restoredSessions;
             feed = restoredFeed;
             timers = restoredTimers;

@@ -2,6 +2,7 @@ package io.balsa.internal.statemachine;
 
 import io.balsa.api.Identity;
 import io.balsa.codec.CommandOrder;
+import io.balsa.internal.wire.ResultBlock;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class Session {
     private static final int HEADER_LENGTH = 3 * Long.BYTES;
     private static final int TERMS_LENGTH = 3 * Long.BYTES + 2 * Integer.BYTES;
-    private static final int ORDER_LENGTH = Long.BYTES + 1;
+    private static final int ORDER_LENGTH = Long.BYTES + 1 + Integer.BYTES;
 
     final long id;
     final RetainedResults results;
@@ -35,6 +36,10 @@ final class Session {
     /** Null until an outcome is kept. */
     @Nullable
     KeptOutcomes kept;
+
+    /** Null while no number is held. */
+    @Nullable
+    HeldNumbers held;
 
     /** How long it is remembered after its last command, or after its end. */
     final long timeoutMs;
@@ -95,6 +100,44 @@ final class Session {
         return isInOrder;
     }
 
+    /** Rule 72: a command of a guarded batch was rejected. */
+    void endChain() {
+        hasChain = false;
+    }
+
+    /** Where the outcome of a single command is recorded. */
+    RetainedResults resultsOf(long number) {
+        RetainedResults own = held == null ? null : held.find(number);
+        return own == null ? results : own;
+    }
+
+    /** Rule 71. @return false if the command came first, so that its result lasts only until the client releases it */
+    boolean hold(long number, BlockPool pool) {
+        if (results.areNew(number, 1)) {
+            held = held == null ? new HeldNumbers() : held;
+            held.add(number, pool);
+        }
+        return !results.areKept(number, 1);
+    }
+
+    /** A number is settled. If it was held, its outcome joins the others, or a late copy of the command would be new again. */
+    void endHold(long number, long index, long term) {
+        RetainedResults own = resultsOf(number);
+        if (held == null || own == results) {
+            return;
+        }
+        held.remove(number);
+        held = held.size() == 0 ? null : held;
+        if (!results.areNew(number, 1)) {
+            return;
+        }
+        if (own.areKept(number, 1)) {
+            results.keep(number, own.recall(number, new ResultBlock()));
+        } else {
+            results.refuse(number, index, term);
+        }
+    }
+
     /** The client sent something. */
     void touch(long nowMs) {
         activeMs = Math.max(activeMs, nowMs);
@@ -120,6 +163,7 @@ final class Session {
                 + results.maxLength()
                 + TERMS_LENGTH
                 + ORDER_LENGTH
+                + (held == null ? 0 : held.maxLength())
                 + (kept == null ? 0 : kept.maxLength());
     }
 

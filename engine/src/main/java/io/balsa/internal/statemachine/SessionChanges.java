@@ -50,17 +50,21 @@ final class SessionChanges {
         if (kind.value() >= SessionChange.BEGIN.value() && entry.length() >= WITH_TERMS) {
             readTerms();
             switchEventsOn();
-            if (kind == SessionChange.ORDER || kind == SessionChange.BEGIN_ORDERED) {
+            if (kind.value() >= SessionChange.ORDER.value()) {
                 sessions.switchOrderOn();
+            }
+            if (kind.value() >= SessionChange.STRICT.value()) {
+                sessions.switchStrictOrderOn();
             }
         }
         switch (kind) {
             case OPEN -> open();
-            case BEGIN, BEGIN_ORDERED -> reply(open(), result);
+            case BEGIN, BEGIN_ORDERED, BEGIN_STRICT -> reply(open(), result);
             case SETTLE, RESOLVE -> settle(claim(sessions.find(change.session())), result);
             case KEEP_ALIVE -> reply(keepAlive(claim(sessions.find(change.session()))), result);
             case CLOSE -> reply(close(claim(sessions.find(change.session()))), result);
             case RESUME -> reply(resume(claim(sessions.findPublic(change.session()))), result);
+            case HOLD -> result.withoutLimit().putBoolean(hold(claim(sessions.find(change.session()))));
             default -> {}
         }
     }
@@ -122,6 +126,14 @@ final class SessionChanges {
         return session;
     }
 
+    /** @return whether the client may release the number */
+    private boolean hold(@Nullable Session session) {
+        if (session == null || !session.isOpen()) {
+            return true;
+        }
+        return !isImpossible(session, change.command()) && sessions.hold(session, change.command());
+    }
+
     private @Nullable Session close(@Nullable Session session) {
         if (session != null && session.isOpen()) {
             session.results.release(change.command());
@@ -162,6 +174,9 @@ final class SessionChanges {
         if (sessions.hasOrder()) {
             result.putBoolean(true);
         }
+        if (sessions.hasStrictOrder()) {
+            result.putBoolean(true);
+        }
     }
 
     private void settle(@Nullable Session session, ResultBuffer answer) {
@@ -170,16 +185,17 @@ final class SessionChanges {
         byte[] known = session == null || session.kept == null ? null : session.kept.find(number);
         if (known != null) {
             result.putBytes(known);
-        } else if (session == null || session.results.isReleased(number) || isImpossible(session, number)) {
+        } else if (session == null || session.resultsOf(number).isReleased(number) || isImpossible(session, number)) {
             SettledCommand.forgotten(result);
         } else {
-            decide(session.results, number, result);
+            decide(session.resultsOf(number), number, result);
+            session.endHold(number, entry.index(), entry.term());
             keep(session, number, result);
         }
     }
 
     private boolean isImpossible(Session session, long number) {
-        return change.change() == SessionChange.RESOLVE && !session.results.isAmong(MAX_DISTANCE, number);
+        return change.change() != SessionChange.SETTLE && !session.results.isAmong(MAX_DISTANCE, number);
     }
 
     private void decide(RetainedResults results, long number, ResultBuffer result) {

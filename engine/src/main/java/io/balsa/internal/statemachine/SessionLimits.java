@@ -46,6 +46,12 @@ public final class SessionLimits {
         return number == lowest || !full.areNew(number, 1) || full.fitsAfterRelease(lowest, config.maxResultBytes());
     }
 
+    /** Whether a session may hold one more reserved number. */
+    public boolean mayHold(long session) {
+        Session known = service.findSession(session);
+        return known == null || known.held == null || known.held.size() < Math.max(config.maxCommands(), USUAL_CALLS);
+    }
+
     /**
      * Whether it can be asked what became of that command. Every replica remembers the answer, so there is none for one that nobody can
      * have sent.

@@ -62,6 +62,7 @@ final class Sessions {
 
     private boolean hasEvents;
     private boolean hasOrder;
+    private boolean hasStrictOrder;
 
     /** Of the last entry, once events are on. */
     private long term;
@@ -103,6 +104,20 @@ final class Sessions {
 
     void switchOrderOn() {
         hasOrder = true;
+    }
+
+    /** Whether batches can be guarded, and numbers held (Rules 71 and 72). Implies {@link #hasOrder}. */
+    boolean hasStrictOrder() {
+        return hasStrictOrder;
+    }
+
+    void switchStrictOrderOn() {
+        hasStrictOrder = true;
+    }
+
+    /** As {@link Session#hold}. */
+    boolean hold(Session session, long number) {
+        return session.hold(number, pool);
     }
 
     /** How many are open. */
@@ -312,7 +327,7 @@ final class Sessions {
         byte[] identities = callers.isEmpty() ? new byte[0] : callersToBytes(open);
         ByteBuffer bytes = buffer(new byte[Math.toIntExact(length + messagesLength + identities.length + Long.BYTES)]);
         if (hasEvents) {
-            BackupSessions.mark(bytes, hasOrder ? BackupSessions.ORDER : BackupSessions.EVENTS);
+            BackupSessions.mark(bytes, mark());
             bytes.putLong(term);
         }
         for (Session session : open) {
@@ -322,6 +337,9 @@ final class Sessions {
             }
             if (hasOrder) {
                 session.writeOrder(bytes);
+            }
+            if (hasStrictOrder) {
+                HeldNumbers.write(session.held, bytes);
             }
         }
         if (!sent.isEmpty() || identities.length > 0) {
@@ -333,6 +351,18 @@ final class Sessions {
             bytes.putLong(BATCHES);
         }
         return Arrays.copyOf(bytes.array(), bytes.position());
+    }
+
+    private long mark() {
+        if (hasStrictOrder) {
+            return BackupSessions.STRICT_ORDER;
+        }
+        return hasOrder ? BackupSessions.ORDER : BackupSessions.EVENTS;
+    }
+
+    private void readMark(byte[] content) {
+        hasStrictOrder = BackupSessions.hasMark(content, BackupSessions.STRICT_ORDER);
+        hasOrder = hasStrictOrder || BackupSessions.hasMark(content, BackupSessions.ORDER);
     }
 
     private byte[] callersToBytes(List<Session> open) {
@@ -358,13 +388,13 @@ final class Sessions {
         Sessions sessions = new Sessions();
         if (BackupSessions.hasMark(content, BackupSessions.EVICTED)) {
             sessions.hasEvents = true;
-            sessions.hasOrder = BackupSessions.hasMark(BackupSessions.withoutMark(content), BackupSessions.ORDER);
+            sessions.readMark(BackupSessions.withoutMark(content));
             sessions.backup = content;
             return of(BackupSessions.withoutMark(content)) == null ? null : sessions;
         }
         ByteBuffer bytes = buffer(content);
         try {
-            sessions.hasOrder = BackupSessions.hasMark(content, BackupSessions.ORDER);
+            sessions.readMark(content);
             if (sessions.hasOrder || BackupSessions.hasMark(content, BackupSessions.EVENTS)) {
                 sessions.switchEventsOn(
                         bytes.position(BackupSessions.MARK_LENGTH).getLong());
@@ -397,6 +427,9 @@ final class Sessions {
         }
         if (hasOrder) {
             session.readOrder(from);
+        }
+        if (hasStrictOrder) {
+            session.held = HeldNumbers.read(from, pool);
         }
         add(session);
     }

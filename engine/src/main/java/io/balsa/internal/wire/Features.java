@@ -61,6 +61,9 @@ public final class Features {
     /** A host's heartbeat stands in for awake groups under load, and names its zone. The catalogue moves replicas. */
     public static final int HOST_BALANCE = 11;
 
+    /** A rejection ends a guarded chain, and sessions hold reserved numbers. Also the reason {@code NO_FREE_SESSION}. */
+    public static final int STRICT_ORDER = 14;
+
     /** Feeds that deliver more than commands. */
     public static final int FEED_MODES = 12;
 

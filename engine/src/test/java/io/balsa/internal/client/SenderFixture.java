@@ -11,6 +11,7 @@ import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.RequestsDecoder.RequestDecoder;
 import io.balsa.config.LimitsConfig;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.FrameSink;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.CommandBatch;
@@ -57,9 +58,10 @@ final class SenderFixture implements FrameSink {
         sender = new Sender(queue.calls, session, envelope, PROCESS, limits.build());
     }
 
+    /** At a leader of the release before the order, so that batches do not wait for each other. */
     SenderFixture openSession(long id) {
         assertThat(session.isReady()).isFalse();
-        session.poll(queue.nowNs, RequestsDecoder.SCHEMA_VERSION);
+        session.poll(queue.nowNs, Features.ORDER - 1);
         List<Sent> opening = send();
         assertThat(opening).extracting(Sent::kind).containsExactly(RequestKind.SESSION);
         applied(opening.getFirst(), id, false, List.of(""));

@@ -1,6 +1,7 @@
 package io.balsa.internal.runtime;
 
 import io.balsa.api.Command;
+import io.balsa.api.CommandStream;
 import io.balsa.api.Effects;
 import io.balsa.api.Identity;
 import io.balsa.api.ResultWriter;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /** Adds numbers up: a command is eight bytes, its result the sum so far, and a query asks for the sum. */
 final class Adder implements StateMachine {
     static final long POISON = -666;
+
+    /** Answered as a typed state machine answers a command that it rejects. */
+    static final long REJECTED = -4_040_404;
 
     final List<Long> added = new ArrayList<>();
     /** Commands that are shorter. */
@@ -146,6 +150,14 @@ final class Adder implements StateMachine {
             Objects.requireNonNull(effects).schedule(number, command.clusterTimeMs() + delayMs);
             return;
         }
+        if (number == REJECTED) {
+            result.putByte(CommandStream.REJECTED);
+        } else {
+            addToSum(number, command, result);
+        }
+    }
+
+    private void addToSum(long number, Command command, ResultWriter result) {
         sum += number;
         added.add(number);
         result.putLong(sum);

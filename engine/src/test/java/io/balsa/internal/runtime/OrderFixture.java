@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.CommandId;
 import io.balsa.api.Outcome;
 import io.balsa.api.ReplicatedStateMachine;
+import io.balsa.config.SessionConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.CallMethods;
 import io.balsa.internal.runtime.TurnedCluster.Node;
@@ -28,13 +29,19 @@ abstract class OrderFixture {
 
     /** @param isMixed whether node 3 runs the release before the order */
     OrderFixture(boolean isRemote, boolean isMixed) {
+        this(isRemote, isMixed ? Features.ORDER - 1 : Features.STRICT_ORDER, SessionConfig.DEFAULT);
+    }
+
+    /** @param version the wire version of node 3 */
+    OrderFixture(boolean isRemote, int version, SessionConfig sessions) {
+        cluster.nodes.sessionConfig = sessions;
         cluster.nodes.aroundTransports = losses;
         cluster.restartAll();
         cluster.nodes.kill(cluster.nodes.nodes.values().stream().toList().getLast());
         leader = cluster.nodes.leader();
         forms = isRemote ? cluster.client().calls : cluster.nodes.follower().calls;
         caller = new CallMethods(forms);
-        cluster.nodes.aroundTransports = isMixed ? EarlierRelease.speaking(Features.ORDER - 1) : losses;
+        cluster.nodes.aroundTransports = version < Features.STRICT_ORDER ? EarlierRelease.speaking(version) : losses;
         cluster.nodes.start(3);
         cluster.nodes.aroundTransports = losses;
         cluster.nodes.leader();

@@ -211,7 +211,7 @@ class SessionsTest {
         cluster.kill(gone);
         restart(other(gone));
         restart(cluster.leader());
-        assertThat(isOfASession(cluster.leader().add(5))).isFalse();
+        assertThat(isOfASession(cluster.leader().add(5))).isTrue();
     }
 
     /** All nodes start from snapshots, in which there are no sessions. */

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -148,14 +149,29 @@ class TypedStreamTest {
     }
 
     @Test
-    void aRejectionWithACancelledFutureBreaksTheStreamAfterTheCommandsInFlight() {
+    void aRejectionWithACancelledFutureStopsTheCommandsInFlight() {
         applying.acquireUninterruptibly();
         stream.submit(REJECTED).cancel(false);
         var inFlight = stream.submit(append("a"));
         applying.release();
 
-        assertThat(inFlight.join().result()).isEqualTo("a");
+        assertThat(inFlight.join()).isEqualTo(BROKEN);
         assertThat(stream.submitAndWait(append("x"), TIMEOUT)).isEqualTo(BROKEN);
+    }
+
+    @Test
+    void nothingIsAppliedAfterARejectionInAPipeline() {
+        stream.submitAndWait(append(""), TIMEOUT).result();
+        applying.acquireUninterruptibly();
+        var outcomes = Stream.of("a", "b", "!", "x", "y")
+                .map(text -> stream.submit(append(text)))
+                .toList();
+        var other = client.submit(append("c"));
+        applying.release();
+
+        assertThat(outcomes.get(2).join()).isInstanceOf(TypedOutcome.Rejected.class);
+        assertThat(outcomes.subList(3, 5)).allMatch(outcome -> outcome.join().equals(BROKEN));
+        assertThat(other.join().result()).isEqualTo("abc");
     }
 
     @Test

@@ -1,0 +1,57 @@
+package io.balsa.internal.statemachine;
+
+import java.nio.ByteBuffer;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reserved numbers of one session that stay usable while its client releases later results (Rule 71). Each has results of its own, for
+ * one command, until it is settled. A part of the replicated state. Loop thread.
+ */
+final class HeldNumbers {
+    private final TreeMap<Long, RetainedResults> byNumber = new TreeMap<>();
+
+    void add(long number, BlockPool pool) {
+        RetainedResults results = new RetainedResults(pool);
+        results.release(number);
+        byNumber.putIfAbsent(number, results);
+    }
+
+    @Nullable
+    RetainedResults find(long number) {
+        return byNumber.get(number);
+    }
+
+    void remove(long number) {
+        byNumber.remove(number);
+    }
+
+    int size() {
+        return byNumber.size();
+    }
+
+    /** Most bytes that {@link #write} takes after the count. */
+    long maxLength() {
+        return byNumber.values().stream()
+                .mapToLong(results -> Long.BYTES + results.maxLength())
+                .sum();
+    }
+
+    static void write(@Nullable HeldNumbers held, ByteBuffer into) {
+        into.putInt(held == null ? 0 : held.size());
+        if (held != null) {
+            held.byNumber.forEach((number, results) -> results.write(into.putLong(number)));
+        }
+    }
+
+    /** @return null for none */
+    static @Nullable HeldNumbers read(ByteBuffer from, BlockPool pool) {
+        HeldNumbers held = new HeldNumbers();
+        for (int left = from.getInt(); left > 0; left--) {
+            RetainedResults results = new RetainedResults(pool);
+            held.byNumber.put(from.getLong(), results);
+            results.read(from);
+        }
+        return held.size() == 0 ? null : held;
+    }
+}

@@ -1,0 +1,49 @@
+package io.balsa.internal.wire;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.balsa.api.CommandStream;
+import io.balsa.codec.CommandOrder;
+import org.agrona.DirectBuffer;
+
+/** Rule 72: a guarded batch, and its chain, end at the first command that the state machine rejects. */
+public final class Guards {
+    /** The guarded values of {@link CommandOrder} follow the plain ones, in the same order. */
+    private static final int DISTANCE = CommandOrder.GUARDED_FIRST.value() - CommandOrder.FIRST.value();
+
+    private Guards() {}
+
+    public static CommandOrder guarded(CommandOrder order) {
+        return order == CommandOrder.NONE ? order : CommandOrder.get((short) (order.value() + DISTANCE));
+    }
+
+    public static boolean isGuarded(int orderCode) {
+        return orderCode >= CommandOrder.GUARDED_FIRST.value();
+    }
+
+    /** The code of the same order without a guard. */
+    public static int unguarded(int orderCode) {
+        return isGuarded(orderCode) ? orderCode - DISTANCE : orderCode;
+    }
+
+    public static boolean isRejection(DirectBuffer result, int offset, int length) {
+        return length == 1 && result.getByte(offset) == CommandStream.REJECTED;
+    }
+
+    /** Whether the last of these results is a rejection. */
+    public static boolean endsWithRejection(ResultBlock results) {
+        DirectBuffer bytes = results.buffer();
+        int at = results.offset();
+        int end = at + results.length();
+        if (results.count() == 1) {
+            return isRejection(bytes, at, results.length());
+        }
+        if (bytes.getByte(end - 1) != CommandStream.REJECTED) {
+            return false;
+        }
+        for (int i = 1; i < results.count(); i++) {
+            at += ResultBlock.PREFIX_LENGTH + bytes.getInt(at, LITTLE_ENDIAN);
+        }
+        return bytes.getInt(at, LITTLE_ENDIAN) == 1;
+    }
+}

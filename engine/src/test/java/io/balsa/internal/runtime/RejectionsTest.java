@@ -1,0 +1,136 @@
+package io.balsa.internal.runtime;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.api.CommandFeed;
+import io.balsa.api.CommandStream;
+import io.balsa.api.Outcome;
+import io.balsa.api.Reason;
+import io.balsa.config.SessionConfig;
+import io.balsa.internal.wire.Features;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Nothing in a typed stream is applied after a rejected command, also beside older members. */
+@ParameterizedClass(name = "remote client: {0}, wire version of node 3: {1}")
+@CsvSource({"false, 14", "true, 14", "false, 13", "true, 13", "true, 10"})
+class RejectionsTest extends OrderFixture {
+    private static final Outcome BROKEN = new Outcome.NotAppended(Reason.STREAM_BROKEN);
+
+    private final CommandStream stream = caller.newStream();
+    private final int version;
+
+    RejectionsTest(boolean isRemote, int version) {
+        super(isRemote, version, SessionConfig.DEFAULT);
+        this.version = version;
+        stream.breakOnRejection();
+    }
+
+    private List<CompletableFuture<Outcome>> batch(long... numbers) {
+        var outcomes = LongStream.of(numbers)
+                .mapToObj(number -> stream.submit(Adder.add(number), LONG))
+                .toList();
+        cluster.pass(1);
+        return outcomes;
+    }
+
+    private void assertOnlyThePrefixIsApplied(Runnable fault) {
+        var first = batch(1, 2, Adder.REJECTED, -1, -2);
+        var other = send(caller, 0, LONG);
+        var second = batch(-3, -4);
+        fault.run();
+
+        awaitApplied(first.subList(0, 3));
+        assertThat(stream.isBroken()).isTrue();
+        assertThat(first.subList(3, 5)).map(cluster::await).containsOnly(BROKEN);
+        assertThat(second).map(cluster::await).containsOnly(BROKEN);
+        awaitApplied(List.of(other));
+        stream.resume();
+        awaitApplied(batch(3, 4));
+        assertThat(applied()).isEqualTo(upTo(4));
+    }
+
+    @Test
+    void theRestOfTheBatchAndLaterBatchesAreSkippedAlsoAfterARestart() {
+        assertOnlyThePrefixIsApplied(() -> {});
+
+        cluster.restartAll();
+        cluster.nodes.leader();
+        assertThat(applied()).isEqualTo(upTo(4));
+    }
+
+    @Test
+    void aRetryGetsTheSameOutcomes() {
+        losses.repliesToDrop = 2;
+        assertOnlyThePrefixIsApplied(() -> {});
+    }
+
+    @Test
+    void aFailoverChangesNoOutcome() {
+        assertOnlyThePrefixIsApplied(() -> cluster.nodes.kill(leader));
+    }
+
+    @Test
+    void aRejectedCommandWithAReservedIdBreaksTheStream() {
+        var rejected = stream.submit(reserveId(), Adder.add(Adder.REJECTED), LONG);
+
+        assertThat(batch(1, 2)).map(cluster::await).containsOnly(BROKEN);
+        assertThat(cluster.await(rejected).asBytes()).containsExactly(CommandStream.REJECTED);
+    }
+
+    @Test
+    void theFeedLeavesOutTheSkippedCommands() {
+        assertOnlyThePrefixIsApplied(() -> {});
+        List<Long> read = new ArrayList<>();
+        try (CommandFeed feed = leader.calls.feeds().tail(1)) {
+            cluster.until("the last command", () -> {
+                feed.poll(
+                        command -> read.add(command.buffer().getLong(command.offset(), LITTLE_ENDIAN)), Duration.ZERO);
+                return read.contains(4L);
+            });
+        }
+
+        assertThat(read).filteredOn(number -> number != 0).containsExactly(1L, 2L, Adder.REJECTED, 3L, 4L);
+    }
+
+    /** Earlier releases wrote such entries for typed streams too. */
+    @Test
+    void aStreamOfBytesGoesOnAfterTheSameResult() {
+        CommandStream bytes = caller.newStream();
+        awaitApplied(List.of(bytes.submit(Adder.add(Adder.REJECTED)), bytes.submit(Adder.add(1))));
+
+        assertThat(applied()).containsExactly(1L);
+    }
+
+    @Test
+    void commandsArePipelinedOnceEveryMemberIsUpgraded() {
+        assertThat(commandsInFlight()).isEqualTo(version < Features.STRICT_ORDER ? 1 : 3);
+
+        cluster.nodes.kill(Objects.requireNonNull(cluster.nodes.nodes.get(3)));
+        cluster.nodes.start(3);
+        cluster.pass(1_100);
+        awaitApplied(batch(0, 0, 0));
+
+        assertThat(commandsInFlight()).isEqualTo(3);
+        assertOnlyThePrefixIsApplied(() -> {});
+    }
+
+    private long commandsInFlight() {
+        long before = leader.loop.raft().lastIndex();
+        holdDisks(true);
+        var outcomes = batch(0, 0, 0);
+        cluster.pass(10);
+        long appended = leader.loop.raft().lastIndex() - before;
+        holdDisks(false);
+        awaitApplied(outcomes);
+        return appended;
+    }
+}
