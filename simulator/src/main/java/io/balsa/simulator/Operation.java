@@ -1,5 +1,6 @@
 package io.balsa.simulator;
 
+import io.balsa.api.CommandId;
 import io.balsa.api.Freshness;
 import io.balsa.api.Outcome;
 import io.balsa.internal.client.CallForms;
@@ -69,21 +70,28 @@ public final class Operation {
     }
 
     /** Hands it to the engine as a call of that kind. @return false when there is no room */
-    boolean placeIn(CallForms process, int callKind) {
+    boolean placeIn(CallForms process, int usualKind) {
+        int callKind = usualKind == CallForms.SUBMIT && client.avoidsSession() ? CallForms.PLAIN : usualKind;
+        CommandId reserved = callKind == CallForms.SUBMIT ? client.takeReservedId(process) : null;
         Source taker = client.sourceIn(process);
         boolean isOpen = !process.isClosed();
-        boolean isTaken = call(taker.calls(), callKind);
-        source = isTaken && isOpen ? taker : null;
+        boolean isTaken = reserved == null ? call(taker.calls(), callKind) : submit(taker.calls(), reserved);
+        source = isTaken && isOpen && callKind != CallForms.PLAIN ? taker : null;
         return isTaken;
     }
 
     /**
-     * Null if the call was refused at once.
+     * Null if the call was refused at once, or its caller chose to go without a session.
      *
      * @hidden Internal, not part of the API.
      */
     public @Nullable Source source() {
         return source;
+    }
+
+    private boolean submit(CallForms calls, CommandId reserved) {
+        return calls.commands(CallForms.SUBMIT)
+                .submit(reserved, payload, timeoutNs == 0 ? calls.defaultTimeoutNs() : timeoutNs, id, client);
     }
 
     private boolean call(CallForms calls, int callKind) {

@@ -1,6 +1,7 @@
 package io.balsa.simulator;
 
 import io.balsa.api.CommandId;
+import io.balsa.api.CommandStream;
 import io.balsa.api.Freshness;
 import io.balsa.api.Member;
 import io.balsa.api.Outcome;
@@ -8,6 +9,7 @@ import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.CallStream;
+import io.balsa.internal.client.PendingCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,9 +28,14 @@ public final class SimClient implements OutcomeHandler {
     private final long id;
     private final List<Operation> operations = new ArrayList<>();
     private final List<Operation> open = new ArrayList<>();
+    private final ReservedIds reservedIds = new ReservedIds();
     private Caller caller;
     private long lastSequence;
     private boolean usesStream;
+    private boolean hasRejections;
+    private boolean usesReservedId;
+    private boolean avoidsFullTable;
+    private boolean wasTableFull;
     private @Nullable Stream stream;
     private int resumes;
     private int operationsOfEarlierProcesses;
@@ -168,6 +175,55 @@ public final class SimClient implements OutcomeHandler {
         }
     }
 
+    /**
+     * From now on its streams break at a rejection, as typed ones do. If asked, and it uses a stream, it submits a command that is rejected.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public void useRejections(boolean submitsOne) {
+        hasRejections = true;
+        if (submitsOne && usesStream) {
+            propose(new byte[] {CommandStream.REJECTED});
+        }
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public void reserveId(Duration timeout) {
+        PendingCalls calls = caller.wakeForCalls();
+        if (calls != null) {
+            reservedIds.reserve(calls.forms(), timeout.toNanos());
+        }
+    }
+
+    /**
+     * Its next command has a reserved id, if there is one.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public void useReservedId() {
+        usesReservedId = true;
+    }
+
+    @Nullable
+    CommandId takeReservedId(CallForms process) {
+        CommandId reserved = usesReservedId ? reservedIds.take(process) : null;
+        usesReservedId = false;
+        return reserved;
+    }
+
+    /**
+     * Once it is refused for a full session table, it submits without a session.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public void avoidFullSessionTable() {
+        avoidsFullTable = true;
+    }
+
+    boolean avoidsSession() {
+        return wasTableFull;
+    }
+
     Operation.Source sourceIn(CallForms process) {
         if (!usesStream) {
             return new Operation.Source(process, false, 0);
@@ -175,6 +231,9 @@ public final class SimClient implements OutcomeHandler {
         if (stream == null || stream.process() != process) {
             CallStream state = new CallStream();
             stream = new Stream(process, state, process.in(state));
+        }
+        if (hasRejections) {
+            stream.state().breakOnRejection();
         }
         return new Operation.Source(stream.calls(), true, resumes);
     }
@@ -256,6 +315,7 @@ public final class SimClient implements OutcomeHandler {
 
     @Override
     public void onNotAppended(long correlationId, Reason reason) {
+        wasTableFull |= avoidsFullTable && reason == Reason.NO_FREE_SESSION;
         Operation operation = take(correlationId);
         if (operation != null) {
             end(operation, new Outcome.NotAppended(reason));

@@ -1,6 +1,7 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Command;
+import io.balsa.api.CommandStream;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.simulator.Operation;
@@ -9,7 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * 46: between two resumes, the applied commands of a stream are a prefix of those submitted. A query sees the commands before it and none after
+ * 46: between two resumes, the applied commands of a stream are a prefix of those submitted, which ends at a rejection. A query sees the commands before it and none after
  * it, outcomes arrive in order, and only a stream's own failure breaks it.
  */
 final class StreamPrefix extends Checker {
@@ -72,7 +73,8 @@ final class StreamPrefix extends Checker {
         if (source == null || segment == null) {
             return;
         }
-        segment.mayBeBroken |= operation.kind() == Operation.Kind.COMMAND && !operation.isApplied();
+        segment.mayBeBroken |=
+                operation.kind() == Operation.Kind.COMMAND && (!operation.isApplied() || isRejected(operation));
         if (!operation.isLost()) {
             Long last = lastEnded.put(source.calls(), operation.id());
             require(
@@ -89,6 +91,7 @@ final class StreamPrefix extends Checker {
                 previous == null || previous.isLost() || indexes.getOrDefault(previous.id(), Long.MAX_VALUE) <= index,
                 operation,
                 "took effect without the command before it in its stream");
+        require(previous == null || !isRejected(previous), operation, "took effect after a rejected command");
         indexes.put(operation.id(), index);
         Segment segment = segmentOf(operation);
         if (segment != null && operation.kind() == Operation.Kind.QUERY) {
@@ -96,6 +99,11 @@ final class StreamPrefix extends Checker {
         } else if (segment != null) {
             require(index > segment.seenIndex, operation, "was seen by an earlier query of its stream");
         }
+    }
+
+    /** The state machine of plans rejects this command whenever it gets it. */
+    private static boolean isRejected(Operation command) {
+        return command.payload().length == 1 && command.payload()[0] == CommandStream.REJECTED;
     }
 
     private void require(boolean holds, Operation operation, String what) {

@@ -1,18 +1,23 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Command;
+import io.balsa.api.CommandStream;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import java.util.Objects;
+import org.agrona.collections.IntHashSet;
 import org.agrona.collections.Long2LongHashMap;
 
-/** 34: no log and no snapshot ends inside a batch, and a state machine gets all commands of a batch or none. */
+/** 34: no log and no snapshot ends inside a batch, and a state machine gets all commands of a batch, those up to a rejection, or none. */
 final class WholeBatches extends Checker {
     private static final long NONE = 0;
 
     /** By node: the index that its state machine must get next, while it is inside a batch. */
     private final Long2LongHashMap expected = new Long2LongHashMap(NONE);
+
+    /** The nodes whose last command is the one that plans reject. {@link StreamPrefix} checks that nothing follows it. */
+    private final IntHashSet rejecting = new IntHashSet();
 
     WholeBatches(ClusterView cluster) {
         super(cluster);
@@ -49,13 +54,22 @@ final class WholeBatches extends Checker {
     void onApply(NodeView node, Command command) {
         long index = command.index();
         long next = expected.remove(node.id());
-        require(next == NONE || next == index, node, "applies %d, and left a batch unfinished before %d", index, next);
+        boolean mayEnd = rejecting.remove(node.id());
+        require(
+                next == NONE || next == index || mayEnd,
+                node,
+                "applies %d, and left a batch unfinished before %d",
+                index,
+                next);
         Ledger.Batch batch = cluster.ledger().batchAt(index, command.term());
         if (batch != null) {
             long first = batch.firstIndex();
             require(next == index || first == index, node, "begins at %d with the batch from %d", index, first);
             if (index < batch.lastIndex()) {
                 expected.put(node.id(), index + 1);
+                if (command.length() == 1 && command.buffer().getByte(command.offset()) == CommandStream.REJECTED) {
+                    rejecting.add(node.id());
+                }
             }
         }
     }
@@ -64,7 +78,7 @@ final class WholeBatches extends Checker {
     void onTurn(NodeView node) {
         NodeView.Seen now = node.now();
         long next = expected.get(node.id());
-        if (next != NONE) {
+        if (next != NONE && !rejecting.contains(node.id())) {
             require(now.applied() < next, node, "is at %d, and left a batch unfinished before %d", now.applied(), next);
             long term = node.termAt(now.commit());
             Ledger.Batch open = cluster.ledger().batchAt(now.commit(), term);

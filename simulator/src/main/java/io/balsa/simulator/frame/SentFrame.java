@@ -4,7 +4,6 @@ import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.codec.AppendResult;
 import io.balsa.codec.BooleanType;
-import io.balsa.codec.CommandOrder;
 import io.balsa.codec.EntryType;
 import io.balsa.codec.ReadIndexReplyDecoder;
 import io.balsa.codec.ReadIndexRequestDecoder;
@@ -172,11 +171,6 @@ public final class SentFrame {
     /** Whether it begins or ends the session of a client. */
     public static boolean changesSessions(EntryFrame entry) {
         return entry.type() == EntryType.SESSION;
-    }
-
-    /** Whether replicas check the order of an entry's commands. */
-    public static boolean isOrdered(EntryFrame entry) {
-        return entry.orderRaw() != CommandOrder.NONE.value();
     }
 
     /** A command of a session. */

@@ -1,11 +1,13 @@
 package io.balsa.simulator.nemesis;
 
 import io.balsa.api.Command;
+import io.balsa.api.CommandStream;
 import io.balsa.api.Effects;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import io.balsa.api.TimeReset;
+import io.balsa.internal.wire.Guards;
 import io.balsa.simulator.Registers;
 import io.balsa.simulator.machine.Chance;
 import java.io.DataInputStream;
@@ -52,6 +54,10 @@ final class Alarms implements StateMachine {
         lastMs = nowMs;
         for (Map.Entry<Long, Long> timer : dueMs.entrySet()) {
             require(timer.getValue() > nowMs, "has not fired", timer.getKey(), command.index());
+        }
+        if (Guards.isRejection(command.buffer(), command.offset(), command.length())) {
+            result.putByte(CommandStream.REJECTED);
+            return;
         }
         registers.apply(command, result);
         long drawn = Chance.mix(command.index());

@@ -31,6 +31,7 @@ public final class Nemesis {
     private static final int CLOCKS = 1 << 27;
     private static final int BATCHES = 1 << 28;
     private static final int STREAMS = 61 << 20;
+    private static final int ORDER = 60 << 20;
     private static final int FEED = 5_201;
     private static final int CLIENT_RESTARTS = 1 << 22;
     private static final int DIVERGENCES = 48 << 20;
@@ -97,7 +98,8 @@ public final class Nemesis {
         plan = new ClockTrouble(new Chance(seed).branch(CLOCKS), plan).draw();
         plan = plan.and(FullDisks.draw(new Chance(seed).branch(FULL_DISKS), plan));
         plan = plan.and(SnapshotLoss.draw(new Chance(seed).branch(SNAPSHOT_LOSS), plan));
-        return withClientRestarts(plan, new Chance(seed).branch(CLIENT_RESTARTS));
+        plan = withClientRestarts(plan, new Chance(seed).branch(CLIENT_RESTARTS));
+        return OrderTrouble.draw(new Chance(seed).branch(ORDER), plan);
     }
 
     /** In one of three plans that have sessions and remote clients. */

@@ -101,6 +101,14 @@ public enum Parameter {
     CLIENT_RESTARTS(0, 0, 1),
     /** 1: with sessions, clients and bursts make most of their calls in streams, and resume those that break. */
     STREAMS(0, 0, 1),
+    /** Of the calls in streams: a command that the state machine rejects comes before it. */
+    REJECTED_PERCENT(0, 0, 10),
+    /** Of the calls: its client reserves an id, or uses one. Above 0, sessions have room for only a few commands. */
+    RESERVED_PERCENT(0, 0, 30),
+    /** {@code balsa.sessions.max-open}; 0: the default. */
+    MAX_SESSIONS(0, 0, 4),
+    /** When the steady load begins. */
+    FIRST_CALL_MS(0, 0, 4_000),
     /** 1: the cluster goes from plain text to required TLS; 2: it requires TLS from the start. Clients change certificates. Never drawn. */
     IDENTITIES(0, 0, 2),
     /** Of the turns: the node or client releases its buffers afterwards. 0: loops are not elastic. Never drawn. */
@@ -128,6 +136,10 @@ public enum Parameter {
         APART.add(FEED_EVENTS);
         APART.add(CLIENT_RESTARTS);
         APART.add(STREAMS);
+        APART.add(REJECTED_PERCENT);
+        APART.add(RESERVED_PERCENT);
+        APART.add(MAX_SESSIONS);
+        APART.add(FIRST_CALL_MS);
         APART.add(IDENTITIES);
         APART.add(RELEASE_PERCENT);
     }

@@ -28,6 +28,7 @@ public final class Parameters {
     public static final Parameters SIMPLEST = new Parameters(Map.of());
 
     private static final int KIB = 1024;
+    private static final int FEW_COMMANDS = 32;
     private static final int FEW_EVENTS_BYTES = 400;
     private static final int LEAST_RING_BYTES = 16 * KIB;
     /** So many of the longest commands, and what the ring adds to each. */
@@ -145,10 +146,11 @@ public final class Parameters {
 
     private SessionConfig sessions() {
         SessionConfig usual = SessionConfig.DEFAULT;
-        return get(Parameter.SESSION_MS) == 0
-                ? usual
-                : new SessionConfig(
-                        ns(Parameter.SESSION_MS), usual.maxOpen(), usual.maxCommands(), usual.maxResultBytes());
+        return new SessionConfig(
+                get(Parameter.SESSION_MS) == 0 ? usual.timeoutNs() : ns(Parameter.SESSION_MS),
+                get(Parameter.MAX_SESSIONS) == 0 ? usual.maxOpen() : get(Parameter.MAX_SESSIONS),
+                get(Parameter.RESERVED_PERCENT) == 0 ? usual.maxCommands() : FEW_COMMANDS,
+                usual.maxResultBytes());
     }
 
     private StateMachine stateMachine() {

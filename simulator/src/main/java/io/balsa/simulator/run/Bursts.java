@@ -57,6 +57,7 @@ final class Bursts {
                 Load.drawStream(client, parameters, chance);
             }
             int key = 1 + chance.below(parameters.get(Parameter.KEYS));
+            Load.drawBeforeCall(client, parameters, chance);
             judge.begin(client, new Call.Wish(Call.Kind.WRITE, key, 1 + chance.below(longest), timeoutMs));
         }
         client.useStream(false);

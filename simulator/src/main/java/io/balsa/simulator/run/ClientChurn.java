@@ -40,7 +40,9 @@ final class ClientChurn {
         areClocksRight = plan.actions().stream().noneMatch(timed -> timed.action() instanceof ClockAction);
         isOn = plan.parameters().get(Parameter.CLIENT_RESTARTS) != 0;
         if (isOn) {
-            boolean lasts = areClocksRight && plan.parameters().get(Parameter.SESSION_MS) == 0;
+            boolean lasts = areClocksRight
+                    && plan.parameters().get(Parameter.SESSION_MS) == 0
+                    && plan.parameters().get(Parameter.MAX_SESSIONS) == 0;
             simulation.restarts.begin(SESSION_TIMEOUTS * electionMs, lasts);
             stepLater();
         }

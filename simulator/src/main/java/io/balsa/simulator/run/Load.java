@@ -52,7 +52,7 @@ final class Load {
             boolean isRemote = happens(Parameter.REMOTE_PERCENT);
             Visitor visitor = new Visitor(isRemote ? simulation.remoteClient() : simulation.client(drawNode()));
             clients.add(visitor.client);
-            visitor.think();
+            visitor.think(parameters.ns(Parameter.FIRST_CALL_MS));
         }
     }
 
@@ -92,6 +92,22 @@ final class Load {
         }
     }
 
+    /** Draws whether a rejected command comes before a client's next call, and whether it reserves or uses an id. */
+    static void drawBeforeCall(SimClient client, Parameters parameters, Chance chance) {
+        int rejected = parameters.get(Parameter.REJECTED_PERCENT);
+        if (rejected > 0) {
+            client.useRejections(chance.below(PERCENT) < rejected);
+        }
+        int reserved = parameters.get(Parameter.RESERVED_PERCENT);
+        if (reserved > 0 && chance.below(PERCENT) < reserved) {
+            switch (chance.below(4)) {
+                case 0 -> client.reserveId(Duration.ofHours(1));
+                case 1 -> client.reserveId(Duration.ofMillis(chance.between(1, parameters.get(Parameter.SUBMIT_MS))));
+                default -> client.useReservedId();
+            }
+        }
+    }
+
     private int drawNode() {
         List<Node> nodes = simulation.nodes();
         return nodes.get(chance.below(nodes.size())).id();
@@ -110,11 +126,11 @@ final class Load {
             this.client = client;
         }
 
-        void think() {
+        void think(long leastNs) {
             long thinkNs = parameters.ns(Parameter.THINK_MS);
             boolean rests = chance.below(CALLS_OF_A_BURST) == 0;
             long ns = chance.between(0, rests ? LONGEST_REST * thinkNs : thinkNs / 2);
-            simulation.in(Duration.ofNanos(ns), this);
+            simulation.in(Duration.ofNanos(leastNs + ns), this);
         }
 
         @Override
@@ -128,11 +144,12 @@ final class Load {
             if (room > 0) {
                 move();
                 for (int i = room == 1 ? 1 : 1 + chance.below(room); i > 0; i--) {
+                    drawBeforeCall(client, parameters, chance);
                     calls.add(judge.begin(client, wish()));
                 }
             }
             client.useStream(false);
-            think();
+            think(0);
         }
 
         private void lookAfterCalls() {

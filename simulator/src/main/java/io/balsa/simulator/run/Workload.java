@@ -1,7 +1,9 @@
 package io.balsa.simulator.run;
 
+import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.machine.Chance;
+import io.balsa.simulator.nemesis.Parameter;
 import io.balsa.simulator.nemesis.Parameters;
 import io.balsa.simulator.nemesis.Plan;
 import io.balsa.simulator.nemesis.Stage;
@@ -61,6 +63,10 @@ final class Workload {
     void end() {
         load.end();
         readers.end();
+        if (plan.parameters().get(Parameter.MAX_SESSIONS) != 0) {
+            // The table may stay full, and every client must still be able to write.
+            stage.simulation().clients().forEach(SimClient::avoidFullSessionTable);
+        }
     }
 
     /** After the healing. @return false if the group is damaged beyond repair */
