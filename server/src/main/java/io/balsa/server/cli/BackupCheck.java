@@ -9,18 +9,24 @@ import io.balsa.server.backup.BackupText;
 import io.balsa.server.cli.ClusterConnection.Failure;
 import io.balsa.server.console.StillBusy;
 import io.balsa.server.host.HostsStatus;
+import io.balsa.spi.TimeStamps;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** {@code balsa backup --verify}: reads a continuous backup or a backup file as a whole, and says what it can restore. */
 final class BackupCheck {
     private BackupCheck() {}
 
-    static void verify(Path path, PrintWriter out, PrintWriter err) throws Failure {
+    /** @param completeAtMs 0 if it has never been complete */
+    private record Report(String text, long completeAtMs) {}
+
+    static void verify(Path path, @Nullable Duration maxAge, PrintWriter out, PrintWriter err) throws Failure {
         if (Files.notExists(path)) {
             throw new UserError("there is no backup at " + path);
         }
@@ -28,15 +34,24 @@ final class BackupCheck {
             throw new UserError(path + " has no backup.manifest, so it is not a continuous backup; for a data"
                     + " directory, use balsa journal verify");
         }
+        // Reading a large backup takes long, which must not count as its age.
+        long nowMs = System.currentTimeMillis();
         try (StillBusy busy = new StillBusy(err, "verifying")) {
-            out.println(Files.isDirectory(path) ? ofDirectory(path) : ofFile(path));
+            Report report = Files.isDirectory(path) ? ofDirectory(path) : ofFile(path);
+            out.println(report.text());
             out.flush();
+            if (maxAge != null && nowMs - report.completeAtMs() > maxAge.toMillis()) {
+                throw new Failure("the backup " + path + " is older than --max-age allows; "
+                        + (Files.isDirectory(path)
+                                ? "check that balsa backup --follow runs and reaches the cluster"
+                                : "run balsa snapshot, and take a new backup"));
+            }
         } catch (IOException e) {
             throw new Failure(FileErrors.describe(e));
         }
     }
 
-    private static String ofDirectory(Path directory) throws IOException, Failure {
+    private static Report ofDirectory(Path directory) throws IOException, Failure {
         List<String> damage = new ArrayList<>();
         Manifest manifest = BackupDirectory.verify(directory, damage::add);
         if (!damage.isEmpty()) {
@@ -46,19 +61,31 @@ final class BackupCheck {
         if (manifest.groups().stream().allMatch(group -> group.ranges().isEmpty())) {
             throw new Failure("the backup " + directory + " is empty; let balsa backup --follow catch up first");
         }
-        return BackupText.ranges(manifest) + "\n\n" + directory + " is intact, and "
-                + BackupText.completeness(manifest, System.currentTimeMillis());
+        return new Report(
+                BackupText.ranges(manifest) + "\n\n" + directory + " is intact, and "
+                        + BackupText.completeness(manifest, System.currentTimeMillis()),
+                manifest.currentAtMs());
     }
 
-    private static String ofFile(Path file) throws IOException {
+    private static Report ofFile(Path file) throws IOException {
         if (HostBackupFile.isOne(file)) {
-            int groups = HostBackupFile.read(file).heads().size() - 1;
-            return file + " is intact, and has snapshots of the catalogue and " + HostsStatus.count(groups, "group");
+            var heads = HostBackupFile.read(file).heads();
+            int groups = heads.size() - 1;
+            // The snapshot of an idle group is old, and yet current.
+            long newestMs = heads.values().stream()
+                    .mapToLong(head -> TimeStamps.millis(head.clusterTimeMs()))
+                    .max()
+                    .orElse(0);
+            return new Report(
+                    file + " is intact, and has snapshots of the catalogue and " + HostsStatus.count(groups, "group"),
+                    newestMs);
         }
         try (BackupFile backup = BackupFile.open(file)) {
-            return file + " is intact, and has the state up to index "
-                    + backup.head().index() + ", of "
-                    + BackupText.time(backup.head().clusterTimeMs());
+            return new Report(
+                    file + " is intact, and has the state up to index "
+                            + backup.head().index() + ", of "
+                            + BackupText.time(backup.head().clusterTimeMs()),
+                    TimeStamps.millis(backup.head().clusterTimeMs()));
         }
     }
 }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Spec;
         customSynopsis = {
             "balsa backup DIR FILE",
             "       balsa backup --follow DIR (--config FILE | --address HOST:PORT) [OPTIONS]",
-            "       balsa backup --verify PATH"
+            "       balsa backup --verify PATH [--max-age DURATION]"
         },
         description = {
             "Copies a node's newest snapshot into a file, follows a cluster, or verifies a backup.",
@@ -43,6 +44,7 @@ import picocli.CommandLine.Spec;
 final class BackupCommand implements Callable<Integer> {
     private static final String FOLLOW = "--follow";
     private static final String VERIFY = "--verify";
+    private static final String MAX_AGE = "--max-age";
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -69,6 +71,12 @@ final class BackupCommand implements Callable<Integer> {
                     "Check every checksum of a continuous backup or a backup file, and print what it can restore.")
     private boolean verifies;
 
+    @Option(
+            names = MAX_AGE,
+            paramLabel = "DURATION",
+            description = "With --verify: fail if the backup was last complete longer ago than this, such as 5m.")
+    private @Nullable String maxAge;
+
     @Mixin
     private FollowOptions following = new FollowOptions();
 
@@ -82,7 +90,8 @@ final class BackupCommand implements Callable<Integer> {
         if (follows) {
             new ContinuousBackup(connection, following.settings(connection.timeout()), err).run(directory);
         } else if (verifies) {
-            BackupCheck.verify(directory, spec.commandLine().getOut(), err);
+            Duration limit = maxAge == null ? null : FollowOptions.duration(MAX_AGE, maxAge);
+            BackupCheck.verify(directory, limit, spec.commandLine().getOut(), err);
         } else if (target == null) {
             throw new UserError("name the FILE to write after the data directory, or pass --follow or --verify");
         } else {
@@ -98,8 +107,11 @@ final class BackupCommand implements Callable<Integer> {
         if ((follows || verifies) && target != null) {
             throw new UserError((follows ? FOLLOW : VERIFY) + " takes one path, that of the backup");
         }
+        if (maxAge != null && !verifies) {
+            throw new UserError(MAX_AGE + " needs " + VERIFY);
+        }
         for (OptionSpec given : spec.commandLine().getParseResult().matchedOptions()) {
-            if (!follows && !given.longestName().equals(VERIFY)) {
+            if (!follows && !List.of(VERIFY, MAX_AGE).contains(given.longestName())) {
                 throw new UserError(given.longestName() + " needs --follow");
             }
         }

@@ -55,7 +55,7 @@ final class FollowOptions {
                 timeout);
     }
 
-    private static Duration duration(String option, String text) {
+    static Duration duration(String option, String text) {
         String advice = option + " is a duration with a unit, from 1ms to " + LONGEST.toDays()
                 + "d, such as 500ms, 12h or 7d; not " + text;
         try {

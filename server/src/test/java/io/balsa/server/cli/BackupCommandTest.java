@@ -26,6 +26,8 @@ class BackupCommandTest {
         DIR                            | name the FILE
         DIR DIR --retain 1d            | --retain needs --follow
         --verify DIR --timeout 5       | --timeout needs --follow
+        --follow DIR --max-age 5m      | --max-age needs --verify
+        --verify DIR --max-age 5       | --max-age is a duration with a unit
         --follow --verify DIR          | either --follow or --verify
         --follow DIR DIR               | takes one path
         --follow DIR                   | give --config FILE or --address
@@ -72,6 +74,25 @@ class BackupCommandTest {
             damage(snapshot);
             assertThat(run(1, "--verify " + directory)).contains("is damaged", snapshot.toString());
         }
+    }
+
+    @Test
+    void aBackupThatIsTooOldFails() throws IOException {
+        Path directory = folder.resolve("backup");
+        Path old = writeFile();
+        assertThat(run(1, "--verify " + old + " --max-age 1d")).contains("is intact", "take a new backup");
+        try (BackupWriter writer = BackupWriter.open(directory, "test", false, null, BackupWriter.SEGMENT_LENGTH);
+                BackupFile file = BackupFile.open(old)) {
+            GroupWriter group = writer.group(0, "");
+            group.beginRange(group.copySnapshot(file.head(), file.content()));
+            writer.sync();
+            assertThat(run(1, "--verify " + directory + " --max-age 1d")).contains("has not caught up yet");
+            group.currentAt(System.currentTimeMillis() - 3_600_000);
+            writer.sync();
+        }
+
+        assertThat(run(0, "--verify " + directory + " --max-age 1d")).contains("is intact");
+        assertThat(run(1, "--verify " + directory + " --max-age 5m")).contains("older than --max-age", "--follow");
     }
 
     private Path writeFile() throws IOException {
