@@ -17,6 +17,7 @@ import io.balsa.internal.client.remote.ClientHandle;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.JvmFlags;
+import io.balsa.internal.platform.Libraries;
 import io.balsa.spi.ClientTransport;
 import java.time.Duration;
 import java.util.List;
@@ -343,6 +344,10 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
          * @throws IllegalArgumentException if a setting is missing or invalid; the message says which
          */
         public RaftClient start() {
+            return Libraries.explaining(this::warmUpAndOpen);
+        }
+
+        private RaftClient warmUpAndOpen() {
             Supplier<? extends ClientTransport> opener = transports();
             ClientSettings settings = settings();
             runWarmUp(WarmUpParticipants.Kind.NODES);

@@ -19,6 +19,7 @@ import io.balsa.internal.host.server.HostSummary;
 import io.balsa.internal.host.server.HostThreads;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.JvmFlags;
+import io.balsa.internal.platform.Libraries;
 import io.balsa.internal.runtime.AdminModule;
 import io.balsa.metrics.NodeMetrics;
 import io.balsa.spi.Journal;
@@ -374,6 +375,10 @@ public final class RaftHost implements AutoCloseable {
          * @throws RuntimeException when journal or transport cannot be opened; nothing is left open
          */
         public RaftHost start() {
+            return Libraries.explaining(this::warmUpAndOpen);
+        }
+
+        private RaftHost warmUpAndOpen() {
             var factory = required(stateMachines, "stateMachines");
             var openJournal = required(journal, "journal");
             var openTransport = required(transport, "transport");

@@ -10,6 +10,7 @@ import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
 import io.balsa.internal.host.client.ClientShard;
 import io.balsa.internal.platform.Interrupts;
+import io.balsa.internal.platform.Libraries;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -43,8 +44,10 @@ public final class RaftHostClient implements AutoCloseable {
      */
     public static RaftHostClient start(RaftClient.Builder settings) {
         settings.requireShareable();
-        settings.runWarmUp(WarmUpParticipants.Kind.HOSTS);
-        return Interrupts.without(() -> new RaftHostClient(settings));
+        return Libraries.explaining(() -> {
+            settings.runWarmUp(WarmUpParticipants.Kind.HOSTS);
+            return Interrupts.without(() -> new RaftHostClient(settings));
+        });
     }
 
     /**

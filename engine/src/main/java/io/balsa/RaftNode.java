@@ -15,6 +15,7 @@ import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.platform.DirectMemory;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.JvmFlags;
+import io.balsa.internal.platform.Libraries;
 import io.balsa.internal.platform.WaitingThreads;
 import io.balsa.internal.runtime.AdminModule;
 import io.balsa.internal.runtime.ListenerThread;
@@ -219,6 +220,10 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
          * @throws RuntimeException when journal or transport cannot be opened; nothing is left open
          */
         public RaftNode start() {
+            return Libraries.explaining(this::warmUpAndOpen);
+        }
+
+        private RaftNode warmUpAndOpen() {
             Service service = Service.of(required(stateMachine, "stateMachine"), config.sessions());
             var openJournal = required(journal, "journal");
             var openTransport = required(transport, "transport");

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The codecs of one type: the binary one, that of a {@link Codec.Factory}, or both. The first byte of a value selects the one that reads it.
  */
 final class DualCodec<T> implements Codec<T> {
-    static final String ADD_JACKSON = "add the dependency tools.jackson.core:jackson-databind";
+    static final String ADD_JACKSON = "add the dependency tools.jackson.core:jackson-databind in version 3.1 or later";
 
     final Class<T> type;
     final boolean writesBinary;

@@ -49,7 +49,7 @@ import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.type.TypeFactory;
 
 /**
- * Codecs built on Jackson 3, which need {@code tools.jackson.core:jackson-databind} on the class path. They support records, sealed
+ * Codecs built on Jackson 3.1 or later, which need {@code tools.jackson.core:jackson-databind} on the class path. They support records, sealed
  * interfaces, enums, arrays, lists, sets, maps, {@link java.util.Optional} and the common scalar types, without annotations. Any other
  * type is refused when the codec is created, so decoding instantiates only the declared types.
  */
@@ -75,6 +75,7 @@ public final class JacksonCodecs implements Codec.Factory {
 
     @Override
     public <T> Codec<T> create(Class<T> type, Codec.Use use) {
+        Protocol.requireJackson();
         ObjectMapper mapper = mappers.computeIfAbsent(use, this::newMapper);
         // Jackson inspects a class at its first use, which would otherwise delay the event loop.
         for (DeclaredType each : DeclaredTypes.of(type, use == Codec.Use.STATE)) {

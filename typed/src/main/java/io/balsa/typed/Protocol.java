@@ -93,13 +93,10 @@ public final class Protocol<C, Q, R> {
      * A protocol with {@link JacksonCodecs#json()}.
      *
      * @throws IllegalArgumentException if a type is not supported; the message names the component
-     * @throws IllegalStateException if Jackson is not on the class path
+     * @throws IllegalStateException if Jackson 3.1 or later is not on the class path
      */
     public static <C, Q, R> Protocol<C, Q, R> of(Class<C> commands, Class<Q> queries, Class<R> replies) {
-        if (!hasJackson()) {
-            throw new IllegalStateException(
-                    "JSON needs Jackson 3: " + DualCodec.ADD_JACKSON + ", or use Protocol.binary");
-        }
+        requireJackson();
         return of(commands, queries, replies, JacksonCodecs.json());
     }
 
@@ -109,9 +106,18 @@ public final class Protocol<C, Q, R> {
         return new Protocol<>(commands, queries, replies, Objects.requireNonNull(codecs, "codecs"), false);
     }
 
+    static void requireJackson() {
+        if (!hasJackson()) {
+            throw new IllegalStateException(
+                    "JSON needs Jackson 3: " + DualCodec.ADD_JACKSON + ", or use Protocol.binary");
+        }
+    }
+
+    /** Looks for a class that came with 3.1. An older Jackson, which the application may have for itself, counts as none. */
     private static boolean hasJackson() {
         try {
-            Class.forName("tools.jackson.databind.ObjectMapper", false, Protocol.class.getClassLoader());
+            Class.forName(
+                    "tools.jackson.databind.ser.std.DelegatingSerializer", false, Protocol.class.getClassLoader());
             return true;
         } catch (ClassNotFoundException | NoClassDefFoundError e) {
             return false;

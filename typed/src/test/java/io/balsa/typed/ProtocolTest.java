@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.api.MessageListener;
 import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeException;
@@ -24,6 +25,8 @@ import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.ObjectMapper;
 
 class ProtocolTest {
     @Test
@@ -78,6 +81,41 @@ class ProtocolTest {
                             .invoke(null, Long.class, Long.class, Long.class))
                     .havingCause()
                     .withMessageContaining("add the dependency tools.jackson.core:jackson-databind");
+        }
+    }
+
+    @Test
+    void theBinaryCodecIgnoresAJacksonThatIsTooOld() throws Exception {
+        URL[] all = Stream.of(
+                        Protocol.class,
+                        ProtocolTest.class,
+                        StateMachine.class,
+                        DirectBuffer.class,
+                        ObjectMapper.class,
+                        JsonParser.class,
+                        JsonInclude.class)
+                .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+                .toArray(URL[]::new);
+        try (URLClassLoader loader = new URLClassLoader(all, ClassLoader.getPlatformClassLoader()) {
+            @Override
+            protected Class<?> findClass(String name) throws ClassNotFoundException {
+                if (name.endsWith(".DelegatingSerializer")) {
+                    throw new ClassNotFoundException(name + " is not in Jackson 3.0");
+                }
+                return super.findClass(name);
+            }
+        }) {
+            Supplier<?> binary = (Supplier<?>) loader.loadClass(BinaryOnly.class.getName())
+                    .getConstructor()
+                    .newInstance();
+            assertThat(binary.get()).isEqualTo(List.of("abc"));
+
+            assertThatExceptionOfType(InvocationTargetException.class)
+                    .isThrownBy(() -> loader.loadClass(Protocol.class.getName())
+                            .getMethod("of", Class.class, Class.class, Class.class)
+                            .invoke(null, Long.class, Long.class, Long.class))
+                    .havingCause()
+                    .withMessageContaining("3.1 or later");
         }
     }
 

@@ -114,6 +114,17 @@ class ReadmeTest {
         await(start("-Xmx64m", CounterClient.class, "127.0.0.1:9101"), missing);
     }
 
+    @Test
+    void aJvmThatDeniesUnsafeIsNamed() throws Exception {
+        Path file =
+                Files.writeString(folder.resolve("node.conf"), blocks("hocon").getFirst());
+        Path flags = Files.writeString(
+                folder.resolve("jvm.args"),
+                Files.readString(ROOT.resolve("jvm.args")).replace("=allow", "=deny"));
+
+        await(start("@" + flags, CounterNode.class, file.toString()), "lacks --sun-misc-unsafe-memory-access=allow");
+    }
+
     /** Each property in the place of its name; those of the project itself stay. */
     private static String withProperties(String pom) {
         String version = pom.replaceFirst("(?s).*?<artifactId>balsa</artifactId>\\s*<version>(.*?)</version>.*", "$1");

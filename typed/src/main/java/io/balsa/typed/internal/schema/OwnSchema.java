@@ -92,7 +92,7 @@ public final class OwnSchema implements StateMachineSchema {
         if (!readableFormats.contains(format)) {
             changes.add("the format was " + format + ", and this protocol reads only "
                     + String.join(" and ", readableFormats)
-                    + " (keep the codec; to read JSON, keep tools.jackson.core:jackson-databind)");
+                    + " (keep the codec; to read JSON, keep tools.jackson.core:jackson-databind, 3.1 or later)");
         }
         return changes;
     }
