@@ -45,6 +45,9 @@ public final class Follower {
     private final Retention retention;
     private final Set<LogCopy> copies = new LinkedHashSet<>();
 
+    /** Those of the copies that are polled. */
+    private List<LogCopy> active = List.of();
+
     private long syncs;
     private long unsyncedBytes;
     private long reportAtNs = System.nanoTime();
@@ -160,6 +163,7 @@ public final class Follower {
 
     private void run(LogCopy first, @Nullable GroupCopies groups) throws IOException {
         copies.add(first);
+        findActive();
         long syncAtNs = System.nanoTime() + settings.syncInterval().toNanos();
         long parkNs = 0;
         while (!isStopped) {
@@ -171,6 +175,7 @@ public final class Follower {
                 if (groups != null) {
                     groups.afterSync();
                 }
+                findActive();
             }
             parkNs = hasWorked ? 0 : Math.clamp(2 * parkNs, SHORTEST_PARK_NS, LONGEST_PARK_NS);
             LockSupport.parkNanos(parkNs);
@@ -182,7 +187,7 @@ public final class Follower {
     private boolean poll(LogCopy first, @Nullable GroupCopies groups) throws IOException {
         boolean hasWorked = false;
         wasConfirmed |= first.isConfirmed();
-        for (LogCopy copy : copies) {
+        for (LogCopy copy : active) {
             try {
                 hasWorked |= copy.poll();
                 unsyncedBytes += copy.takeAppendedBytes();
@@ -196,10 +201,14 @@ public final class Follower {
                 copy.writer().currentAt(copy.lag().completeAtMs());
             }
         }
-        if (groups != null) {
-            groups.poll();
+        if (groups != null && groups.poll()) {
+            findActive();
         }
         return hasWorked;
+    }
+
+    private void findActive() {
+        active = copies.stream().filter(LogCopy::isActive).toList();
     }
 
     private void sync() throws IOException {

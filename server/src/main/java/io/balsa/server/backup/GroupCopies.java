@@ -69,8 +69,11 @@ final class GroupCopies {
         listedAtMs = catalogue.writer().durable().currentAtMs();
     }
 
-    void poll() throws IOException {
+    /** @return whether a copy may have begun, ended, paused or resumed */
+    boolean poll() throws IOException {
+        boolean hasChanged = false;
         if (listing != null && listing.groups().isDone()) {
+            hasChanged = true;
             onListed(listing);
             listing = null;
         }
@@ -83,7 +86,9 @@ final class GroupCopies {
         catalogue.writer().currentAt(listedAtMs);
         if (hostLogs.poll()) {
             followed.forEach((groupId, group) -> group.copy().onVoters(hostLogs.of(groupId)));
+            hasChanged = true;
         }
+        return hasChanged;
     }
 
     void afterSync() {

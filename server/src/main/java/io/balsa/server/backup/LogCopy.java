@@ -127,6 +127,7 @@ final class LogCopy implements AutoCloseable {
             lag.ask();
         } else if (isPaused) {
             lag.onComplete(completeAtMs);
+            writer.currentAt(completeAtMs);
         } else if (isConfirmed()
                 && !isAtGap
                 && completeAtMs - appendedAtMs
@@ -136,6 +137,11 @@ final class LogCopy implements AutoCloseable {
             lag.close();
             lag.onComplete(Math.max(completeAtMs, lag.completeAtMs()));
         }
+    }
+
+    /** Whether it needs {@link #poll}. */
+    boolean isActive() {
+        return !isPaused || download != null;
     }
 
     /** Once for each sync. */
