@@ -1,7 +1,9 @@
 package io.balsa.simulator;
 
 import io.balsa.api.Membership;
+import io.balsa.simulator.machine.OfflineRecovery;
 import io.balsa.simulator.machine.OfflineRestore;
+import io.balsa.spi.NodeIdentity;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 
@@ -19,6 +21,11 @@ public final class Provisioning {
     public Provisioning(Simulation simulation, LongSupplier wallMs) {
         this.simulation = simulation;
         this.wallMs = wallMs;
+        allowSeveralHistories(simulation);
+    }
+
+    /** From now on an index may name different states. */
+    public static void allowSeveralHistories(Simulation simulation) {
         simulation.stateHashes().ignore();
         simulation.resultHashes().ignore();
     }
@@ -45,6 +52,14 @@ public final class Provisioning {
     /** How many sessions are open in the state of a node, which must be up. */
     public int openSessions(Node node) {
         return Objects.requireNonNull(node.host().process()).loop().openSessions();
+    }
+
+    /** For {@code balsa recover} on a stopped node, or on the host of a catalogue's replica. */
+    public static OfflineRecovery recoveryOf(Node node) {
+        Simulation group = node.host().simulation;
+        NodeIdentity identity = new NodeIdentity(group.options().cluster(), group.groupId(), node.id());
+        return new OfflineRecovery(
+                node.host().hardware, identity, node.options().journal());
     }
 
     /** As {@code balsa restore}, after the node was killed and its directory deleted. */

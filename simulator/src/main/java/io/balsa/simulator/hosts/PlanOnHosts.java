@@ -32,10 +32,12 @@ public final class PlanOnHosts {
     private final Plan plan;
     private final HostCluster cluster;
     private final List<SimGroup> groups = new ArrayList<>();
+    private final @Nullable Consumer<String> log;
     private int created;
 
     private PlanOnHosts(Plan given, @Nullable Consumer<String> log) {
         plan = HostPlans.withSnapshots(given);
+        this.log = log;
         Chance chance = new Chance(Chance.mix(plan.seed()));
         int checkMs = plan.parameters().get(Parameter.CHECK_MS);
         String settings = HostSettings.ofHosts(chance) + "balsa.divergence { check-interval = " + checkMs
@@ -81,15 +83,19 @@ public final class PlanOnHosts {
         }
         Tally tally = new Tally();
         Result.Failure failure = null;
+        long recoveryHash = 0;
         try {
             cluster.hosts.forEach(SimHost::start);
             cluster.hosts.forEach(this::createGroups);
             Run.onGroups(
                     plan, judge, groups.stream().map(group -> group.simulation).toList(), tally, this::awaitReplicas);
+            if (plan.parameters().get(Parameter.RECOVERY) != 0) {
+                recoveryHash = RecoveryOnHosts.play(plan, log);
+            }
         } catch (RuntimeException | AssertionError e) {
             failure = Run.failureOf(e);
         }
-        return new Result(plan, failure, cluster.traceHash(), cluster.time.nowNs(), tally);
+        return new Result(plan, failure, cluster.traceHash() ^ recoveryHash, cluster.time.nowNs(), tally);
     }
 
     /** The faults begin at once, so every host tries. It creates one group after the other, which gives each the expected id. */

@@ -62,7 +62,7 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
     Catalogue catalogue;
 
     private final HostCluster cluster;
-    private final BalsaConfig config;
+    final BalsaConfig config;
     private final Chance chance;
     private final Hardware hardware;
     private final Round round = new Round();

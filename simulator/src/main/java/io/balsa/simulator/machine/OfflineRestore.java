@@ -87,7 +87,7 @@ public final class OfflineRestore {
     }
 
     /** Does the work of the journal's threads in the caller's. */
-    private static final class AtOnce implements JournalThreads {
+    static final class AtOnce implements JournalThreads {
         private final SimStore store;
         private @Nullable Sync sync;
 

@@ -25,6 +25,7 @@ public final class Nemesis {
     private static final int LEARNERS = 1 << 14;
     private static final int EXPIRY = 1 << 15;
     private static final int PROVISIONING = 1 << 16;
+    private static final int RECOVERY = PROVISIONING + 80;
     private static final int MISTYPED_ADDRESSES = 1 << 20;
     private static final int NARROW_LINKS = 1 << 24;
     private static final int JOURNALS = (1 << 24) + 4343;
@@ -87,6 +88,7 @@ public final class Nemesis {
                 SnapshotTrouble.withLosses(new Chance(seed).branch(LOST_SNAPSHOTS), drawLastingSessions(seed, nodes));
         plan = plan.and(MemberMistakes.draw(new Chance(seed).branch(MISTYPED_ADDRESSES), plan));
         plan = withProvisioningMistake(plan, new Chance(seed).branch(PROVISIONING));
+        plan = withRecovery(plan, new Chance(seed).branch(RECOVERY));
         plan = withFeed(plan, new Chance(seed).branch(FEED));
         boolean hasSessions = plan.parameters().get(Parameter.SESSIONS) != 0;
         plan = hasSessions ? withShortSessions(plan, new Chance(seed).branch(EXPIRY)) : plan;
@@ -148,6 +150,11 @@ public final class Nemesis {
         int feed = chance.below(6) == 0 ? 1 + chance.below(3) / 2 : 0;
         int events = feed == 0 ? 0 : chance.below(3);
         return plan.with(plan.parameters().with(Parameter.FEED, feed).with(Parameter.FEED_EVENTS, events));
+    }
+
+    /** In one plan of six. */
+    private static Plan withRecovery(Plan plan, Chance chance) {
+        return plan.with(plan.parameters().with(Parameter.RECOVERY, chance.below(6) == 0 ? 1 : 0));
     }
 
     /** In one plan of four. */

@@ -87,6 +87,8 @@ public enum Parameter {
      * backups; 3: founded again without one node; 4: restored again without one node; 0: none.
      */
     PROVISIONING(0, 0, 4),
+    /** 1: after the run, another cluster loses machines for good, and the others are recovered. */
+    RECOVERY(0, 0, 1),
     /** 1: the state machine discards its state before it reads another member's snapshot. */
     DISCARDS_STATE(0, 0, 1),
     /** The interval in which nodes compare their state machines: 0 for never, else 10 or more. */
@@ -129,6 +131,7 @@ public enum Parameter {
         APART.add(CLOCK_SKEW_MS);
         APART.add(BOOTSTRAP_WAIT_TIMES);
         APART.add(PROVISIONING);
+        APART.add(RECOVERY);
         APART.add(DISCARDS_STATE);
         APART.add(CHECK_MS);
         APART.add(OLD_NODES);

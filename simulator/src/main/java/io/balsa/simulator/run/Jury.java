@@ -30,7 +30,14 @@ public final class Jury {
     /** Names of all judges: every checker, those who look at clients or at whole runs, and every {@link Demand}. */
     public static List<String> judges() {
         List<String> judges = new ArrayList<>(Checkers.names());
-        judges.addAll(List.of(OneHistory.NAME, FeedTruth.NAME, ReplayTruth.NAME, ORACLE, LINEARIZABILITY, DETERMINISM));
+        judges.addAll(List.of(
+                OneHistory.NAME,
+                SurvivorTruth.NAME,
+                FeedTruth.NAME,
+                ReplayTruth.NAME,
+                ORACLE,
+                LINEARIZABILITY,
+                DETERMINISM));
         judges.addAll(Demand.words());
         return judges;
     }

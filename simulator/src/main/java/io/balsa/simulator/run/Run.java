@@ -106,6 +106,9 @@ public final class Run {
                 if (plan.parameters().get(Parameter.PROVISIONING) != 0) {
                     mistakeHash = ProvisioningMistakes.play(plan.seed(), plan.parameters(), tell);
                 }
+                if (plan.parameters().get(Parameter.RECOVERY) != 0) {
+                    mistakeHash ^= NodeRecovery.play(plan, tell);
+                }
             } catch (RuntimeException | AssertionError e) {
                 failure = failureOf(e);
             }
