@@ -1,14 +1,14 @@
 package io.balsa.simulator.check;
 
-import io.balsa.codec.EntryType;
 import io.balsa.internal.statemachine.StoredSchemas;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.RepairLimits;
 import io.balsa.simulator.Storage;
+import io.balsa.simulator.frame.SentFrame;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.JournalException;
-import java.util.HashSet;
 import java.util.Set;
+import java.util.TreeSet;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
@@ -26,16 +26,14 @@ final class StopsOnlyOnFaults extends Checker {
     private final Long2LongHashMap known = new Long2LongHashMap(NONE);
 
     /** The schemas of the nodes that have appended one as leaders. */
-    private final Set<String> appendedSchemas = new HashSet<>();
+    private final Set<String> appendedSchemas = new TreeSet<>();
 
-    private final Set<Long> termsWithSchema = new HashSet<>();
+    private final Set<Long> termsWithSchema = new TreeSet<>();
 
     @Override
     void onAppend(NodeView view, EntryFrame entry) {
         // The leader is the first node that writes an entry of its term.
-        if (entry.type() == EntryType.SCHEMA
-                && termsWithSchema.add(entry.term())
-                && view.node() instanceof Node leader) {
+        if (SentFrame.isSchema(entry) && termsWithSchema.add(entry.term()) && view.node() instanceof Node leader) {
             appendedSchemas.add(leader.declaredSchema());
         }
     }

@@ -168,6 +168,10 @@ public final class SentFrame {
         return entry.type() == EntryType.CONFIGURATION;
     }
 
+    public static boolean isSchema(EntryFrame entry) {
+        return entry.type() == EntryType.SCHEMA;
+    }
+
     /** Whether it begins or ends the session of a client. */
     public static boolean changesSessions(EntryFrame entry) {
         return entry.type() == EntryType.SESSION;

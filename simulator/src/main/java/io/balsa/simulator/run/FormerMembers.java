@@ -2,13 +2,13 @@ package io.balsa.simulator.run;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
-import io.balsa.codec.EntryType;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
+import io.balsa.simulator.frame.SentFrame;
 import io.balsa.simulator.nemesis.Demand;
 import io.balsa.simulator.nemesis.LivenessException;
 import io.balsa.simulator.nemesis.Stage;
@@ -41,7 +41,7 @@ final class FormerMembers implements NodeObserver {
 
     @Override
     public void onAppend(Node node, EntryFrame entry, long position) {
-        if (entry.type() == EntryType.CONFIGURATION && node.isLeader()) {
+        if (SentFrame.isConfiguration(entry) && node.isLeader()) {
             onConfiguration(MembershipCodec.decode(entry.buffer(), entry.offset()));
         }
     }
