@@ -155,6 +155,26 @@ class NodeConnectionTest {
         assertThat(transport.connects).startsWith("n5:1", "n6:1", "n2:1", "n4:1", "n1:1");
     }
 
+    @Test
+    void aFallbackAtWhichAMemberAnswersIsNoFallbackAnyMore() {
+        client.turn();
+        client.turn();
+        welcome(4, 4, List.of(4, 5));
+        transport.reachable.remove("n1:1");
+        while (!transport.address.equals("n2:1")) {
+            client.pass(1);
+        }
+        client.pass(1);
+        welcome(5, 5, List.of(4, 5));
+        transport.reachable.clear();
+        transport.connects.clear();
+
+        client.pass(4_000);
+
+        // A fallback would get every second try.
+        assertThat(transport.connects.subList(0, 8)).filteredOn("n2:1"::equals).hasSize(2);
+    }
+
     private void welcome(int nodeId, int leaderId, List<Integer> members) {
         transport.deliver(
                 new NodeFrames(nodeId).welcome(client.lastNonce(), leaderId, 1, TurnedClient.ns(500), members));

@@ -64,6 +64,7 @@ final class NodeAddresses {
     void onAnswer(String address, int nodeId) {
         if (configured.contains(address)) {
             answeredBy.put(address, nodeId);
+            isReportAdopted = false;
         }
     }
 
