@@ -41,6 +41,11 @@ class HostSeedsTest {
     }
 
     @Test
+    void aLeaderThatWasPausedDuringATransferTakesCommandsBeforeTheNext() {
+        assertThat(HostRun.of(206, null).failure()).isNull();
+    }
+
+    @Test
     void theFirstSeedsPassAndReachEveryFaultAndFeature() {
         Set<String> reached = new TreeSet<>();
         for (long seed = 1; seed <= SEEDS; seed++) {

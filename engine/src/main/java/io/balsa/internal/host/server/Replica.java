@@ -301,15 +301,16 @@ public final class Replica extends RunQueue.Item {
         isWaiting = false;
         storableBytes = 0;
         sleeping.beforeTurn(nowNs, isHeld, shard.load.isBusy() && !isCatalogue());
+        boolean wasHandingOver = leads() && !running.raft().takesCommands();
         turnLoop(running, sleeping);
         sleeping.watchLeadership();
         forgetStoppedPeers(running);
         Raft raft = running.raft();
         beginReadmission(raft);
         boolean isMisplaced = raft.takesCommands() && shard.placement.isDue(raft);
-        if (isMisplaced && nowNs - placeAtNs >= 0) {
+        if (isMisplaced && !wasHandingOver && nowNs - placeAtNs >= 0) {
             shard.placement.step(raft);
-            // Commands wait during a transfer, so one that fails is not repeated at once.
+            // Commands wait during a transfer, so one that fails is not repeated at once, not even after a pause.
             boolean hasBegun = !raft.takesCommands();
             placeAtNs = nowNs
                     + (hasBegun ? 4 * shard.groupConfig.electionTimeoutNs() : shard.groupConfig.heartbeatIntervalNs());
