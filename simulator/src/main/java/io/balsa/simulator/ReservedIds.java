@@ -5,7 +5,6 @@ import io.balsa.internal.client.CallForms;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** The ids that one simulated client has reserved and not used. */
@@ -23,7 +22,7 @@ final class ReservedIds {
     CommandId take(CallForms process) {
         for (int i = reserved.size() - 1; i >= 0; i--) {
             Reserved each = reserved.get(i);
-            if (each.process() == process && each.id().state() == Future.State.SUCCESS) {
+            if (each.process() == process && each.id().isDone() && !each.id().isCompletedExceptionally()) {
                 return reserved.remove(i).id().resultNow();
             }
         }

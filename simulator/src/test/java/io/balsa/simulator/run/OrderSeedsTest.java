@@ -24,7 +24,9 @@ class OrderSeedsTest {
                 .append(random.nextBoolean() ? " uncommitted-bytes=512 command-bytes=128" : "")
                 .append(random.nextBoolean() ? " commands-per-turn=3" : "")
                 .append(random.nextBoolean() ? " snapshot-log-bytes=4096" : "")
-                .append(random.nextBoolean() ? " session-ms=300" : "");
+                .append(random.nextBoolean() ? " session-ms=300" : "")
+                .append(seed % 2 == 0 ? " rejected-percent=5 feed=1" : "")
+                .append(seed % 3 == 0 ? " reserved-percent=10" : "");
         Stream.of("loss", "duplication", "reordering")
                 .forEach(fault -> plan.append("; 0.600s " + fault + " from=0 to=0 percent=" + random.nextInt(1, 20)));
         plan.append("; 0.600s slow from=0 to=0 percent=10 ms=40");
