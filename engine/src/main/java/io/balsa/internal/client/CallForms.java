@@ -295,6 +295,9 @@ public final class CallForms implements FeedCalls.Caller {
                 Request request = queue.requestFor(streamOf(kind), kind, length, nowNs, timeoutNs);
                 request.bytes().putBytes(request.reserve(length), payload, offset, length);
                 queue.added(request, length, caller, correlationId);
+                if (streamFutures != null && caller instanceof Waiter waiter) {
+                    streamFutures.onQueued(waiter.future());
+                }
             }
             return refusal;
         } finally {

@@ -100,12 +100,17 @@ final class CallQueue {
 
     /** Before a call is queued. @return what {@link #unlock} needs */
     long lock() {
+        return acquire(lock);
+    }
+
+    /** Takes a lock that a loop shares with callers. Its holders must never block. */
+    static long acquire(StampedLock lock) {
         long stamp = lock.tryWriteLock();
-        return stamp != 0 ? stamp : awaitLock();
+        return stamp != 0 ? stamp : awaitLock(lock);
     }
 
     /** A loop stays out of the lock's queue; see {@link ReplicationThreads}. The holder only copies, so it never loses its carrier. */
-    private long awaitLock() {
+    private static long awaitLock(StampedLock lock) {
         if (!ReplicationThreads.isCurrent()) {
             return lock.writeLock();
         }
@@ -115,7 +120,7 @@ final class CallQueue {
                 return stamp;
             }
             if (tries % LOCK_TRIES == 0) {
-                LockSupport.parkNanos(this, LOCK_PAUSE_NS);
+                LockSupport.parkNanos(lock, LOCK_PAUSE_NS);
             } else {
                 Thread.onSpinWait();
             }
@@ -229,7 +234,7 @@ final class CallQueue {
     /** Refuses every later call, and takes all requests as {@link #take} does. Loop thread. */
     @Nullable
     Request end() {
-        long stamp = lock.writeLock();
+        long stamp = lock();
         try {
             isClosed = true;
             isEnded = true;

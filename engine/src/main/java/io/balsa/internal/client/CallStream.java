@@ -3,6 +3,7 @@ package io.balsa.internal.client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +32,7 @@ public final class CallStream {
     /** Whether {@link StreamScheduler} has it in its queue of streams to advance. */
     boolean isScheduled;
 
-    private volatile Segment segment = new Segment(false);
+    private final AtomicReference<Segment> segment = new AtomicReference<>(new Segment(false));
     private volatile boolean breaksOnRejection;
     private @Nullable Request first;
     private @Nullable Request last;
@@ -48,18 +49,19 @@ public final class CallStream {
 
     /** Of the next call. Any thread. */
     Segment segment() {
-        return segment;
+        return Objects.requireNonNull(segment.get());
     }
 
     /** Any thread. */
     public boolean isBroken() {
-        return segment.isBroken;
+        return segment().isBroken;
     }
 
     /** Any thread. */
-    public synchronized void resume() {
-        if (segment.isBroken) {
-            segment = new Segment(false);
+    public void resume() {
+        Segment current = segment();
+        if (current.isBroken) {
+            segment.compareAndSet(current, new Segment(false));
         }
     }
 
@@ -69,9 +71,9 @@ public final class CallStream {
     }
 
     /** A command of that segment failed on its caller's thread. The calls before it go on, so their segment stays intact. Any thread. */
-    synchronized void breakAfter(Segment failed) {
-        if (segment == failed && !failed.isBroken) {
-            segment = new Segment(true);
+    void breakAfter(Segment failed) {
+        if (!failed.isBroken) {
+            segment.compareAndSet(failed, new Segment(true));
         }
     }
 

@@ -2,9 +2,12 @@ package io.balsa.internal.client;
 
 import io.balsa.api.Outcome;
 import io.balsa.internal.eventloop.Wakeup;
-import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +18,11 @@ final class StreamFutures implements Wakeup {
     /** Beyond this many refusals that wait for their turn, further ones complete at once. That bounds the memory of a caller that ignores them. */
     private static final int MAX_WAITING_REFUSALS = 1 << 16;
 
-    private final ArrayDeque<Slot> slots = new ArrayDeque<>(0);
+    /** Guards the outcomes and the removal of slots. Never held together with the queue's lock, because a handler on the loop may call too. */
+    private final StampedLock lock = new StampedLock();
+
+    private final Queue<Slot> slots = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger size = new AtomicInteger();
     private final CallQueue queue;
     private volatile @Nullable Thread completing;
 
@@ -49,27 +56,68 @@ final class StreamFutures implements Wakeup {
         this.queue = queue;
     }
 
-    synchronized CompletableFuture<Outcome> add(Call call) {
+    CompletableFuture<Outcome> add(Call call) {
         Slot slot = new Slot();
-        Outcome refusal = call.place(slot, !queue.couldTake(slots.size() + 1, 0));
-        boolean isNext = slots.isEmpty() && completing == null;
-        if (refusal != null && (isNext || !queue.couldTake(slots.size() - MAX_WAITING_REFUSALS, 0))) {
-            return CompletableFuture.completedFuture(refusal);
+        Outcome refusal = call.place(slot, !queue.couldTake(size.get() + 1, 0));
+        return refusal == null || addRefused(slot, refusal) ? slot.future : CompletableFuture.completedFuture(refusal);
+    }
+
+    /** Under the lock of the queue, so that the slots have the order of the calls. */
+    void onQueued(@Nullable CompletableFuture<Outcome> target) {
+        if (target instanceof Slot slot) {
+            append(slot);
         }
-        slot.outcome = refusal;
+    }
+
+    private void append(Slot slot) {
         slots.add(slot);
-        return slot.future;
+        size.incrementAndGet();
     }
 
-    private synchronized @Nullable Slot begin(Slot slot, Outcome outcome) {
-        slot.outcome = outcome;
-        return completing == null ? next() : null;
+    /** @return whether the refusal waits for its turn */
+    private boolean addRefused(Slot slot, Outcome refusal) {
+        long stamp = CallQueue.acquire(lock);
+        try {
+            boolean isNext = slots.isEmpty() && completing == null;
+            if (isNext || !queue.couldTake(size.get() - MAX_WAITING_REFUSALS, 0)) {
+                return false;
+            }
+            slot.outcome = refusal;
+            append(slot);
+            return true;
+        } finally {
+            lock.unlockWrite(stamp);
+        }
     }
 
-    private synchronized @Nullable Slot next() {
-        boolean isReady = !slots.isEmpty() && slots.getFirst().outcome != null;
-        completing = isReady ? Thread.currentThread() : null;
-        return isReady ? slots.removeFirst() : null;
+    private @Nullable Slot begin(Slot slot, Outcome outcome) {
+        long stamp = CallQueue.acquire(lock);
+        try {
+            slot.outcome = outcome;
+            return completing == null ? takeReady() : null;
+        } finally {
+            lock.unlockWrite(stamp);
+        }
+    }
+
+    private @Nullable Slot next() {
+        long stamp = CallQueue.acquire(lock);
+        try {
+            return takeReady();
+        } finally {
+            lock.unlockWrite(stamp);
+        }
+    }
+
+    private @Nullable Slot takeReady() {
+        Slot first = slots.peek();
+        if (first == null || first.outcome == null) {
+            completing = null;
+            return null;
+        }
+        completing = Thread.currentThread();
+        size.decrementAndGet();
+        return slots.remove();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.balsa.spi.ReplicationThreads;
 import io.balsa.testing.BusyScheduler;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,14 +17,35 @@ class CallQueueLockTest {
     @Test
     void aLoopDoesNotWaitBehindACallerThatHasNoCarrier() throws Exception {
         CallQueue queue = new CallQueue(LimitsConfig.builder().build(), System::nanoTime);
+        assertLoopOvertakes(queue, () -> queue.unlock(queue.lock()), queue::spare);
+    }
+
+    @Test
+    void aLoopEndsAGroupAlthoughACallerHasNoCarrier() throws Exception {
+        CallQueue queue = new CallQueue(LimitsConfig.builder().build(), System::nanoTime);
+        assertLoopOvertakes(queue, () -> queue.unlock(queue.lock()), queue::end);
+    }
+
+    @Test
+    void aHandlerSubmitsToAStreamWhoseOtherCallerHasNoCarrier() throws Exception {
+        PendingCalls calls = new PendingCalls(LimitsConfig.builder().build(), System::nanoTime, 1, CallEvents.logged());
+        CallForms stream = calls.forms().in(new CallStream());
+        Runnable submit = () -> assertThat(stream.call(CallForms.SUBMIT, new UnsafeBuffer(new byte[1]), 0, 1))
+                .isNotDone();
+        submit.run();
+        assertLoopOvertakes(calls.queue(), submit, submit);
+    }
+
+    private static void assertLoopOvertakes(CallQueue queue, Runnable ofCaller, Runnable ofLoop) throws Exception {
         long held = queue.lock();
-        Thread caller = Thread.startVirtualThread(() -> queue.unlock(queue.lock()));
+        Thread caller = Thread.startVirtualThread(ofCaller);
         Awaitility.await().until(() -> caller.getState() == Thread.State.WAITING);
 
         try (BusyScheduler _ = new BusyScheduler()) {
-            Thread loop = ReplicationThreads.named("loop").newThread(queue::spare);
+            Thread loop = ReplicationThreads.named("loop").newThread(ofLoop);
             loop.start();
-            Awaitility.await().until(() -> LockSupport.getBlocker(loop) != null);
+            Awaitility.await()
+                    .until(() -> LockSupport.getBlocker(loop) != null || loop.getState() == Thread.State.BLOCKED);
             queue.unlock(held);
 
             assertThat(loop.join(Duration.ofSeconds(30))).isTrue();
