@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,6 +111,15 @@ public interface SnapshotStore extends Closeable {
      */
     default int[] openGroups() throws IOException {
         return new int[0];
+    }
+
+    /**
+     * As {@link #openGroups()}, but need not read the files of obsolete groups, which the caller deletes. Their ids are returned too.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default int[] openGroups(IntPredicate isObsolete) throws IOException {
+        return openGroups();
     }
 
     /**

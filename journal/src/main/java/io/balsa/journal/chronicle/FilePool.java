@@ -2,11 +2,13 @@ package io.balsa.journal.chronicle;
 
 import io.balsa.journal.errors.RepeatedWarning;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Deque;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -41,16 +43,28 @@ final class FilePool {
      * @param fileSize bytes of each
      */
     FilePool(Path directory, long size, long fileSize) throws IOException {
+        this(directory, size, fileSize, Files::list);
+    }
+
+    /** As {@link Files#list}. */
+    @FunctionalInterface
+    interface Lister {
+        Stream<Path> list(Path folder) throws IOException;
+    }
+
+    FilePool(Path directory, long size, long fileSize, Lister lister) {
         this.folder = directory.resolve(FOLDER);
         this.fileSize = fileSize;
         this.most = size / fileSize;
         // The files here, and as many in the log.
         this.recent = new RecentFiles(2 * most, System::nanoTime);
         if (Files.isDirectory(folder)) {
-            try (Stream<Path> paths = Files.list(folder)) {
+            try (Stream<Path> paths = lister.list(folder)) {
                 paths.filter(file -> file.toString().endsWith(SUFFIX)).sorted().forEach(files::add);
             } catch (IOException unreadable) {
                 notDeleted.report(unreadable);
+            } catch (UncheckedIOException unreadable) {
+                notDeleted.report(Objects.requireNonNull(unreadable.getCause()));
             }
         }
     }

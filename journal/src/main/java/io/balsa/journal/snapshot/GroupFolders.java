@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /** The snapshots of a host's groups, in a folder {@code groups/<id>} for each group that ever had one. Any thread. */
@@ -36,8 +37,8 @@ final class GroupFolders {
                 .toArray();
     }
 
-    /** Loads the groups that have a folder, and returns their ids. */
-    int[] open() throws IOException {
+    /** Loads the groups that have a folder, unless they are obsolete, and returns the ids of all. */
+    int[] open(IntPredicate isObsolete) throws IOException {
         // Creating a group's folder later syncs only this one.
         new Folder(path, disk, spare).create();
         spare.owner().onWritingEnded();
@@ -47,7 +48,9 @@ final class GroupFolders {
             disk.syncFolder(path);
         }
         for (int groupId : groupIds) {
-            store(groupId).load();
+            if (!isObsolete.test(groupId)) {
+                store(groupId).load();
+            }
         }
         return groupIds;
     }

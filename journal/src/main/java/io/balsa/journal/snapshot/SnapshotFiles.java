@@ -18,6 +18,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -395,7 +396,12 @@ public final class SnapshotFiles implements SnapshotStore {
 
     @Override
     public int[] openGroups() throws IOException {
-        return groups == null ? new int[0] : groups.open();
+        return openGroups(_ -> false);
+    }
+
+    @Override
+    public int[] openGroups(IntPredicate isObsolete) throws IOException {
+        return groups == null ? new int[0] : groups.open(isObsolete);
     }
 
     @Override

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.journal.SaysWhySkipped;
 import io.balsa.journal.TinyDisk;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,21 @@ class FilePoolTest {
                 disk.path().resolve("more"), new byte[(int) disk.path().toFile().getUsableSpace()]);
         pool.trim();
         assertThat(pooled()).isLessThan(3);
+    }
+
+    @Test
+    void anUnreadablePoolOpensEmpty() throws IOException {
+        Files.createFile(Files.createDirectory(directory.resolve("pool")).resolve("1.used"));
+        FilePool.Lister denied = _ -> {
+            throw new IOException("Permission denied");
+        };
+        FilePool.Lister damaged = _ -> Stream.generate(() -> {
+            throw new UncheckedIOException(new IOException("Input/output error"));
+        });
+
+        assertThat(new FilePool(directory, FILE, FILE, denied).isEmpty()).isTrue();
+        assertThat(new FilePool(directory, FILE, FILE, damaged).isEmpty()).isTrue();
+        assertThat(new FilePool(directory, FILE, FILE).isEmpty()).isFalse();
     }
 
     /** A life that ended before its first segment gives its numbers to the next. */

@@ -247,6 +247,21 @@ class SharedResourcesTest {
     }
 
     @Test
+    void aHostStartsAlthoughTheSnapshotsOfADeletedGroupCannotBeRead() throws IOException {
+        try (RaftHost host = host(config(1, 1))) {
+            createAndWrite(host, "deleted");
+            host.deleteGroup("deleted").join();
+            createAndWrite(host, "kept");
+        }
+        // Not even root can list a link to itself.
+        Path folder = directory.resolve("1/groups/1");
+        Files.createSymbolicLink(folder, folder);
+
+        assertThat(host(config(1, 1)).node("kept").join().submit(COMMAND).join().asLong())
+                .isEqualTo(2);
+    }
+
+    @Test
     void aNodeRunsUnpinnedIfItsProcessorDoesNotExist() {
         RaftNode node = node(config(1, 1).with("balsa.loop { profile = low-latency, cpu = 1023 }"), new Count());
         assertThat(node.submitAndWait(COMMAND, TIMEOUT).asLong()).isOne();

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -162,9 +163,10 @@ public final class SharedJournal implements AutoCloseable {
         if (snapshots == null) {
             return;
         }
+        IntPredicate isObsolete = groupId -> isDeleted(groupId) || isVacant(groupId);
         try {
-            for (int groupId : snapshots.openGroups()) {
-                if (isDeleted(groupId) || isVacant(groupId)) {
+            for (int groupId : snapshots.openGroups(isObsolete)) {
+                if (isObsolete.test(groupId)) {
                     deleteLeftovers(snapshots, groupId);
                 }
             }
