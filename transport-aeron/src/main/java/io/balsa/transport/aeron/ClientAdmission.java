@@ -41,18 +41,21 @@ final class ClientAdmission {
     private int peers;
 
     ClientAdmission(int peers, int maxClients, AeronConfig.LinkConfig links, ErrorLog log) {
+        this(peers, maxClients, links, log, Path.of("/proc/self/limits"));
+    }
+
+    ClientAdmission(int peers, int maxClients, AeronConfig.LinkConfig links, ErrorLog log, Path processLimits) {
         this.peers = peers;
         this.links = links;
         this.log = log;
         // Each client takes a socket, and the journal stops the node if it cannot open a file.
-        this.maxClients = (int) Math.min(maxClients, maxOpenFiles() / 2);
+        this.maxClients = (int) Math.min(maxClients, maxOpenFiles(processLimits) / 2);
         limitName = this.maxClients == maxClients ? "the limit of balsa.limits.max-clients" : "half of ulimit -n";
     }
 
-    private static long maxOpenFiles() {
+    private static long maxOpenFiles(Path processLimits) {
         try {
-            Matcher limit = Pattern.compile("Max open files +(\\d{1,18}) ")
-                    .matcher(Files.readString(Path.of("/proc/self/limits")));
+            Matcher limit = Pattern.compile("Max open files +(\\d{1,18}) ").matcher(Files.readString(processLimits));
             return limit.find() ? Long.parseLong(limit.group(1)) : Long.MAX_VALUE;
         } catch (IOException notLinux) {
             return Long.MAX_VALUE;
