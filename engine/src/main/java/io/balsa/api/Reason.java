@@ -60,7 +60,10 @@ public enum Reason {
     GROUP_DELETED(25),
     /** The client could not connect: the node has no room for another client. The logs of both name the limit. */
     TOO_MANY_CLIENTS(26),
-    /** The client has no session, and {@code balsa.sessions.max-open} are open. Close unused clients or raise that limit, then submit again. */
+    /**
+     * The client has no session, and {@code balsa.sessions.max-open} or {@code max-total-result-bytes} is reached. Close unused clients or raise
+     * that limit, then submit again.
+     */
     NO_FREE_SESSION(27);
 
     private static final Reason[] BY_CODE = new Reason[values().length + 1];

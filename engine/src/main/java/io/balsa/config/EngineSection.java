@@ -199,7 +199,8 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                 in.integer("max-commands", KIB, 1 << 24),
                 in.bytes("max-result-bytes", 64 * KIB, Long.MAX_VALUE / 2),
                 new SessionConfig.Messages((int) in.bytes("max-message-length", 64, 64 * MIB), (int)
-                        in.powerOfTwoBytes("message-queue-bytes", 64 * KIB, GIB)));
+                        in.powerOfTwoBytes("message-queue-bytes", 64 * KIB, GIB)),
+                in.bytes("max-total-result-bytes", 0, 1024L * GIB));
     }
 
     private static DivergenceConfig divergence(SectionReader in) {

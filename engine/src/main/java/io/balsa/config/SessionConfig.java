@@ -8,8 +8,15 @@ package io.balsa.config;
  * @param maxCommands maximum commands of one session that are in flight, or whose results it has not acknowledged
  * @param maxResultBytes maximum bytes of those results
  * @param messages the limits of messages from the state machine to sessions
+ * @param maxTotalResultBytes heap for the results of all sessions of a node or host; 0 for a quarter of the heap
  */
-public record SessionConfig(long timeoutNs, int maxOpen, int maxCommands, long maxResultBytes, Messages messages) {
+public record SessionConfig(
+        long timeoutNs,
+        int maxOpen,
+        int maxCommands,
+        long maxResultBytes,
+        Messages messages,
+        long maxTotalResultBytes) {
     /** The defaults of {@code reference.conf}. */
     public static final SessionConfig DEFAULT = new SessionConfig(3_600_000_000_000L, 65_536, 1 << 20, 64 << 20);
 
@@ -44,6 +51,11 @@ public record SessionConfig(long timeoutNs, int maxOpen, int maxCommands, long m
         }
     }
 
+    /** With the default for the results of all sessions. */
+    public SessionConfig(long timeoutNs, int maxOpen, int maxCommands, long maxResultBytes, Messages messages) {
+        this(timeoutNs, maxOpen, maxCommands, maxResultBytes, messages, 0);
+    }
+
     /** With the default for messages. */
     public SessionConfig(long timeoutNs, int maxOpen, int maxCommands, long maxResultBytes) {
         this(timeoutNs, maxOpen, maxCommands, maxResultBytes, Messages.DEFAULT);
@@ -56,6 +68,7 @@ public record SessionConfig(long timeoutNs, int maxOpen, int maxCommands, long m
                 .require(maxOpen >= 0, "must not be negative", "max-open")
                 .require(maxCommands > 0, "must be positive", "max-commands")
                 .require(maxResultBytes > 0, "must be positive", "max-result-bytes")
+                .require(maxTotalResultBytes >= 0, "must not be negative", "max-total-result-bytes")
                 .enforce();
     }
 }

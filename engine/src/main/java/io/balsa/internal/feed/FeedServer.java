@@ -107,8 +107,10 @@ final class FeedServer {
     private long appliedIndex;
     private int budget;
 
-    /** Of the pages of remote clients, as counted in the {@code ClientMemory}. */
+    /** Of the pages of remote readers, as counted in the {@code ClientMemory}. */
     private long pageBytes;
+
+    private long memberPageBytes;
 
     FeedServer(Feed feed) {
         this.feed = feed;
@@ -230,38 +232,45 @@ final class FeedServer {
         return work;
     }
 
-    /** A client's request waits while clients hold too much memory, unless no other reader has a page. */
+    /** A request waits for memory while others have pages. Members never wait for clients, or two that relay would block each other. */
     private boolean serveWithinLimit(Reader reader) {
-        boolean needsPage = reader.kind == Requester.CLIENT && reader.state == State.WAITING;
-        if (needsPage && pageBytes > 0 && !context.clientMemory().allows(READ_BYTES)) {
+        boolean needsPage = reader.kind != Requester.LOCAL && reader.state == State.WAITING;
+        boolean isMember = reader.kind == Requester.MEMBER;
+        if (needsPage
+                && (isMember ? memberPageBytes : pageBytes) > 0
+                && !context.clientMemory().allows(READ_BYTES)) {
             return false;
         }
         long before = pageBytesOf(reader);
         boolean hasAdvanced = serve(reader);
         addPageBytes(pageBytesOf(reader) - before);
+        memberPageBytes += isMember ? pageBytesOf(reader) - before : 0;
         return hasAdvanced;
     }
 
     private void countPages() {
+        memberPageBytes = 0;
         long bytes = 0;
         for (int i = 0; i < readers.size(); i++) {
             Reader reader = readers.get(i);
             boolean isUnused = reader.state == State.ANSWERED || reader.state == State.WAITING;
-            if (reader.kind == Requester.CLIENT
+            if (reader.kind != Requester.LOCAL
                     && isUnused
                     && context.clientMemory().isScarce()) {
                 reader.fetch.clear();
                 reader.fetch.releaseBuffers();
             }
             bytes += pageBytesOf(reader);
+            memberPageBytes += reader.kind == Requester.MEMBER ? pageBytesOf(reader) : 0;
         }
         addPageBytes(bytes - pageBytes);
     }
 
     private static long pageBytesOf(Reader reader) {
-        return reader.kind != Requester.CLIENT
+        boolean awaitsPage = reader.state == State.READING || reader.state == State.RELAYING;
+        return reader.kind == Requester.LOCAL
                 ? 0
-                : Math.max(reader.fetch.page().capacity(), reader.state == State.READING ? READ_BYTES : 0);
+                : Math.max(reader.fetch.page().capacity(), awaitsPage ? READ_BYTES : 0);
     }
 
     private void addPageBytes(long bytes) {

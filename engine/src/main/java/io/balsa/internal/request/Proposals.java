@@ -209,8 +209,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
                 && CommandNumber.number(sequence) > seen.expectedNumber(raft.term())) {
             // This only saves space in the log: every replica checks the order when it applies.
             answers.outOfOrder(from, seen.expectedNumber(raft.term()));
-        } else if (isOverloaded.getAsBoolean()
-                || (isOnce(kind) && !service.limits().takes(session, sequence, count))) {
+        } else if (isOverloaded.getAsBoolean() || (isOnce(kind) && !hasRoomForResults(session, sequence, count))) {
             answers.notAppended(from, Reason.BUSY);
         } else if (isBatch(kind) && length > raft.maxBatchLength()) {
             // The sender splits it.
@@ -225,6 +224,11 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
                 seen.onAppended(raft.term(), CommandNumber.number(sequence) + count);
             }
         }
+    }
+
+    private boolean hasRoomForResults(long session, long sequence, int count) {
+        return service.limits().takes(session, sequence, count)
+                && context.clientMemory().results.admits(service, session, sequence, count);
     }
 
     @Override
@@ -417,6 +421,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         cursors.poll();
         sessions.poll();
         space.publish();
+        context.clientMemory().results.update(service.retainedBytes());
         if (commandsInTurn > 0) {
             context.counters().add(Counter.BATCHES, 1);
             context.counters().add(Counter.COMMANDS, commandsInTurn);

@@ -23,6 +23,10 @@ public final class ReplyBatch {
     private static final int FRAME_OVERHEAD = Envelope.LENGTH + RepliesEncoder.BLOCK_LENGTH + ReplyEncoder.HEADER_SIZE;
     private static final int REPLY_OVERHEAD = ReplyEncoder.sbeBlockLength() + ReplyEncoder.payloadHeaderLength();
     private static final int MAX_REPLIES = ReplyEncoder.countMaxValue();
+
+    /** So many dropped replies are remembered however scarce memory is. */
+    private static final int MIN_LOST = 1024;
+
     private static final UnsafeBuffer NOTHING = new UnsafeBuffer(0, 0);
 
     private ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
@@ -132,6 +136,11 @@ public final class ReplyBatch {
                         Reason.of((int) verdict));
             }
             isSent = seal();
+            if (lost.isEmpty()) {
+                lost.trimToSize();
+                verdicts.trimToSize();
+                channel.countLost(0);
+            }
         }
     }
 
@@ -184,7 +193,7 @@ public final class ReplyBatch {
         int held = 0;
         for (ReplyDecoder each = dropped.reply(); each.hasNext(); held++) {
             each.next();
-            if (lost.size() < context.limits().maxPendingCalls()) {
+            if (mayRememberAnother()) {
                 boolean isResult = each.status() == ReplyStatus.APPLIED || each.status() == ReplyStatus.RESULTS;
                 long status = isResult ? ReplyStatus.UNKNOWN.value() : each.statusRaw();
                 lost.addLong(each.correlationId());
@@ -192,6 +201,17 @@ public final class ReplyBatch {
             }
             each.skipPayload();
         }
+        channel.countLost(lostBytes());
         return held;
+    }
+
+    /** A request that is not remembered waits for its timeout. */
+    private boolean mayRememberAnother() {
+        return lost.size() < context.limits().maxPendingCalls()
+                && (lost.size() < Math.max(MIN_LOST, lost.capacity()) || channel.mayGrowTo(lostBytes()));
+    }
+
+    private long lostBytes() {
+        return lost.isEmpty() ? 0 : 2L * Long.BYTES * lost.capacity();
     }
 }

@@ -21,6 +21,7 @@ final class ReplyChannel {
     /** Of the buffer in which the owner encodes frames, if that is long. */
     private int encoderBytes;
 
+    private long lostBytes;
     private long countedBytes;
 
     /** @param kind {@link Requester#CLIENT}, whose {@code source} is its link, or {@link Requester#MEMBER} with its id */
@@ -52,6 +53,7 @@ final class ReplyChannel {
     /** Drops the frames that wait. */
     void discard() {
         waiting.discard();
+        lostBytes = 0;
         encoderBytes = 0;
         count();
     }
@@ -72,8 +74,18 @@ final class ReplyChannel {
         return encoderBytes > 0;
     }
 
+    /** The heap in which the owner remembers the requests whose replies were dropped. */
+    void countLost(long bytes) {
+        lostBytes = bytes;
+        count();
+    }
+
+    boolean mayGrowTo(long length) {
+        return memberId != 0 || memory.allows(length);
+    }
+
     private void count() {
-        long bytes = memberId == 0 ? (long) waiting.buffer().capacity() + encoderBytes : 0;
+        long bytes = memberId == 0 ? (long) waiting.buffer().capacity() + encoderBytes + lostBytes : 0;
         memory.add(bytes - countedBytes);
         countedBytes = bytes;
     }
@@ -105,7 +117,7 @@ final class ReplyChannel {
             return true;
         }
         long needed = waiting.size() + length;
-        if (memberId == 0 && needed > waiting.buffer().capacity() / 2 && !memory.allows(needed)) {
+        if (needed > waiting.buffer().capacity() / 2 && !mayGrowTo(needed)) {
             return false;
         }
         long position = waiting.claim(Integer.BYTES + length);

@@ -96,7 +96,9 @@ final class SessionRequests {
         if (service.sessionConfig().maxOpen() == 0) {
             return Reason.FAILED;
         }
-        if (!isMember && !service.limits().mayOpen()) {
+        if (!isMember
+                && !(service.limits().mayOpen()
+                        && context.clientMemory().results.mayOpen(service.sessionConfig()))) {
             return expireSessions() ? Reason.BUSY : Reason.NO_FREE_SESSION;
         }
         if (!mayUseOrder() && isOrderImminent()) {

@@ -17,6 +17,21 @@ final class BlockPool {
 
     private final @Nullable Block[] free = new Block[LARGEST_BITS + 1];
     private int bytes;
+    private long retainedBytes;
+
+    static int heapBytes(Block block) {
+        return OVERHEAD + block.bytes.capacity();
+    }
+
+    /** The heap that the results of all sessions take. It differs between replicas. */
+    long retainedBytes() {
+        return retainedBytes;
+    }
+
+    /** Negative for what was released. */
+    void addRetained(long change) {
+        retainedBytes += change;
+    }
 
     Block take(int length) {
         int bits = bitsFor(length);
@@ -29,7 +44,7 @@ final class BlockPool {
         }
         free[bits] = block.next;
         block.next = null;
-        bytes -= OVERHEAD + block.bytes.capacity();
+        bytes -= heapBytes(block);
         return block;
     }
 
@@ -38,7 +53,7 @@ final class BlockPool {
         if (bits <= LARGEST_BITS && bytes < MAX_BYTES) {
             block.next = free[bits];
             free[bits] = block;
-            bytes += OVERHEAD + block.bytes.capacity();
+            bytes += heapBytes(block);
         }
     }
 

@@ -23,7 +23,14 @@ final class HeldNumbers {
     }
 
     void remove(long number) {
-        byNumber.remove(number);
+        RetainedResults results = byNumber.remove(number);
+        if (results != null) {
+            results.discard();
+        }
+    }
+
+    void discard() {
+        byNumber.values().forEach(RetainedResults::discard);
     }
 
     int size() {

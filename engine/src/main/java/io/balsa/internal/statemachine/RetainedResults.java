@@ -39,6 +39,11 @@ final class RetainedResults {
     private long lowest = 1;
     private long highest;
     private long resultBytes;
+    private long heapBytes;
+
+    // Of the newest block, to estimate the results to come.
+    private int newestLength;
+    private int newestCount = 1;
 
     /** Commands with consecutive numbers and indexes, and their results as a {@link ResultBlock} lays them out. */
     static final class Block {
@@ -96,6 +101,26 @@ final class RetainedResults {
         return bytes <= most;
     }
 
+    /** Estimates the heap that is taken once the results before {@code from} are released, and the commands up to {@code last} applied. */
+    long expectedHeapBytes(long from, long last) {
+        long bytes = heapBytes + Math.max(0, last - Math.max(highest, from - 1)) * newestLength / newestCount;
+        for (int i = head; i < tail && at(i).end() <= from; i++) {
+            bytes -= BlockPool.heapBytes(at(i));
+        }
+        return bytes;
+    }
+
+    private void addHeap(int change) {
+        heapBytes += change;
+        pool.addRetained(change);
+    }
+
+    /** Takes these results out of the total, before they are left to the garbage collector. */
+    void discard() {
+        pool.addRetained(-heapBytes);
+        heapBytes = 0;
+    }
+
     /** The client asks for no lower number any more. */
     void release(long from) {
         if (from <= lowest) {
@@ -116,6 +141,7 @@ final class RetainedResults {
 
     private void drop(Block block) {
         resultBytes -= block.resultBytes();
+        addHeap(-BlockPool.heapBytes(block));
         pool.give(block);
     }
 
@@ -207,6 +233,9 @@ final class RetainedResults {
         block.index = index;
         block.term = term;
         resultBytes += block.resultBytes();
+        addHeap(BlockPool.heapBytes(block));
+        newestLength = block.resultBytes();
+        newestCount = count;
         highest = Math.max(highest, block.end() - 1);
         if (head < tail && at(tail - 1).first > first) {
             late = late == null ? new TreeMap<>() : late;

@@ -392,6 +392,11 @@ public final class Service {
         return timers.size();
     }
 
+    /** The heap that the results of all sessions take on this replica. */
+    public long retainedBytes() {
+        return sessions.retainedBytes();
+    }
+
     /** How many sessions are open. */
     public int sessions() {
         return sessions.size();

@@ -138,6 +138,10 @@ final class Session {
         }
     }
 
+    long keptBytes() {
+        return kept == null ? 0 : kept.maxLength();
+    }
+
     /** The client sent something. */
     void touch(long nowMs) {
         activeMs = Math.max(activeMs, nowMs);
@@ -164,7 +168,7 @@ final class Session {
                 + TERMS_LENGTH
                 + ORDER_LENGTH
                 + (held == null ? 0 : held.maxLength())
-                + (kept == null ? 0 : kept.maxLength());
+                + keptBytes();
     }
 
     void write(ByteBuffer into) {

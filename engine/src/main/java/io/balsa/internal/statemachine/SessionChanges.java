@@ -218,8 +218,10 @@ final class SessionChanges {
         byte[] encoded = new byte[result.length()];
         result.bytes().getBytes(0, encoded);
         KeptOutcomes kept = session.kept == null ? new KeptOutcomes() : session.kept;
+        long before = session.keptBytes();
         kept.add(number, encoded, nowMs + session.timeoutMs);
         kept.trim(nowMs, bound);
         session.kept = kept;
+        sessions.addKeptBytes(session.keptBytes() - before);
     }
 }

@@ -205,7 +205,26 @@ final class Sessions {
         }
     }
 
+    /** As {@link BlockPool#retainedBytes}. */
+    long retainedBytes() {
+        return pool.retainedBytes();
+    }
+
+    /** The {@link KeptOutcomes} of a session have grown or shrunk. */
+    void addKeptBytes(long change) {
+        pool.addRetained(change);
+    }
+
+    private void discardResults(Session session) {
+        session.results.discard();
+        addKeptBytes(-session.keptBytes());
+        if (session.held != null) {
+            session.held.discard();
+        }
+    }
+
     private void forget(Session session) {
+        discardResults(session);
         byId.remove(session.id);
         recent = null;
         if (ended != null) {
@@ -231,6 +250,7 @@ final class Sessions {
     /** Forgets every session, with its results. @return those that were open */
     List<Session> evictAll() {
         List<Session> open = allOpen();
+        byId.values().forEach(this::discardResults);
         byId.clear();
         byEnd.clear();
         resumed = null;
@@ -424,6 +444,7 @@ final class Sessions {
         Session session = Session.read(id, from, pool);
         if (hasEvents) {
             session.readTerms(from);
+            addKeptBytes(session.keptBytes());
         }
         if (hasOrder) {
             session.readOrder(from);

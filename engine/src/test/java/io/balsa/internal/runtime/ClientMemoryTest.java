@@ -4,15 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.CommandFeed;
 import io.balsa.api.Outcome;
+import io.balsa.api.Reason;
+import io.balsa.codec.FeedRequestEncoder;
 import io.balsa.config.LoopConfig;
+import io.balsa.config.SessionConfig;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.client.feed.FeedFetch;
 import io.balsa.internal.client.remote.ClientLoop;
 import io.balsa.internal.client.remote.ClientSettings;
+import io.balsa.internal.peer.Links.Link;
+import io.balsa.internal.request.Requesters;
+import io.balsa.internal.wire.Envelope;
 import io.balsa.testing.MemoryClientTransport;
 import io.balsa.testing.MemoryNetwork;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -33,11 +41,12 @@ class ClientMemoryTest {
             TestConfigs.raft(),
             TestConfigs.limitsBuilder()
                     .maxClients(CLIENTS)
+                    .maxPendingCalls(1 << 20)
                     .maxResultLength(RESULT)
                     .maxReplyBacklogBytes(1 << 20)
                     .maxClientBufferBytes(2 * LIMIT)
                     .build());
-    private final TurnedCluster.Node node = cluster.leader();
+    private TurnedCluster.Node node = cluster.leader();
     private final List<Remote> clients =
             IntStream.rangeClosed(1, CLIENTS).mapToObj(Remote::new).toList();
     private long mostHeld;
@@ -58,6 +67,10 @@ class ClientMemoryTest {
                     new ClientSettings.Times(secondNs, secondNs, 2 * secondNs));
             calls = new PendingCalls(settings.limits(), cluster.clock::nowNs, id, CallEvents.logged());
             loop = new ClientLoop(settings, transport, calls, cluster.clock::nowNs, id);
+        }
+
+        CompletableFuture<Outcome> add() {
+            return calls.forms().call(CallForms.SUBMIT, new UnsafeBuffer(Adder.add(1)), 0, Long.BYTES);
         }
 
         CompletableFuture<Outcome> query() {
@@ -107,6 +120,98 @@ class ClientMemoryTest {
         }
         assertThat(commands).isEqualTo(60 * CLIENTS);
         assertThat(mostHeld).isBetween(LIMIT / 2L, (long) LIMIT);
+    }
+
+    @Test
+    void sessionsThatRetainMuchWaitWhileTheOthersAreServed() {
+        limitRetainedResults(20_000);
+        List<CompletableFuture<Outcome>> calls = new ArrayList<>();
+        clients.forEach(client -> calls.add(client.add()));
+        stallAllButTheLast();
+        for (int round = 0; round < 20; round++) {
+            clients.subList(CLIENTS - 9, CLIENTS).forEach(client -> calls.add(client.add()));
+            turns(3);
+        }
+        assertThat(calls.getLast().resultNow().isApplied()).isTrue();
+        assertThat(node.loop.parts.service.retainedBytes()).isBetween(LIMIT / 2L, (long) LIMIT);
+
+        clients.forEach(client -> client.transport.limitTo(Integer.MAX_VALUE));
+        turns(1000);
+        assertThat(calls)
+                .allSatisfy(call -> assertThat(call.resultNow().asLong()).isPositive());
+        assertThat(node.adder.sum()).isEqualTo(calls.size());
+    }
+
+    @Test
+    void newClientsAreRefusedUntilResultsAreReleased() {
+        limitRetainedResults(RESULT - Long.BYTES);
+        for (Remote client : clients.subList(0, LIMIT / RESULT + 1)) {
+            assertThat(outcome(client.add()).isApplied()).isTrue();
+        }
+        assertThat(outcome(clients.getLast().add()))
+                .isInstanceOfSatisfying(
+                        Outcome.NotAppended.class,
+                        refusal -> assertThat(refusal.reason()).isEqualTo(Reason.NO_FREE_SESSION));
+
+        node.adder.resultPadding = 0;
+        assertThat(outcome(node.add(1)).isApplied()).isTrue();
+        assertThat(outcome(clients.getFirst().add()).isApplied()).isTrue();
+        assertThat(outcome(clients.get(CLIENTS - 2).add()).isApplied()).isTrue();
+    }
+
+    @Test
+    void theIdsOfDroppedRepliesCountAgainstTheLimit() {
+        stallAllButTheLast();
+        for (int id = 0; id < 400_000; id++) {
+            node.loop.parts.answers.notAppended(Requesters.client(1, id), Reason.BUSY);
+        }
+        assertThat(node.loop.parts.context.clientMemory().held()).isBetween(LIMIT * 3L / 4, (long) LIMIT);
+
+        clients.getFirst().transport.limitTo(Integer.MAX_VALUE);
+        turns(20);
+        assertThat(node.loop.parts.context.clientMemory().held()).isLessThan(LIMIT / 2L);
+    }
+
+    @Test
+    void pagesThatAMemberRelaysCountAgainstTheLimit() {
+        TurnedCluster three = new TurnedCluster(3, TestConfigs.raft(), node.loop.parts.context.limits());
+        TurnedCluster.Node leader = three.leader();
+        TurnedCluster.Node relay = three.follower();
+        for (int i = 0; i < 60; i++) {
+            three.outcome(leader.submit(new byte[4000]));
+        }
+        three.network.link(leader.id, relay.id).limitTo(0);
+        Link link = relay.loop.parts.context.links().to(leader.id);
+        UnsafeBuffer frame = new UnsafeBuffer(new byte[Envelope.LENGTH + FeedRequestEncoder.BLOCK_LENGTH]);
+        link.envelope(frame, FeedRequestEncoder.TEMPLATE_ID, FeedRequestEncoder.BLOCK_LENGTH);
+        FeedFetch fetch = new FeedFetch(() -> {});
+        fetch.from = 1;
+        for (fetch.reader = 1; fetch.reader <= CLIENTS; fetch.reader++) {
+            fetch.writeRequest(new FeedRequestEncoder().wrap(frame, Envelope.LENGTH));
+            assertThat(link.send(frame, 0, frame.capacity())).isTrue();
+            three.turn();
+        }
+        assertThat(leader.loop.parts.context.clientMemory().held()).isBetween(LIMIT / 2L, (long) LIMIT);
+    }
+
+    private Outcome outcome(CompletableFuture<Outcome> call) {
+        turns(30);
+        return call.resultNow();
+    }
+
+    private void limitRetainedResults(int resultPadding) {
+        SessionConfig usual = SessionConfig.DEFAULT;
+        cluster.sessionConfig = new SessionConfig(
+                usual.timeoutNs(),
+                usual.maxOpen(),
+                usual.maxCommands(),
+                usual.maxResultBytes(),
+                usual.messages(),
+                LIMIT);
+        cluster.kill(node);
+        cluster.start(1);
+        node = cluster.leader();
+        node.adder.resultPadding = resultPadding;
     }
 
     private void stallAllButTheLast() {

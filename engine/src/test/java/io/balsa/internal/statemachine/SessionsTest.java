@@ -12,6 +12,35 @@ class SessionsTest {
     private static final int MANY = 20_000;
 
     @Test
+    void retainedBytesAreCountedUntilReleasedAlsoAfterARestore() {
+        Sessions sessions = new Sessions();
+        sessions.switchEventsOn(1);
+        sessions.switchOrderOn();
+        sessions.switchStrictOrderOn();
+        Session session = sessions.open(1, 1000, 0);
+        sessions.hold(session, 3);
+        sessions.hold(session, 4);
+        for (int number = 1; number <= 4; number++) {
+            session.resultsOf(number).refuse(number, number, 1);
+        }
+        long each = sessions.retainedBytes() / 4;
+        session.results.release(2);
+        session.endHold(3, 5, 1);
+        assertThat(sessions.retainedBytes()).isPositive().isEqualTo(3 * each);
+
+        session.kept = new KeptOutcomes();
+        session.kept.add(1, new byte[100], 1000);
+        Sessions expiring = Objects.requireNonNull(Sessions.of(sessions.toBytes()));
+        Sessions evicted = Objects.requireNonNull(Sessions.of(sessions.toBytes()));
+        assertThat(expiring.retainedBytes()).isEqualTo(3 * each + session.keptBytes());
+
+        expiring.reach(1000);
+        evicted.evictAll();
+        assertThat(expiring.retainedBytes()).isZero();
+        assertThat(evicted.retainedBytes()).isZero();
+    }
+
+    @Test
     void sessionsThatEndOneByOneCostLinearWork() {
         Sessions sessions = new Sessions();
         for (int id = 1; id <= MANY; id++) {
