@@ -5,7 +5,7 @@ import io.balsa.api.Membership;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.simulator.frame.SentFrame;
 import io.balsa.spi.EntryFrame;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.agrona.collections.Long2LongHashMap;
@@ -15,7 +15,7 @@ final class ReplacementsApplied extends Checker {
     /** By node, the most in any of its incarnations. */
     private final Long2LongHashMap applied = new Long2LongHashMap(0);
 
-    private final Map<Learning, Long> required = new HashMap<>();
+    private final Map<Learning, Long> required = new LinkedHashMap<>();
 
     private record Learning(long term, int learner) {}
 
