@@ -66,7 +66,9 @@ public final class DivergenceMonitor implements LoopPart {
     long appliedIndex;
     private boolean isRestored;
 
-    private boolean hasNews;
+    /** The next turn reports to all members. */
+    boolean hasNews;
+
     private boolean isAsleep;
     private boolean awaitsVotes;
     /** A member that is a copy or in a dispute needs the next check, even if this replica falls asleep. */
@@ -156,6 +158,9 @@ public final class DivergenceMonitor implements LoopPart {
         taker.start(on.intervalNs, hasher, appliedIndex);
         resume(on);
         fenceIfOverruled(on);
+        if (service.isFenced() && decisions.isOverruled() && !lineage.isIndependent() && snapshots != null) {
+            on.fence.resumeInstall(snapshots);
+        }
     }
 
     /** Goes on with the fence or the dispute of the last run. */
@@ -567,10 +572,6 @@ public final class DivergenceMonitor implements LoopPart {
 
     boolean hasState() {
         return appliedIndex > 0 && !service.isDiscarded();
-    }
-
-    void reportSoon() {
-        hasNews = true;
     }
 
     /** For the simulator's checker. */

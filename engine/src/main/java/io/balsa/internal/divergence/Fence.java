@@ -117,7 +117,15 @@ final class Fence {
         step = Step.INSTALLED;
     }
 
-    /** The installed snapshot was overruled while it was being read. */
+    /** The last run may have stored a fetched snapshot. The evidence is set aside now, or the next one would push it out of the store. */
+    void resumeInstall(Snapshots snapshots) {
+        SnapshotHead restored = snapshots.newest();
+        if (restored != null) {
+            onInstalled(restored);
+        }
+    }
+
+    /** The installed snapshot is not known to follow the newest decision. */
     void fetchAgain() {
         step = Step.FETCHING;
     }

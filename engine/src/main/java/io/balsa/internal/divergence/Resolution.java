@@ -72,7 +72,7 @@ public final class Resolution {
         }
         if (token == ResolveReply.QUERY) {
             // A sleeping group does not repeat a lost report.
-            monitor.reportSoon();
+            monitor.hasNews = true;
             return reply(Step.DONE, "");
         }
         if (isChosen() && (token == decidedToken || (token == token() && !hasDispute()))) {

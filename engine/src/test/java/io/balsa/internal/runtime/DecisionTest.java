@@ -200,6 +200,24 @@ class DecisionTest extends DisputeFixture {
     }
 
     @Test
+    void theSavedStateSurvivesACrashRightAfterTheInstall() {
+        disputeWithCopy(true);
+        long index = node(1).loop.appliedIndex();
+        choose(2);
+        cluster.until("the install", () -> node(1).count(Counter.SNAPSHOTS_INSTALLED) == 1);
+        SnapshotHead saved = cluster.store(1).list().getLast();
+        assertThat(saved.index()).isEqualTo(index);
+        cluster.kill(node(1));
+        assertAllHave(rightSum);
+        purge();
+
+        start(1);
+
+        assertAllHave(rightSum);
+        assertThat(cluster.store(1).evidence()).anyMatch(saved::isSame);
+    }
+
+    @Test
     void aNewMemberAndOneWithoutSnapshotsGetTheStateWithoutAFence() throws IOException {
         disputeWithCopy(true);
         choose(2);

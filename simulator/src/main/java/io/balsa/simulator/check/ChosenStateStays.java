@@ -37,7 +37,7 @@ final class ChosenStateStays extends Checker {
         if (chosen.id() == node.id() && !node.storage().wasSnapshotHarmed()) {
             require(operator.hasChosenState(node), view, "was chosen, and has lost that state");
             require(
-                    !operator.confirmed().isAfter(DisputeOperator.followed(node)),
+                    !operator.confirmed().isAfter(DisputeOperator.newest(node)),
                     view,
                     "has forgotten a decision that it confirmed");
         }
