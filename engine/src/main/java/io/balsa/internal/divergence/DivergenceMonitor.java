@@ -157,10 +157,6 @@ public final class DivergenceMonitor implements LoopPart {
         }
         taker.start(on.intervalNs, hasher, appliedIndex);
         resume(on);
-        fenceIfOverruled(on);
-        if (service.isFenced() && decisions.isOverruled() && !lineage.isIndependent() && snapshots != null) {
-            on.fence.resumeInstall(snapshots);
-        }
     }
 
     /** Goes on with the fence or the dispute of the last run. */
@@ -174,6 +170,10 @@ public final class DivergenceMonitor implements LoopPart {
         } else if (dispute != null) {
             on.reports.isDisputed = true;
             reportDispute(dispute);
+        }
+        fenceIfOverruled(on);
+        if (service.isFenced() && decisions.isOverruled() && !lineage.isIndependent() && snapshots != null) {
+            on.fence.resumeInstall(snapshots);
         }
     }
 
