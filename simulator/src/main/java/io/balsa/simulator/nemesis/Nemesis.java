@@ -36,7 +36,7 @@ public final class Nemesis {
     private static final int FEED = 5_201;
     private static final int CLIENT_RESTARTS = 1 << 22;
     private static final int DIVERGENCES = 48 << 20;
-    private static final int DISPUTES = 55 << 20;
+    private static final int DISPUTES = (55 << 20) + 70;
     private static final int FULL_DISKS = 46 << 20;
     private static final int REPAIRS = 50 << 20;
     private static final long MIN_GAP_MS = 100;
