@@ -4,6 +4,7 @@ import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.LogSource;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -60,6 +61,11 @@ public final class Groups {
                     + (GroupNames.newest(log).find(id) instanceof Catalogue.Entry entry
                             ? "; its replicas are on the hosts " + entry.hosts()
                             : ", which was deleted"));
+        }
+        if (timeMs == Long.MAX_VALUE && GroupNames.newest(log).isDeleted(id)) {
+            long atMs = selected.completeAtMs();
+            warnings.accept("group " + group + " was deleted, and this copy may lack its last entries"
+                    + (atMs > 0 ? "; it is complete as of " + Instant.ofEpochMilli(atMs) : ""));
         }
         return new Selection(id, selected);
     }

@@ -215,6 +215,11 @@ final class ReplayCommand implements Callable<Integer> {
         if (replayer.index() == 0) {
             throw new UserError("no entry was replayed, so there is nothing to back up");
         }
+        if (bounds.hasTime() && !replayer.hasReachedStop()) {
+            throw new UserError("no backup was written, because the source may lack entries before "
+                    + Instant.ofEpochMilli(bounds.toTimeMs()) + "; choose an earlier time, or --to-index "
+                    + replayer.index() + " for all that it has");
+        }
         try (StillBusy busy = new StillBusy(spec.commandLine().getErr(), "writing the backup")) {
             // Two versions reach different states at one index, and a restored cluster's history follows from this id.
             BackupFile.write(file, replayer.head(new SecureRandom().nextLong()), replayer::writeSnapshot);

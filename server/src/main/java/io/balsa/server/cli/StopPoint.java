@@ -103,7 +103,7 @@ final class StopPoint {
             return Instant.ofEpochMilli(Long.parseLong(text));
         }
         if (text.matches("\\d\\d:\\d\\d:\\d\\d\\.\\d{3}")) {
-            // As in a node's log, which has no date.
+            // As in the log of a release before 0.4.0, which has no date.
             LocalDateTime today = now.with(LocalTime.parse(text));
             return resolve(today.isAfter(now) ? today.minusDays(1) : today, zone);
         }

@@ -71,6 +71,32 @@ class DeletedGroupBackupTest {
     }
 
     @Test
+    void aReplayWritesNoBackupForATimeThatItsCopyLacks() {
+        Instant copied = catchUp();
+        add("orders", 1);
+        Instant written = Instant.now();
+        host.deleteGroup("orders").join();
+        catchUp();
+        Path state = folder.resolve("state");
+        String toTime = "--group orders --write-backup " + state + " --to-time ";
+
+        assertThat(replay(2, toTime + written)).contains("may lack entries");
+        assertThat(state).doesNotExist();
+        assertThat(replay(toTime + copied)).contains("replayed 3 commands").doesNotContain("warning");
+    }
+
+    @Test
+    void aReplayToTheEndWarnsThatTheLastWritesMayBeMissing() {
+        catchUp();
+        add("orders", 1);
+        host.deleteGroup("orders").join();
+        catchUp();
+
+        assertThat(replay("--group orders")).contains("replayed 3 commands", "warning: group orders was deleted");
+        assertThat(replay("--group other")).doesNotContain("warning");
+    }
+
+    @Test
     void aNameMeansTheGroupThatHadItAtTheChosenTime() throws IOException {
         String first = "--group orders --to-time " + catchUp();
         host.deleteGroup("orders").join();
@@ -130,7 +156,11 @@ class DeletedGroupBackupTest {
     }
 
     private String replay(String options) {
-        return expect(0, "replay " + backup + " --class " + Tally.class.getName() + "#forReplay " + options);
+        return replay(0, options);
+    }
+
+    private String replay(int exitCode, String options) {
+        return expect(exitCode, "replay " + backup + " --class " + Tally.class.getName() + "#forReplay " + options);
     }
 
     private Map<String, Long> restored(String options) throws IOException {
