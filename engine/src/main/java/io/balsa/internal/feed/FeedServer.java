@@ -54,6 +54,7 @@ final class FeedServer {
 
         final long source;
         final long id;
+        final ReadBarrier barrier = new ReadBarrier();
         /** Of a local reader: its own, which must not be touched once it is answered. */
         FeedFetch fetch;
 
@@ -216,6 +217,7 @@ final class FeedServer {
         reader.requests++;
         reader.isAhead = false;
         reader.endIndex = 0;
+        reader.barrier.reset();
         reader.heardNs = context.clock().nowNs();
     }
 
@@ -339,7 +341,9 @@ final class FeedServer {
     private void serveEnd(Reader reader, FeedFetch fetch) {
         // Until an entry of the leader's term is committed, the end of the committed log is not known.
         if (reader.endIndex == 0 && raft.leaderId() != 0 && raft.termAt(raft.commitIndex()) == raft.term()) {
-            reader.endIndex = raft.knownCommitIndex();
+            // A backup calls itself complete at this end, so a leader first rules out that it was deposed.
+            boolean mustWait = fetch.mode == FeedMode.LOG && context.isLeader() && !reader.barrier.isPassed(raft);
+            reader.endIndex = mustWait ? 0 : raft.knownCommitIndex();
         }
         long last = reader.endIndex;
         if (last == 0 || last > Math.min(appliedIndex, raft.lastIndex())) {

@@ -14,6 +14,7 @@ import io.balsa.config.SecurityConfig.Mode;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.SessionCalls;
+import io.balsa.internal.client.feed.LogFeed;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
 import io.balsa.testing.CertifiedClient;
@@ -183,6 +184,26 @@ class FeedTest {
 
         assertThat(cutOff.loop.raft().lastIndex()).isGreaterThan(lastIndex);
         assertThat(feed.poll(command -> {}, Duration.ZERO)).isZero();
+    }
+
+    @Test
+    void onlyALeaderWithAMajorityTellsABackupWhereTheLogEnds() {
+        add(1, 1);
+        Node leader = cluster.leader();
+        assertThat(endOfLogAt(leader)).isEqualTo(leader.loop.raft().commitIndex() + 1);
+
+        cluster.network.isolate(leader.id);
+        assertThat(endOfLogAt(leader)).isEqualTo(CommandFeed.END);
+    }
+
+    private long endOfLogAt(Node node) {
+        try (CommandFeed feed = node.calls.feeds().tail(CommandFeed.END)) {
+            for (int i = 0; i < 20; i++) {
+                LogFeed.of(feed).pollEntries(_ -> {}, Duration.ZERO);
+                cluster.turns(1);
+            }
+            return feed.position();
+        }
     }
 
     @Test

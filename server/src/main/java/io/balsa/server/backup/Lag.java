@@ -62,7 +62,8 @@ final class Lag implements AutoCloseable {
     private void poll(Question question) {
         CommandFeed feed = question.feed();
         try {
-            feed.poll(_ -> {}, Duration.ZERO);
+            // Only for a reader of entries does a leader confirm the end with a majority.
+            LogFeed.of(feed).pollEntries(_ -> {}, Duration.ZERO);
         } catch (CommandFeed.GapException | CommandFeed.LogChangedException afterTheEnd) {
             // That concerns this feed's read-ahead, and says nothing about the copy.
             feed.close();
