@@ -31,7 +31,7 @@ public final class OwnSession {
     private static final int MOST_DOUBLINGS = 4;
 
     private final PendingCalls calls;
-    private final RequestWindow settlements = new RequestWindow();
+    private @Nullable RequestWindow settlements;
 
     /** Of the timeout of requests about the session. */
     private byte doublings;
@@ -367,8 +367,16 @@ public final class OwnSession {
     }
 
     private @Nullable Doubt nextDoubt() {
-        boolean isDue = nowNs - settleAtNs >= 0 && settlements.hasRoom(calls.queue()) && !calls.isClosed();
+        boolean isDue = nowNs - settleAtNs >= 0
+                && calls.unknownOutcomes().hasUnsettled()
+                && settlements().hasRoom(calls.queue())
+                && !calls.isClosed();
         return isDue ? calls.unknownOutcomes().next() : null;
+    }
+
+    private RequestWindow settlements() {
+        settlements = settlements == null ? new RequestWindow() : settlements;
+        return settlements;
     }
 
     private void open() {
@@ -385,11 +393,11 @@ public final class OwnSession {
             end(doubt, new Outcome.Unknown(Reason.FORGOTTEN));
             return true;
         }
-        settlements.onSent();
+        settlements().onSent();
         DirectBuffer request = encode(SessionChange.SETTLE, command.session(), command.number(), command.check(), 0);
         boolean isAsked = askWithBackOff(request, new Settling(doubt));
         if (!isAsked) {
-            settlements.onFailed();
+            settlements().onFailed();
             calls.unknownOutcomes().putBack(doubt);
         }
         return isAsked;
@@ -541,13 +549,13 @@ public final class OwnSession {
 
         @Override
         public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
-            settlements.onAnswered();
+            settlements().onAnswered();
             end(doubt, SettledCommand.read(result, offset, length));
         }
 
         @Override
         public void onNotAppended(long correlationId, Reason reason) {
-            settlements.onFailed();
+            settlements().onFailed();
             if (isDenial(reason)) {
                 end(doubt, new Outcome.Unknown(reason));
             } else {
@@ -557,7 +565,7 @@ public final class OwnSession {
 
         @Override
         public void onUnknown(long correlationId, Reason reason) {
-            settlements.onFailed();
+            settlements().onFailed();
             askLater(doubt);
         }
     }

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UnknownOutcomes {
     private final ArrayDeque<Doubt> unsettled = new ArrayDeque<>(0);
-    private final OutcomeTable<Doubt> told = new OutcomeTable<>();
+
+    /** Null until {@link #told()} is called. */
+    private @Nullable OutcomeTable<Doubt> told;
+
     private volatile boolean isOver;
 
     /** Commands that were given up and may still be applied, and those among them that a later chain would not exclude. */
@@ -60,9 +63,14 @@ public final class UnknownOutcomes {
         /** The outcome for the caller, by which it can ask later. Any thread. */
         Outcome.Unknown tell(Reason reason) {
             Outcome.Unknown outcome = id == null ? new Outcome.Unknown(reason) : id.unknown(reason);
-            told.put(outcome, this);
+            told().put(outcome, this);
             return outcome;
         }
+    }
+
+    private synchronized OutcomeTable<Doubt> told() {
+        told = told == null ? new OutcomeTable<>() : told;
+        return told;
     }
 
     /** A command ended so. Loop thread. */
@@ -137,7 +145,7 @@ public final class UnknownOutcomes {
     /** What became of a command, or the same outcome again when that is not known in time; null for one from elsewhere. Any thread. */
     @Nullable
     CompletableFuture<Outcome> ask(Outcome.Unknown outcome, long timeoutNs) {
-        Doubt doubt = told.get(outcome);
+        Doubt doubt = told().get(outcome);
         if (doubt == null) {
             return null;
         }

@@ -40,7 +40,6 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
     private final Int2ObjectHashMap<DuplicateFilter> seenFrom = new Int2ObjectHashMap<>();
 
     private final Checksum checksum = new Checksum();
-    private final Requester earlier = new Requester();
 
     /** Of the request that is being handled. */
     private final Requester from = new Requester();
@@ -313,7 +312,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
             while (pending.lastIndex() >= index) {
                 // An entry of an earlier leadership of this node stood there. It was truncated here, but may live
                 // elsewhere.
-                answers.unknown(pending.removeLast(earlier), Reason.LEADER_LOST);
+                answers.unknown(pending.removeLast(new Requester()), Reason.LEADER_LOST);
             }
             pending.add(index, raft.term(), from);
         }
@@ -399,6 +398,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
     @Override
     public void releaseBuffers() {
         pending.releaseBuffers();
+        sessions.releaseBuffers();
         if (!seenFrom.isEmpty()) {
             seenFrom.forEachInt((member, seen) -> seen.shrink(service::hasReleased));
         }

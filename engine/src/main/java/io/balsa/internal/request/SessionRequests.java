@@ -28,11 +28,13 @@ final class SessionRequests {
     /** No command has a higher number. */
     private static final long MAX_NUMBER = 1L << 51;
 
-    private final UnsafeBuffer entry = new UnsafeBuffer(new byte[WITH_TERMS]);
+    private static final UnsafeBuffer NOTHING = new UnsafeBuffer(new byte[0]);
+
     private final LoopContext context;
     private final Raft raft;
     private final Service service;
     private final MemberVersions versions;
+    private UnsafeBuffer entry = NOTHING;
     private int entryLength;
     private SessionChange requested = SessionChange.NULL_VAL;
 
@@ -56,6 +58,10 @@ final class SessionRequests {
         return entry;
     }
 
+    void releaseBuffers() {
+        entry = NOTHING;
+    }
+
     int entryLength() {
         return entryLength;
     }
@@ -74,7 +80,7 @@ final class SessionRequests {
         if (length < TERMS_AT) {
             return Reason.FAILED;
         }
-        entry.setMemory(0, WITH_TERMS, (byte) 0);
+        entry = new UnsafeBuffer(new byte[WITH_TERMS]);
         entry.putBytes(0, payload, offset, length < WITH_TERMS ? TERMS_AT : WITH_TERMS);
         SessionEntryDecoder request =
                 new SessionEntryDecoder().wrap(entry, 0, TERMS_AT, SessionEntryDecoder.SCHEMA_VERSION);
@@ -120,7 +126,7 @@ final class SessionRequests {
         boolean isDue = service.isSessionDue(nowMs);
         if (isDue && raft.commitIndex() == raft.lastIndex()) {
             raft.origin(0, 0, nowMs);
-            raft.append(EntryType.NO_OP, entry, 0, 0);
+            raft.append(EntryType.NO_OP, NOTHING, 0, 0);
         }
         return isDue || service.reachedTerm() != raft.term();
     }
@@ -227,7 +233,7 @@ final class SessionRequests {
                 && recordedIndex <= service.reachedIndex()
                 && raft.takesCommands()) {
             raft.origin(0, versions.lowest(), context.clock().nowMs());
-            recordedIndex = raft.append(EntryType.NO_OP, entry, 0, 0);
+            recordedIndex = raft.append(EntryType.NO_OP, NOTHING, 0, 0);
         }
     }
 

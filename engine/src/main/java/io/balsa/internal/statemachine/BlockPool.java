@@ -1,7 +1,6 @@
 package io.balsa.internal.statemachine;
 
 import io.balsa.internal.statemachine.RetainedResults.Block;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Blocks of results that sessions have released, by sizes that are powers of two, so that applying commands allocates nothing. Loop thread. */
@@ -15,7 +14,10 @@ final class BlockPool {
     /** What a block takes beside its results, roughly. */
     private static final int OVERHEAD = 128;
 
-    private final @Nullable Block[] free = new Block[LARGEST_BITS + 1];
+    /** Shared by empty pools, and never written. */
+    private static final @Nullable Block[] NONE = new Block[LARGEST_BITS + 1];
+
+    private @Nullable Block[] free = NONE;
     private int bytes;
     private long retainedBytes;
 
@@ -51,6 +53,9 @@ final class BlockPool {
     void give(Block block) {
         int bits = bitsFor(block.bytes.capacity());
         if (bits <= LARGEST_BITS && bytes < MAX_BYTES) {
+            if (free == NONE) {
+                free = NONE.clone();
+            }
             block.next = free[bits];
             free[bits] = block;
             bytes += heapBytes(block);
@@ -58,7 +63,7 @@ final class BlockPool {
     }
 
     void clear() {
-        Arrays.fill(free, null);
+        free = NONE;
         bytes = 0;
     }
 
