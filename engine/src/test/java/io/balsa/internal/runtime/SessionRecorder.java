@@ -71,7 +71,7 @@ final class SessionRecorder implements StateMachine {
 
     @Override
     public StateSnapshot snapshot() {
-        return adder.snapshot();
+        return Objects.requireNonNull(adder.snapshot());
     }
 
     @Override
