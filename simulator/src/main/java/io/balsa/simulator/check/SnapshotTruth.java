@@ -24,6 +24,9 @@ final class SnapshotTruth extends Checker {
     /** By node: up to where it has purged its log to remove a hole. */
     private final Long2LongHashMap holesPurged = new Long2LongHashMap(UNKNOWN);
 
+    /** By node: the last such purge that was seen to be covered by a listed snapshot. */
+    private final Long2LongHashMap coveredHoles = new Long2LongHashMap(UNKNOWN);
+
     /** By node: the part before its log that a snapshot covered when a damaged journal was recovered. */
     private final Long2LongHashMap coveredAtStart = new Long2LongHashMap(UNKNOWN);
 
@@ -64,6 +67,9 @@ final class SnapshotTruth extends Checker {
         long kept = Math.max(Math.max(oldest, forRepair), beganAfter.get(node.id()));
         kept = Math.max(kept, coveredAtStart.get(node.id()));
         require(purged <= kept, node, "purged its log up to %d, its older snapshot is of %d", purged, kept);
+        if (purged <= forRepair) {
+            coveredHoles.put(node.id(), purged);
+        }
     }
 
     private void requireTrue(NodeView node, SnapshotHead head) {
@@ -101,7 +107,7 @@ final class SnapshotTruth extends Checker {
 
     /**
      * The last turn may have purged a hole. With page-cache, recovery also takes a missing first segment for a purge. Both rely on the newest
-     * snapshot, which the restore may then find damaged. The node is without a state in that case, which {@link StateRecovery} checks.
+     * snapshot, which the restore may then find damaged or deleted. The node is without a state in that case, which {@link StateRecovery} checks.
      */
     @Override
     void onStart(NodeView node, Recovered recovered) {
@@ -109,6 +115,9 @@ final class SnapshotTruth extends Checker {
         if (real != null && real.storage().isJournalDamaged()) {
             holesPurged.put(node.id(), recovered.firstIndex() - 1);
             long covered = Math.max(real.storage().highestSnapshotIndex(), coveredAtStart.get(node.id()));
+            if (real.storage().wasSnapshotHarmed()) {
+                covered = Math.max(covered, coveredHoles.get(node.id()));
+            }
             coveredAtStart.put(node.id(), Math.min(covered, recovered.firstIndex() - 1));
         } else {
             coveredAtStart.remove(node.id());
