@@ -22,6 +22,7 @@ MOVED_PAGES = {
     ROOT / "README.md": "index.md",
     INDEX: "contents.md",
     ROOT / "ARCHITECTURE.md": "architecture.md",
+    ROOT / "CHANGELOG.md": "changelog.md",
     ROOT / "CONTRIBUTING.md": "contributing.md",
 }
 SERVED_AS_THEY_ARE = {".md", ".png", ".svg"}

@@ -10,7 +10,7 @@ exclude_docs: |
   *.cfg
   *.tla
   *.txt
-watch: [../README.md, ../ARCHITECTURE.md, ../CONTRIBUTING.md]
+watch: [../README.md, ../ARCHITECTURE.md, ../CHANGELOG.md, ../CONTRIBUTING.md]
 hooks: [hooks.py]
 
 strict: true

@@ -19,8 +19,8 @@ record Page(Path file, String text) {
 
     static List<Page> all() {
         Path docs = Repository.ROOT.resolve("docs");
-        Stream<Path> beside =
-                Stream.of("README.md", "ARCHITECTURE.md", "CONTRIBUTING.md").map(Repository.ROOT::resolve);
+        Stream<Path> beside = Stream.of("README.md", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md")
+                .map(Repository.ROOT::resolve);
         return Stream.concat(beside, Repository.filesUnder(docs, ".md").stream())
                 .map(file -> new Page(file, Repository.read(file)))
                 .toList();
