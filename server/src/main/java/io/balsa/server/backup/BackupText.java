@@ -4,7 +4,7 @@ import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.journal.backup.GroupWriter;
 import io.balsa.journal.backup.Manifest;
 import io.balsa.server.console.Table;
-import io.balsa.server.host.HostsStatus;
+import io.balsa.server.survey.HostsStatus;
 import io.balsa.spi.TimeStamps;
 import java.time.Instant;
 import java.util.Comparator;

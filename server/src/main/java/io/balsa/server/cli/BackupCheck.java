@@ -8,7 +8,7 @@ import io.balsa.journal.snapshot.HostBackupFile;
 import io.balsa.server.backup.BackupText;
 import io.balsa.server.cli.ClusterConnection.Failure;
 import io.balsa.server.console.StillBusy;
-import io.balsa.server.host.HostsStatus;
+import io.balsa.server.survey.HostsStatus;
 import io.balsa.spi.TimeStamps;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -3,7 +3,7 @@ package io.balsa.server.cli;
 import io.balsa.api.Member;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
-import io.balsa.server.cluster.NodeInfo;
+import io.balsa.server.survey.NodeInfo;
 import io.balsa.server.survey.RaftPorts;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -10,7 +10,7 @@ import io.balsa.internal.host.catalogue.CatalogueCalls;
 import io.balsa.server.cli.ClusterConnection.Failure;
 import io.balsa.server.console.StillBusy;
 import io.balsa.server.console.Table;
-import io.balsa.server.host.HostsStatus;
+import io.balsa.server.survey.HostsStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

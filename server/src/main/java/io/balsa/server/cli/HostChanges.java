@@ -1,7 +1,7 @@
 package io.balsa.server.cli;
 
-import static io.balsa.server.host.HostsStatus.count;
-import static io.balsa.server.host.HostsStatus.names;
+import static io.balsa.server.survey.HostsStatus.count;
+import static io.balsa.server.survey.HostsStatus.names;
 
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.ClusterRefusal;

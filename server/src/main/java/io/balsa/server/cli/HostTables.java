@@ -1,7 +1,7 @@
 package io.balsa.server.cli;
 
 import io.balsa.server.console.Table;
-import io.balsa.server.host.HostsStatus;
+import io.balsa.server.survey.HostsStatus;
 import java.util.Locale;
 import java.util.function.ToLongFunction;
 

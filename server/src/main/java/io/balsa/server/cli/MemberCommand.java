@@ -8,7 +8,7 @@ import io.balsa.api.MembershipChange;
 import io.balsa.config.Address;
 import io.balsa.internal.host.HostReport;
 import io.balsa.internal.host.HostValues;
-import io.balsa.server.host.HostsStatus;
+import io.balsa.server.survey.HostsStatus;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /** Reads a node's configuration for a command. */
-final class NodeFile {
+public final class NodeFile {
     private NodeFile() {}
 
     /** The file may be an embedder's, whose own sections no command of {@code balsa} knows. */
@@ -18,7 +18,7 @@ final class NodeFile {
     }
 
     /** For a node of this server, which has no foreign sections: an unknown one is a mistake, and its settings must not be dropped. */
-    static BalsaConfig loadOwn(Path file) {
+    public static BalsaConfig loadOwn(Path file) {
         try {
             return BalsaConfig.load(file);
         } catch (ConfigException e) {

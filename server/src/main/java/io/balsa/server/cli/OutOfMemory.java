@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
  * Ends the process when a thread finds no memory left: it would keep its port and answer nobody. {@code ./balsa} has the JVM do
  * that by itself; the manifest of a jar cannot carry the flag. What is needed then is made here before.
  */
-final class OutOfMemory {
+public final class OutOfMemory {
     private static final int EXIT_CODE = 3;
     private static final OutputStream ERR = new FileOutputStream(FileDescriptor.err);
     private static final byte[] MESSAGE =
@@ -33,7 +33,7 @@ final class OutOfMemory {
     }
 
     /** Does not return when it was that. */
-    static void endIfCausedBy(Throwable thrown) {
+    public static void endIfCausedBy(Throwable thrown) {
         for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
             if (cause instanceof OutOfMemoryError) {
                 end();

@@ -1,6 +1,6 @@
 package io.balsa.server.cli;
 
-import io.balsa.server.host.HostsStatus;
+import io.balsa.server.survey.HostsStatus;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;

@@ -8,12 +8,12 @@ import java.util.concurrent.TimeUnit;
  * Closes a node or host when the process is told to end, and ends the process without it when closing takes too long: whatever hangs
  * then, the journal recovers from a process that was killed.
  */
-final class StopOnSignal {
+public final class StopOnSignal {
     private static final int HALTED = 1;
 
     private StopOnSignal() {}
 
-    static void install(Runnable close, Duration limit) {
+    public static void install(Runnable close, Duration limit) {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> close(close, limit), "balsa-stop"));
     }
 

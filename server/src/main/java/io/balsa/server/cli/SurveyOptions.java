@@ -1,12 +1,12 @@
 package io.balsa.server.cli;
 
 import io.balsa.config.BalsaConfig;
-import io.balsa.server.cluster.Inquiry;
-import io.balsa.server.cluster.NodeInfo;
 import io.balsa.server.console.StillBusy;
 import io.balsa.server.doctor.Doctor;
-import io.balsa.server.host.HostsStatus;
 import io.balsa.server.survey.ClusterReport;
+import io.balsa.server.survey.HostsStatus;
+import io.balsa.server.survey.Inquiry;
+import io.balsa.server.survey.NodeInfo;
 import io.balsa.server.survey.RaftPorts;
 import io.balsa.server.survey.Survey;
 import java.io.PrintWriter;

@@ -11,7 +11,7 @@ import io.balsa.journal.JournalDump;
 import io.balsa.journal.JournalHistory;
 import io.balsa.journal.snapshot.SnapshotFiles;
 import io.balsa.server.console.StillBusy;
-import io.balsa.server.host.HostsStatus;
+import io.balsa.server.survey.HostsStatus;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.NodeIdentity;

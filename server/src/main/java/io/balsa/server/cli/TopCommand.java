@@ -1,8 +1,8 @@
 package io.balsa.server.cli;
 
 import io.balsa.server.console.Table;
-import io.balsa.server.host.HostsStatus;
 import io.balsa.server.survey.ClusterReport;
+import io.balsa.server.survey.HostsStatus;
 import io.balsa.server.survey.MemberReport;
 import io.balsa.server.survey.Survey;
 import java.io.PrintWriter;

@@ -1,8 +1,4 @@
-/**
- * The command line: {@code node}, {@code demo}, {@code chaos}, {@code journal}. Reads arguments, prints, and ends with 0 when
- * all is well, 1 when something failed on the way, 2 when what it was given is wrong. Sees everything; only {@code Main}
- * imports it.
- */
+/** The operator's command line. It exits with 0 on success, 1 on a failure, and 2 for invalid arguments or configuration. */
 @NullMarked
 package io.balsa.server.cli;
 

@@ -1,6 +1,7 @@
 package io.balsa.server.cluster;
 
 import io.balsa.server.client.ClientTls;
+import io.balsa.server.survey.NodeInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

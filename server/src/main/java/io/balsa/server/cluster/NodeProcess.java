@@ -2,6 +2,8 @@ package io.balsa.server.cluster;
 
 import io.balsa.server.client.ClientTls;
 import io.balsa.server.client.RedisClient;
+import io.balsa.server.survey.Inquiry;
+import io.balsa.server.survey.NodeInfo;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

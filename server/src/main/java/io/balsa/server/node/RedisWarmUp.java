@@ -9,7 +9,6 @@ import io.balsa.internal.warmup.WarmUpRun;
 import io.balsa.internal.warmup.Workload;
 import io.balsa.server.client.ClientTls;
 import io.balsa.server.client.RedisClient;
-import io.balsa.server.client.SampleCommands;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

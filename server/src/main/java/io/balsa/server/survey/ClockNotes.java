@@ -1,7 +1,6 @@
 package io.balsa.server.survey;
 
 import io.balsa.internal.runtime.ClockAdvice;
-import io.balsa.server.cluster.NodeInfo;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,6 @@ package io.balsa.server.survey;
 
 import io.balsa.internal.runtime.StatusValues;
 import io.balsa.journal.errors.DiskShortage;
-import io.balsa.server.cluster.NodeInfo;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.balsa.server.survey;
 
 import io.balsa.internal.wire.StatusFrames;
-import io.balsa.server.cluster.NodeInfo;
 
 /** What a member says of how its data compares with the others', as a note of {@code status}. */
 public final class DivergenceNotes {

@@ -1,6 +1,5 @@
 package io.balsa.server.survey;
 
-import io.balsa.server.cluster.NodeInfo;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.stream.Stream;

@@ -2,9 +2,6 @@ package io.balsa.server.survey;
 
 import io.balsa.config.Address;
 import io.balsa.internal.wire.StatusFrames;
-import io.balsa.server.cluster.Inquiry;
-import io.balsa.server.cluster.NodeInfo;
-import io.balsa.server.cluster.StatusProbe;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.NodeIdentity;
 import java.net.InetSocketAddress;

@@ -1,7 +1,6 @@
 package io.balsa.server.survey;
 
 import io.balsa.internal.host.server.HostStorage;
-import io.balsa.server.cluster.NodeInfo;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

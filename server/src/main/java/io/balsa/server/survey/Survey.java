@@ -3,8 +3,6 @@ package io.balsa.server.survey;
 import io.balsa.api.Member;
 import io.balsa.config.BalsaConfig;
 import io.balsa.server.client.ClientTls;
-import io.balsa.server.cluster.Inquiry;
-import io.balsa.server.cluster.NodeInfo;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -1,7 +1,6 @@
 package io.balsa.server.survey;
 
 import io.balsa.internal.host.HostReport;
-import io.balsa.server.cluster.NodeInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

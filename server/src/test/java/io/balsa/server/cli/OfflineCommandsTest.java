@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.server.client.RedisClient;
 import io.balsa.server.cluster.LocalCluster;
-import io.balsa.server.cluster.NodeInfo;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;
+import io.balsa.server.survey.NodeInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.balsa.server.cli;
 
 import io.balsa.server.client.RedisClient;
 import io.balsa.server.cluster.LocalCluster;
-import io.balsa.server.cluster.NodeInfo;
 import io.balsa.server.cluster.NodeProcess;
+import io.balsa.server.survey.NodeInfo;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

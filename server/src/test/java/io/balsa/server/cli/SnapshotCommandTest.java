@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.server.cli.ClusterConnection.Failure;
-import io.balsa.server.cluster.NodeInfo;
+import io.balsa.server.survey.NodeInfo;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

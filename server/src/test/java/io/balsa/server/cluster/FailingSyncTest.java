@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.server.client.ErrorReply;
 import io.balsa.server.client.RedisClient;
+import io.balsa.server.survey.NodeInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

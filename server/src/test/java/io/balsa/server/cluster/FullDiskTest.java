@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.balsa.server.SaysWhySkipped;
 import io.balsa.server.client.ErrorReply;
 import io.balsa.server.client.RedisClient;
+import io.balsa.server.survey.NodeInfo;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package io.balsa.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.server.cli.Training;
+import io.balsa.server.command.Training;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -6,9 +6,9 @@ import static io.balsa.server.cli.Operator.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.server.cluster.LocalCluster;
-import io.balsa.server.cluster.NodeInfo;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;
+import io.balsa.server.survey.NodeInfo;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -2,7 +2,6 @@ package io.balsa.server.survey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.server.cluster.NodeInfo;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.BalsaConfig;
 import io.balsa.server.cluster.FreePorts;
-import io.balsa.server.cluster.Inquiry;
-import io.balsa.server.cluster.NodeInfo;
 import io.balsa.server.node.RunningNode;
 import io.balsa.transport.aeron.AeronClientTransport;
 import java.io.IOException;

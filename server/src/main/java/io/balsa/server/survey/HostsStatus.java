@@ -1,15 +1,10 @@
-package io.balsa.server.host;
+package io.balsa.server.survey;
 
 import io.balsa.api.Member;
 import io.balsa.internal.host.HostReport;
 import io.balsa.internal.host.HostReport.CatalogueView;
 import io.balsa.internal.host.HostReport.Groups;
 import io.balsa.internal.host.HostValues;
-import io.balsa.server.cluster.NodeInfo;
-import io.balsa.server.survey.ClockNotes;
-import io.balsa.server.survey.DivergenceNotes;
-import io.balsa.server.survey.StorageReport;
-import io.balsa.server.survey.TlsReport;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

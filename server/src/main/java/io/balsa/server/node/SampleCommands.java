@@ -1,5 +1,6 @@
-package io.balsa.server.client;
+package io.balsa.server.node;
 
+import io.balsa.server.client.RedisClient;
 import java.io.IOException;
 import java.util.SplittableRandom;
 

@@ -1,4 +1,4 @@
-package io.balsa.server.cli;
+package io.balsa.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,7 +1,11 @@
-package io.balsa.server.cli;
+package io.balsa.server.command;
 
 import io.balsa.config.BalsaConfig;
 import io.balsa.journal.ChronicleJournal;
+import io.balsa.server.cli.NodeFile;
+import io.balsa.server.cli.OutOfMemory;
+import io.balsa.server.cli.StopOnSignal;
+import io.balsa.server.cli.UserError;
 import io.balsa.server.node.RunningNode;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.TransportException;

@@ -1,4 +1,4 @@
-package io.balsa.server.cli;
+package io.balsa.server.command;
 
 import java.io.IOException;
 import java.nio.file.Files;

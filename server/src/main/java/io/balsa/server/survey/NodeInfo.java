@@ -1,4 +1,4 @@
-package io.balsa.server.cluster;
+package io.balsa.server.survey;
 
 import io.balsa.internal.wire.StatusFrames;
 import java.util.HashMap;

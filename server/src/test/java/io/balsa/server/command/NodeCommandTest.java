@@ -1,9 +1,11 @@
-package io.balsa.server.cli;
+package io.balsa.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.journal.chronicle.DirectoryLock;
+import io.balsa.server.cli.BalsaCommand;
+import io.balsa.server.cli.UserError;
 import io.balsa.server.cluster.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;

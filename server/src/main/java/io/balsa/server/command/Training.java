@@ -1,9 +1,10 @@
-package io.balsa.server.cli;
+package io.balsa.server.command;
 
+import io.balsa.server.cli.BalsaCommand;
 import io.balsa.server.client.RedisClient;
-import io.balsa.server.client.SampleCommands;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
+import io.balsa.server.node.SampleCommands;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

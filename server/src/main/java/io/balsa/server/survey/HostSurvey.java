@@ -1,4 +1,4 @@
-package io.balsa.server.host;
+package io.balsa.server.survey;
 
 import io.balsa.RaftHostClient;
 import io.balsa.api.Member;

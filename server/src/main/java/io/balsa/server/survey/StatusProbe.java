@@ -1,4 +1,4 @@
-package io.balsa.server.cluster;
+package io.balsa.server.survey;
 
 import io.balsa.api.Reason;
 import io.balsa.codec.ClientHelloEncoder;
@@ -8,7 +8,7 @@ import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.StatusFrames;
-import io.balsa.server.cluster.Inquiry.Outcome;
+import io.balsa.server.survey.Inquiry.Outcome;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.NodeIdentity;
 import java.util.Map;

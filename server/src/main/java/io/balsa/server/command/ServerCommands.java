@@ -1,7 +1,9 @@
-package io.balsa.server.cli;
+package io.balsa.server.command;
 
 import io.balsa.config.BalsaConfig;
 import io.balsa.redis.ServerConfig;
+import io.balsa.server.cli.BundledServer;
+import io.balsa.server.cli.StopOnSignal;
 import io.balsa.server.host.RunningHost;
 import io.balsa.server.node.RunningNode;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.balsa.server.cluster;
+package io.balsa.server.survey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
