@@ -39,9 +39,11 @@
     <module>simulator</module>
     <module>typed</module>
     <module>admin</module>
+    <module>cli</module>
     <module>visualizer</module>
     <module>redis</module>
     <module>server</module>
+    <module>system-tests</module>
     <module>examples</module>
     <module>benchmarks</module>
     <module>distribution</module>
@@ -151,6 +153,11 @@
       <dependency>
         <groupId>io.balsa</groupId>
         <artifactId>balsa-admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>balsa-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

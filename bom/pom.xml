@@ -69,6 +69,11 @@
         <artifactId>balsa-admin</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>balsa-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

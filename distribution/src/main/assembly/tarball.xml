@@ -80,6 +80,7 @@
       <useProjectArtifact>false</useProjectArtifact>
       <excludes>
         <exclude>io.balsa:balsa-server</exclude>
+        <exclude>io.balsa:balsa-cli</exclude>
         <exclude>io.balsa:balsa-redis</exclude>
         <exclude>ch.qos.logback:*</exclude>
         <exclude>org.slf4j:slf4j-jdk-platform-logging</exclude>
@@ -92,6 +93,7 @@
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
         <include>io.balsa:balsa-server</include>
+        <include>io.balsa:balsa-cli</include>
         <include>io.balsa:balsa-redis</include>
         <include>ch.qos.logback:*</include>
         <include>org.slf4j:slf4j-jdk-platform-logging</include>

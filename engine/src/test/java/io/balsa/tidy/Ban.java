@@ -60,7 +60,7 @@ record Ban(Predicate<SourceFile> where, String name, String instead) {
                 source.packageName().endsWith(".cli") || source.packageName().equals("io.balsa.visualizer");
         return !isCommandLine
                 && !source.module().equals("examples")
-                && !source.module().equals("server")
+                && !List.of("cli", "server", "system-tests").contains(source.module())
                 && !source.module().equals("benchmarks");
     }
 }

@@ -20,7 +20,7 @@ class ManualTest {
     private static final Existing EXISTING = new Existing();
 
     private static final Pattern FILE = Pattern.compile(
-            "(docs|engine|journal|transport-aeron|simulator|typed|admin|visualizer|redis|server|examples|benchmarks)/[\\w./-]+"
+            "(docs|engine|journal|transport-aeron|simulator|typed|admin|cli|system-tests|visualizer|redis|server|examples|benchmarks)/[\\w./-]+"
                 + "|[a-z][\\w./-]*\\.(md|conf|xml|args|java|tla)");
     private static final Pattern PAGE_PATH = Pattern.compile("docs/[\\w/-]+\\.md(#[\\w-]+)?");
     private static final Pattern CODE = Pattern.compile("([a-z]\\w*\\.)*[A-Z][A-Z0-9]*[a-z]\\w*([.#]\\w+)*");

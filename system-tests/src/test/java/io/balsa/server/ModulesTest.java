@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Imports between modules run one way. It stands here because only the server sees them all. */
+/** Imports between modules run one way. */
 class ModulesTest {
     private static final ImportOption NO_TEST_JARS = location -> !location.contains("-tests.jar");
     /** Maven puts this module's tests on the class path in a jar, where their directory does not show. */

@@ -47,7 +47,8 @@ class MonitoringTest {
                 null,
                 "test",
                 "rules",
-                SERVER.resolve("src/test/resources/alerts-test.yml").toString());
+                SERVER.resolveSibling("system-tests/src/test/resources/alerts-test.yml")
+                        .toString());
         assertThat(answer.output()).contains("SUCCESS").doesNotContain("FAILED");
         assertThat(answer.exitCode()).isZero();
     }

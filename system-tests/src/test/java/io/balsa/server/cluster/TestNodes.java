@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 public final class TestNodes {
     private static final String HEAP = "-Xmx256m";
     private static final Path FOLDER =
-            Path.of(System.getProperty("repository.root"), "server", "target", "node-classes");
+            Path.of(System.getProperty("repository.root"), "system-tests", "target", "node-classes");
     private static final Path ARCHIVE = FOLDER.resolve("nodes.jsa");
 
     /** For {@link LocalCluster#create}. */

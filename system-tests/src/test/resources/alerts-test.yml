@@ -1,6 +1,6 @@
 # What wakes somebody up, and what does not. MonitoringTest gives this to "promtool test rules".
 rule_files:
-  - ../../../monitoring/alerts.yml
+  - ../../../../server/monitoring/alerts.yml
 evaluation_interval: 5s
 
 tests:

@@ -1,6 +1,6 @@
 # HostAlertsTest gives this to "promtool test rules".
 rule_files:
-  - ../../../monitoring/host-alerts.yml
+  - ../../../../server/monitoring/host-alerts.yml
 evaluation_interval: 5s
 
 tests:

@@ -1,4 +1,0 @@
-@NullMarked
-package io.balsa.server.backup;
-
-import org.jspecify.annotations.NullMarked;

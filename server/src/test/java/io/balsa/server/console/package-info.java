@@ -1,4 +1,0 @@
-@NullMarked
-package io.balsa.server.console;
-
-import org.jspecify.annotations.NullMarked;
