@@ -57,6 +57,15 @@ public final class Members {
         return roles.leader.reconfiguration().begin(change, true);
     }
 
+    /** Gives up a change that has appended nothing yet. A readmission goes on. */
+    public void cancelChange() {
+        checkLeads();
+        Reconfiguration changes = roles.leader.reconfiguration();
+        if (!changes.readmission().isUnderWay()) {
+            changes.forget();
+        }
+    }
+
     /**
      * Removed members may be added again, so a removal in the log may be out of date (Rule 66). This node ignores its own while
      * {@code mayLeave} is false, and leaves Rule 41 to the transport. Before the first turn.

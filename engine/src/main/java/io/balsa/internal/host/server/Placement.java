@@ -3,6 +3,7 @@ package io.balsa.internal.host.server;
 import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
 import io.balsa.core.Raft;
+import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.catalogue.Place;
@@ -11,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,7 @@ final class Placement {
     private final Catalogue catalogue;
     private final LocalCatalogue latest;
     private final HostLinks hosts;
+    private final Supplier<List<Integer>> memberHosts;
     /** By group id; used once. */
     private final Map<Integer, Addition> confirmed = new HashMap<>();
     /** The groups that wait for a confirmation. */
@@ -30,10 +33,11 @@ final class Placement {
     /** Of a host, by the leader of that term, to the configuration of that index. */
     private record Addition(int host, long term, long configurationIndex) {}
 
-    Placement(Catalogue catalogue, LocalCatalogue latest, HostLinks hosts) {
+    Placement(Catalogue catalogue, LocalCatalogue latest, HostLinks hosts, Supplier<List<Integer>> memberHosts) {
         this.catalogue = catalogue;
         this.latest = latest;
         this.hosts = hosts;
+        this.memberHosts = memberHosts;
     }
 
     /** Whether the leader of this group has a step to take. */
@@ -42,13 +46,15 @@ final class Placement {
             // Its members are the hosts themselves, and it may be idle for so long that it never notices a hung disk.
             return !hosts.isFit(hosts.self()) && nextLeader(raft) != 0;
         }
-        return replaced(raft) != null || missing(raft) != null || abandoned(raft) != 0 || nextLeader(raft) != 0;
+        return replaced(raft, false) != null || missing(raft) != null || abandoned(raft) != 0 || nextLeader(raft) != 0;
     }
 
     /** Begins that step. The core refuses while the group is not ready for it, so the caller tries again. */
-    void step(Raft raft) {
+    void step(Raft raft, DivergenceMonitor divergence) {
+        // Any voter may then have the only right state, and its successor would get the leader's.
+        boolean isDisputed = divergence.isUndecided() || divergence.resolution.awaitedMember() != 0;
         Member missing = missing(raft);
-        Member old = replaced(raft);
+        Member old = replaced(raft, isDisputed);
         int abandoned = abandoned(raft);
         int next = nextLeader(raft);
         if (next != 0) {
@@ -64,6 +70,8 @@ final class Placement {
             }
         } else if (missing != null && isConfirmed(raft, missing.id())) {
             raft.members().changeWithReturns(addVoter(raft, missing));
+        } else if (missing == null && isDisputed) {
+            raft.members().cancelChange();
         }
     }
 
@@ -127,15 +135,22 @@ final class Placement {
     }
 
     /** A voter that belongs on another host, which is up. */
-    private @Nullable Member replaced(Raft raft) {
+    private @Nullable Member replaced(Raft raft, boolean onlyIfGone) {
         List<Member> voters = raft.membership().voters();
         for (int i = 0; i < voters.size(); i++) {
-            int successor = successorOf(raft, voters.get(i).id());
-            if (successor != voters.get(i).id() && hosts.isFit(successor)) {
+            int host = voters.get(i).id();
+            int successor = successorOf(raft, host);
+            if (successor != host && hosts.isFit(successor) && (!onlyIfGone || isGone(host))) {
                 return voters.get(i);
             }
         }
         return null;
+    }
+
+    /** Whether a host is down, and an operator has given it up. */
+    private boolean isGone(int host) {
+        return !hosts.isUp(host)
+                && (!catalogue.takesReplicas(host) || !memberHosts.get().contains(host));
     }
 
     /**

@@ -309,7 +309,7 @@ public final class Replica extends RunQueue.Item {
         beginReadmission(raft);
         boolean isMisplaced = raft.takesCommands() && shard.placement.isDue(raft);
         if (isMisplaced && !wasHandingOver && nowNs - placeAtNs >= 0) {
-            shard.placement.step(raft);
+            shard.placement.step(raft, running.divergence());
             // Commands wait during a transfer, so one that fails is not repeated at once, not even after a pause.
             boolean hasBegun = !raft.takesCommands();
             placeAtNs = nowNs

@@ -122,7 +122,7 @@ public final class Shard implements Loop {
         load = new HostLoad(groupConfig, hostConfig.maxTurnDelayNs(), nowNs);
         hosts = new HostLinks(setup, load, nowNs, wakeups);
         localCatalogue = new LocalCatalogue(this);
-        placement = new Placement(catalogue, localCatalogue, hosts);
+        placement = new Placement(catalogue, localCatalogue, hosts, this::memberHosts);
         removalProofs = new RemovalProofs(this);
         balancer = new Balancer(this);
         catalogue.answerDefaults(balancer::defaults);
