@@ -96,6 +96,23 @@ class ReconfigurationTest {
         assertThat(ids(leader.raft.membership().voters())).containsExactly(1, 2, 4);
     }
 
+    @Test
+    void theTimeInWhichAnOlderMemberCatchesUpDoesNotCountAsAnswering() {
+        Function<Message.AppendReply, byte[]> older =
+                reply -> Wire.inVersion(Wire.encode(4, 1, reply), 13, AppendReplyDecoder.appliedIndexEncodingOffset());
+        int heartbeats = (int) (Scripted.TIMEOUT_MS / Scripted.HEARTBEAT_MS);
+        begin(change().put(FOUR).remove(3));
+        for (int i = 1; i < heartbeats; i++) {
+            hear(2, 3);
+        }
+
+        hearFromFour(1 + heartbeats, older);
+        assertThat(ids(leader.raft.membership().voters())).containsExactly(1, 2, 3);
+
+        hearFromFour(3, older);
+        assertThat(ids(leader.raft.membership().voters())).containsExactly(1, 2, 4);
+    }
+
     private void hearFromFour(int heartbeats, Function<Message.AppendReply, byte[]> encoding) {
         for (int i = 0; i < heartbeats; i++) {
             leader.pass(Scripted.HEARTBEAT_MS);
