@@ -52,6 +52,9 @@ final class DisputeCall {
                 + (decision.equals(before.followed()) ? " was already chosen" : " is chosen"));
         silent.forEach(
                 id -> connection.print("member " + id + " does not answer; it fetches that state when it returns"));
+        connection.print(
+                "an existing backup may hold an overruled state; start a new one once the members have the chosen"
+                        + " state");
         awaitState(running, decision);
     }
 

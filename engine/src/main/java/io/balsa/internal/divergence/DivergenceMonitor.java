@@ -370,8 +370,9 @@ public final class DivergenceMonitor implements LoopPart {
         int member = received.sender();
         Peer peer = onSender(member, received.senderIncarnation(), report.divergedAt());
         peer.onReport(report);
-        if (report.codeVersion() != on.reports.codeVersion
-                || !resolution.onReport(peer, report, on.reports)
+        // A decision holds across code versions, whose checks cannot be compared.
+        if (!resolution.onReport(peer, report, on.reports)
+                || report.codeVersion() != on.reports.codeVersion
                 || service.isFenced()) {
             return;
         }

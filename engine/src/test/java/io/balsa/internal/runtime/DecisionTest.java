@@ -101,6 +101,20 @@ class DecisionTest extends DisputeFixture {
     }
 
     @Test
+    void aMemberThatReturnsWithAnotherCodeVersionFetchesTheState() {
+        disputeWithCopy(true);
+        cluster.kill(node(3));
+        choose(2);
+        cluster.until("the repair of node 1", () -> node(1).adder.sum() == rightSum);
+
+        cluster.start(3).adder.codeVersion = 2;
+        enableChecks(node(3));
+
+        assertAllHave(rightSum);
+        assertThat(fenced).containsExactly(1, 3);
+    }
+
+    @Test
     void aFencedMemberCanBeNamedIfTheChosenOneIsLost() {
         disputeWithCopy(true);
         choose(1);

@@ -299,7 +299,7 @@ abstract class CommandSuite {
         String asOperator = command + as(authority.client("o", Role.OPERATE));
 
         expect(1, command + as(authority.client("w", Role.WRITE)), "nothing was changed", "role operate");
-        expect(0, asOperator, "is chosen", "member " + wrong.id + " has fetched");
+        expect(0, asOperator, "is chosen", "member " + wrong.id + " has fetched", "an existing backup");
 
         eventually(() -> assertThat(wrong.tally.count).isEqualTo(count));
         try (Stream<Path> files = Files.walk(pair.directory(wrong.id))) {
