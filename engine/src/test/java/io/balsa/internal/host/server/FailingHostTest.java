@@ -14,7 +14,6 @@ import io.balsa.testing.MemoryNetwork;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Hosts are added whose build throws on a command that every group has in its log. */
@@ -28,8 +27,7 @@ class FailingHostTest {
         balsa.raft { learner-silence-limit = 1s, learner-start-limit = 2s }
         """);
 
-    @BeforeEach
-    void createGroups() {
+    private void createGroups() {
         hosts.pass(2_000);
         hosts.create(GROUPS);
         for (int group = 1; group <= GROUPS; group++) {
@@ -42,6 +40,7 @@ class FailingHostTest {
 
     @Test
     void goodReplicasStayAndMovesStopUntilTheHostsRestart() {
+        createGroups();
         add(4, true);
         add(5, true);
         hosts.pass(8_000);
@@ -63,6 +62,7 @@ class FailingHostTest {
 
     @Test
     void anEvacuationGoesOnToAHostThatWorks() {
+        createGroups();
         hosts.await(hosts.host(1).catalogue().drain(3, true));
         add(4, true);
         add(5, false);
@@ -75,6 +75,7 @@ class FailingHostTest {
 
     @Test
     void aReplacedHostKeepsItsVotesWhileItsSuccessorFails() {
+        createGroups();
         hosts.await(hosts.host(1).catalogue().drain(3, true));
         add(4, true);
 
@@ -87,6 +88,7 @@ class FailingHostTest {
 
     @Test
     void newGroupsAvoidAHostThatCouldNotMakeAStateMachine() {
+        createGroups();
         hosts.inspectors = host -> {
             if (host == 4) {
                 throw new IllegalStateException("unknown type");
@@ -105,6 +107,12 @@ class FailingHostTest {
     @Test
     void noReplicaMovesForBalanceToAHostThatCannotReportWhatItHasApplied() {
         hosts.aroundTransports = EarlierRelease.speaking(13);
+        // An older host can join only while the upgrade is incomplete, so each founder must hear an older one.
+        for (int id : List.of(2, 3)) {
+            hosts.kill(id);
+            hosts.start(id);
+        }
+        createGroups();
         add(4, false);
         hosts.pass(4_000);
         assertThat(catalogue().replicasOn(4)).isZero();
