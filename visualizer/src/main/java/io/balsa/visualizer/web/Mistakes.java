@@ -7,16 +7,19 @@ import io.balsa.simulator.nemesis.Nemesis;
 import io.balsa.simulator.run.Jury;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /** The mutants of the checkout that the program runs from, each with a run in which it shows. None without a checkout. */
 final class Mistakes {
-    /** Only those that one run shows: a page plays no run twice to compare them. It plays no hosts either. */
+    /** Only those that one run shows: a page plays no run twice to compare them. It plays no hosts or schema upgrades either. */
     private final List<Mutant> mutants = Mutant.all().stream()
             .filter(mutant -> !mutant.alone().containsKey(Jury.DETERMINISM))
-            .filter(mutant -> !mutant.plan().equals(Mutant.HOSTS))
+            .filter(mutant ->
+                    !mutant.plan().equals(Mutant.HOSTS) && !mutant.plan().equals(Mutant.SCHEMAS))
+            .filter(mutant -> seedOf(mutant).isPresent())
             .toList();
 
     private final Map<String, MutantWorld> worlds = new ConcurrentHashMap<>();
@@ -34,13 +37,26 @@ final class Mistakes {
         return list.toString();
     }
 
+    /** A seed that shows it on nodes; empty if only hosts do. */
+    private static Optional<Integer> seedOf(Mutant mutant) {
+        if (!mutant.caughtBy().isEmpty()) {
+            return Optional.of(mutant.seed());
+        }
+        return mutant.alone().entrySet().stream()
+                .filter(check -> !check.getKey().endsWith(Mutant.ON_HOSTS))
+                .map(Map.Entry::getValue)
+                .findFirst();
+    }
+
     private static String runOf(Mutant mutant) {
-        int seed = mutant.alone().values().stream().findFirst().orElse(mutant.seed());
+        int seed = seedOf(mutant).orElseThrow();
         return switch (mutant.plan()) {
             case "" -> Nemesis.drawWholeLogs(seed).toString();
             case Mutant.SNAPSHOTS -> Nemesis.drawFixedMembers(seed).toString();
             case Mutant.CHANGES -> Nemesis.drawLastingSessions(seed).toString();
             case Mutant.EXPIRY, Mutant.BATCHES -> Nemesis.draw(seed).toString();
+            case Mutant.DISPUTES -> Nemesis.drawWithDispute(seed).toString();
+            case Mutant.IDENTITIES -> Nemesis.drawWithIdentities(seed).toString();
             default -> "seed=" + seed + " " + mutant.plan();
         };
     }

@@ -2,6 +2,7 @@ package io.balsa.visualizer.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.simulator.nemesis.Plan;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -30,6 +31,12 @@ class MistakesTest {
     @MethodSource("listed")
     void showsInTheRunThatThePagePlays(String name, String run) {
         assertThat(FILMS.film(run, name, 0)).doesNotContain("\"error\":\"\"").contains("\"error\":\"");
+    }
+
+    /** A text that is no plan also ends with an error, but shows no mistake. */
+    @Test
+    void everyRunIsAPlan() {
+        assertThat(listed()).isNotEmpty().allSatisfy(each -> Plan.parse(each[1]).check());
     }
 
     /** Only two runs that are compared show this one. */
