@@ -8,6 +8,7 @@ import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import io.balsa.api.TimeReset;
+import io.balsa.internal.wire.Guards;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -182,7 +183,8 @@ final class Replica implements StateMachine {
         transcript.onCommand(command);
         first.apply(command, result.over(writer));
         second.apply(command, repeated.over(null));
-        if (symptom == Divergences.Symptom.RESULTS) {
+        // A rejection stays intact, or the node would apply the rest of its batch and differ in its state too.
+        if (symptom == Divergences.Symptom.RESULTS && !Guards.isRejection(result.bytes(), 0, result.length())) {
             writer.putByte((byte) 1);
         }
         long index = command.index();
