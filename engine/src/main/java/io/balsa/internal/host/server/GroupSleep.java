@@ -8,9 +8,12 @@ import io.balsa.codec.CheckReportDecoder;
 import io.balsa.codec.ClockNoticeDecoder;
 import io.balsa.codec.ReadIndexReplyDecoder;
 import io.balsa.codec.VoteRequestDecoder;
+import io.balsa.config.RaftConfig;
 import io.balsa.core.Quiescence;
 import io.balsa.core.Raft;
 import io.balsa.internal.runtime.NodeLoop;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 
 /**
@@ -21,11 +24,15 @@ import java.util.function.IntPredicate;
  * append ends that for all. Every doubt ends it too, and then Raft's own timers decide.
  */
 final class GroupSleep {
+    /** Election timeouts between a sleeping leader's probes of a voter that is behind. */
+    private static final int PROBE_TIMEOUTS = 10;
+
     private final NodeLoop loop;
     private final Raft raft;
     private final Quiescence core;
     private final HostLinks hosts;
     private final long sleepAfterNs;
+    private final long probeIntervalNs;
     private final IntPredicate hasCaughtUp = this::hasCaughtUp;
 
     private boolean isQuiescent;
@@ -35,7 +42,12 @@ final class GroupSleep {
     private boolean wasLeading;
     /** Follower: its leader, if that has stopped or stepped down since its last append; else 0. */
     private int formerLeader;
+    /** The last member that its host reported as stopped, until it is heard again; else 0. */
+    private int stoppedMember;
+    /** Leader: whether it has probed a voter since it went to sleep. */
+    private boolean hasProbed;
 
+    private long probeAtNs;
     private long busyAtNs;
     private long awaitedUntilNs;
     // Follower: what the leader said when it went to sleep. 0 for no leader.
@@ -44,18 +56,22 @@ final class GroupSleep {
     private long term;
     private long index;
 
-    GroupSleep(NodeLoop loop, HostLinks hosts, long sleepAfterNs, long nowNs) {
+    GroupSleep(NodeLoop loop, HostLinks hosts, RaftConfig config, long sleepAfterNs, long nowNs) {
         this.loop = loop;
         this.raft = loop.raft();
         this.core = raft.quiescence(hosts);
         this.hosts = hosts;
         this.sleepAfterNs = sleepAfterNs;
+        this.probeIntervalNs = PROBE_TIMEOUTS * config.electionTimeoutNs();
         this.busyAtNs = nowNs;
         this.awaitedUntilNs = nowNs;
     }
 
     /** A frame from a member is put into the inbox. */
     void onFrame(int template, int sender) {
+        if (sender == stoppedMember) {
+            stoppedMember = 0;
+        }
         if (template == VoteRequestDecoder.TEMPLATE_ID && sender == raft.leaderId()) {
             formerLeader = sender;
         } else if (template == AppendEntriesDecoder.TEMPLATE_ID && sender == formerLeader) {
@@ -69,10 +85,8 @@ final class GroupSleep {
                 leader = 0;
                 isCalled = true;
             }
-            case AppendReplyDecoder.TEMPLATE_ID,
-                    ReadIndexReplyDecoder.TEMPLATE_ID,
-                    ClockNoticeDecoder.TEMPLATE_ID,
-                    CheckReportDecoder.TEMPLATE_ID -> {}
+            case ReadIndexReplyDecoder.TEMPLATE_ID -> isCalled |= hasProbed && isLeftBehind(sender);
+            case AppendReplyDecoder.TEMPLATE_ID, ClockNoticeDecoder.TEMPLATE_ID, CheckReportDecoder.TEMPLATE_ID -> {}
             default -> isCalled = true;
         }
     }
@@ -101,6 +115,7 @@ final class GroupSleep {
 
     /** A host has no running replica of this group any more. @return whether that was the sleeping leader */
     boolean onGivenUp(int host) {
+        stoppedMember = host;
         if (host == raft.leaderId()) {
             formerLeader = host;
         }
@@ -132,6 +147,7 @@ final class GroupSleep {
         core.holdCampaigns(isHeld);
         if (isQuiescent && raft.role() == RoleName.LEADER) {
             core.resumeLeader(nowNs, !isCalled);
+            probeVotersLeftBehind(nowNs);
         }
         resumeFollower();
         excuse(nowNs);
@@ -139,6 +155,41 @@ final class GroupSleep {
             loop.onHostsHeard(hosts);
         }
         isCalled = false;
+    }
+
+    /** A voter that has missed its own promotion never campaigns, so only its answer to a probe wakes the leader. */
+    private void probeVotersLeftBehind(long nowNs) {
+        if (nowNs - probeAtNs < 0) {
+            return;
+        }
+        probeAtNs = nowNs + probeIntervalNs;
+        List<Member> voters = raft.membership().voters();
+        for (int i = 0; i < voters.size(); i++) {
+            if (isLeftBehind(voters.get(i).id())) {
+                loop.probe(voters.get(i).id());
+                hasProbed = true;
+            }
+        }
+    }
+
+    /** Whether this replica leads and sleeps, while a member that should be running lacks entries. */
+    private boolean isLeftBehind(int member) {
+        return isQuiescent
+                && raft.role() == RoleName.LEADER
+                && member != stoppedMember
+                && !core.isLeaderSettledFor(member)
+                && hosts.isFit(member);
+    }
+
+    /** Until a sleeping replica needs a turn for a timer or a probe; {@link Long#MAX_VALUE} for never. */
+    long msUntilTurn(long nowNs) {
+        List<Member> voters = raft.membership().voters();
+        for (int i = 0; i < voters.size(); i++) {
+            if (isLeftBehind(voters.get(i).id())) {
+                return Math.min(loop.msUntilTimer(), TimeUnit.NANOSECONDS.toMillis(probeAtNs - nowNs) + 1);
+            }
+        }
+        return loop.msUntilTimer();
     }
 
     /** Rule 64, before a turn. */
@@ -226,6 +277,8 @@ final class GroupSleep {
             isQuiescent = false;
         } else if (!isQuiescent && nowNs - busyAtNs >= sleepAfterNs) {
             isQuiescent = true;
+            hasProbed = false;
+            probeAtNs = nowNs + probeIntervalNs;
             core.pauseSilentMembers();
             for (Member member : raft.membership().all()) {
                 if (member.id() != hosts.self()) {

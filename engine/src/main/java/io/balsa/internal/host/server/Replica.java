@@ -259,7 +259,7 @@ public final class Replica extends RunQueue.Item {
         }
         loop.authorizer().useRules(isCatalogue() ? Role.OPERATE : Role.WRITE, shard.security::isShutOut);
         long nowNs = shard.nowNs();
-        sleep = new GroupSleep(loop, shard.hosts, shard.hostConfig.sleepAfterNs(), nowNs);
+        sleep = new GroupSleep(loop, shard.hosts, shard.groupConfig, shard.hostConfig.sleepAfterNs(), nowNs);
         placeAtNs = nowNs;
         String name = isCatalogue() ? "balsa-catalogue" : "balsa-group-" + spec.name();
         Control control = new Control();
@@ -343,7 +343,7 @@ public final class Replica extends RunQueue.Item {
 
     private void schedule(NodeLoop running, long nowNs, boolean isHeld) {
         if (isAsleep) {
-            long timerMs = running.msUntilTimer();
+            long timerMs = Objects.requireNonNull(sleep).msUntilTurn(nowNs);
             if (timerMs == Long.MAX_VALUE) {
                 shard.queue.cancelTimer(this);
             } else {

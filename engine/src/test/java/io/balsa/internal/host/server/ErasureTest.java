@@ -4,6 +4,8 @@ import static io.balsa.internal.host.server.TurnedHosts.ADD;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.codec.AppendEntriesDecoder;
+import io.balsa.codec.GroupSleepDecoder;
 import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.runtime.EarlierRelease;
@@ -65,6 +67,27 @@ class ErasureTest {
         dropFramesTo(1, header -> false);
 
         hosts.until("it has caught up", () -> requireNonNull(paused.counts.get("g")).value == 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewVoterThatMissedItsPromotionCatchesUpWithoutACommand(boolean missesSleep) {
+        dropFramesTo(
+                4,
+                header -> (header.groupId() == GROUP
+                                && header.templateId() == AppendEntriesDecoder.TEMPLATE_ID
+                                && knowsAsVoter(1, 4))
+                        || (missesSleep && header.templateId() == GroupSleepDecoder.TEMPLATE_ID));
+        move(3, 4);
+        hosts.pass(15_000);
+        assertThat(knowsAsVoter(1, 4)).isTrue();
+        assertThat(knowsAsVoter(4, 4)).isFalse();
+        hosts.until("both sleep", () -> replica(1).isAsleep() && replica(4).isAsleep());
+
+        dropFramesTo(4, header -> false);
+
+        hosts.until("it has caught up", () -> knowsAsVoter(4, 4));
+        hosts.untilAsleep();
     }
 
     /** A deposed leader of release 0.3.0 records such an end. */
@@ -139,6 +162,10 @@ class ErasureTest {
 
     private void awaitErasure(int host) {
         hosts.until("the replica is erased", () -> isErased(host));
+    }
+
+    private boolean knowsAsVoter(int host, int member) {
+        return requireNonNull(replica(host).loop()).raft().members().quorum().isVoter(member);
     }
 
     private boolean isErased(int host) {
