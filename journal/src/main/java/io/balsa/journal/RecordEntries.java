@@ -33,7 +33,19 @@ final class RecordEntries {
     record Outline(long position, int length, LogEnd end) {}
 
     /** What the header and the body of a damaged record claim. */
-    private record Claim(long position, int length, long first, long last, boolean isEntries) {}
+    private record Claim(long position, int length, long first, long last, short type, int checksum) {
+        boolean isEntries() {
+            return type == RecordType.ENTRIES.value();
+        }
+
+        /** Whether such a record can hold that entry at that distance from its start. Indexes and bytes must run out together. */
+        boolean hasRoomFor(EntryFrame entry, int distance) {
+            long bytesLeft = (long) length - RecordView.TRAILER_LENGTH - distance - entry.frameLength();
+            long indexesLeft = last - entry.lastIndex();
+            return (isEntries() || type == RecordType.PATCH.value())
+                    && (indexesLeft == 0 ? bytesLeft == 0 : indexesLeft > 0 && indexesLeft < bytesLeft);
+        }
+    }
 
     void ofIntact(RecordView record, Sink sink) {
         if (!record.isKnownFormat() || record.type() != RecordType.ENTRIES && record.type() != RecordType.PATCH) {
@@ -69,6 +81,7 @@ final class RecordEntries {
 
     /**
      * Follows the lengths from the start of a damaged record. It never searches, because commands may contain bytes that look like entries.
+     * A misdirected sector can put such bytes after a header, so the entries must agree with the header or lead to its trailer.
      *
      * @param offset where a record of this journal is known to start
      * @return null unless the record is explained completely
@@ -79,15 +92,17 @@ final class RecordEntries {
             return null;
         }
         Claim claim = claimAt(bytes, offset);
+        boolean areAllIntact = leadsToTrailer(bytes, offset + FIRST_ENTRY, claim);
         long next = claim.first();
         long term = TermStart.UNKNOWN;
         int at = offset + FIRST_ENTRY;
         for (; loadEntry(bytes, at); at += entry.frameLength()) {
             boolean isIntact = entry.isValid(entry.frameLength(), checksum);
-            if (isIntact && at == offset + FIRST_ENTRY) {
+            if (areAllIntact && at == offset + FIRST_ENTRY) {
                 next = entry.index();
             }
-            if (isIntact && entry.index() != next) {
+            boolean belongs = entry.index() == next && (areAllIntact || claim.hasRoomFor(entry, at - offset));
+            if (isIntact && !belongs) {
                 return null;
             }
             if (isIntact) {
@@ -104,6 +119,22 @@ final class RecordEntries {
         return agrees ? new Outline(claim.position(), claim.length(), new LogEnd(term, claim.last())) : null;
     }
 
+    /** Whether intact, consecutive entries reach from that offset to a copy of the header's checksum. */
+    private boolean leadsToTrailer(SegmentBytes bytes, int from, Claim claim) {
+        int at = from;
+        for (long next = 0; loadEntry(bytes, at); at += entry.frameLength()) {
+            if (!entry.isValid(entry.frameLength(), checksum) || at > from && entry.index() != next) {
+                return false;
+            }
+            next = entry.lastIndex() + 1;
+        }
+        if (claim.checksum() == 0 || bytes.length() - at < RecordView.TRAILER_LENGTH) {
+            return false;
+        }
+        int trailer = bytes.load(at, RecordView.TRAILER_LENGTH);
+        return bytes.buffer().getInt(trailer) == claim.checksum();
+    }
+
     private Claim claimAt(SegmentBytes bytes, int offset) {
         int start = bytes.load(offset, FIRST_ENTRY);
         header.wrap(bytes.buffer(), start, RecordView.HEADER_LENGTH, RecordHeaderDecoder.SCHEMA_VERSION);
@@ -112,8 +143,13 @@ final class RecordEntries {
                 start + RecordView.HEADER_LENGTH,
                 EntriesRecordDecoder.BLOCK_LENGTH,
                 EntriesRecordDecoder.SCHEMA_VERSION);
-        boolean isEntries = header.recordTypeRaw() == RecordType.ENTRIES.value();
-        return new Claim(header.position(), header.length(), body.firstIndex(), body.lastIndex(), isEntries);
+        return new Claim(
+                header.position(),
+                header.length(),
+                body.firstIndex(),
+                body.lastIndex(),
+                header.recordTypeRaw(),
+                header.checksum());
     }
 
     private boolean loadEntry(SegmentBytes bytes, int offset) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.codec.EntriesRecordDecoder;
 import io.balsa.spi.EntryBatch;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.JournalRepair;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The journal's part of a repair, on a store in memory. */
 class RepairsTest {
     private static final JournalConfig CONFIG = JournalConfig.of(Path.of("unused"));
+    private static final int FIRST_ENTRY = RecordView.HEADER_LENGTH + EntriesRecordDecoder.BLOCK_LENGTH;
 
     private final Directories.Payloads events = new Directories.Payloads();
     private final ManualThreads threads = new ManualThreads();
@@ -309,6 +311,40 @@ class RepairsTest {
         System.arraycopy(content, record, store.content(2), record, content.length - record);
 
         assertThat(restart().floor()).isEqualTo(new LogEnd(1, 4));
+    }
+
+    /** Appends the entries 1 to 3, and returns the offset of the second one's record in segment 1. */
+    private int secondOfThreeRecords() {
+        journal.storeVote(1, 1);
+        append(1, 1, 1);
+        byte[] before = store.content(1).clone();
+        append(2, 3, 1);
+        return Arrays.mismatch(before, store.content(1)) & -Integer.BYTES;
+    }
+
+    /** A host's entries contain those of its groups, and a misdirected sector can put these right after a record's header. */
+    @ParameterizedTest
+    @ValueSource(longs = {2, 7})
+    void aNestedEntryAfterTheHeaderOfAnotherRecordIsNotSalvaged(long index) {
+        int record = secondOfThreeRecords();
+        byte[] nested = EntryBatch.from(index).commands(1, "of a group").bytes();
+        System.arraycopy(nested, 0, store.content(1), record + FIRST_ENTRY, nested.length);
+        restart();
+
+        assertThat(journal.repair().held(1, 1)).containsExactly(new Range(1, 1, 1), new Range(3, 3, 1));
+    }
+
+    @Test
+    void anEntrySurvivesDamageToAnyByteOfItsRecordsHeader() {
+        int record = secondOfThreeRecords();
+        MemoryStore intact = store;
+        for (int at = 0; at < FIRST_ENTRY; at++) {
+            store = intact.afterKill();
+            store.content(1)[record + at] ^= 1;
+            restart();
+
+            assertThat(journal.repair().held(1, 1)).as("byte %d", at).containsExactly(new Range(1, 3, 1));
+        }
     }
 
     @Test

@@ -67,6 +67,12 @@ class PlanOnHostsTest {
         play(HostPlans.applicable(Nemesis.draw(697_004_001)));
     }
 
+    @Test
+    @Tag("thorough")
+    void aMisdirectedSectorDoesNotTurnEntriesOfAGroupIntoBlocks() {
+        play(HostPlans.applicable(Nemesis.draw(801_000_594)));
+    }
+
     private static Result play(Plan plan) {
         Result result = PlanOnHosts.of(plan);
         if (result.failure() != null) {
