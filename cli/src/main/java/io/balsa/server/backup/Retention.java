@@ -66,7 +66,7 @@ final class Retention {
      */
     boolean freeSpace(IntFunction<@Nullable ReplicatedStateMachine> clients) throws IOException {
         long before = writer.bytes();
-        atStart();
+        dropWholeFiles();
         List<GroupWriter> largestFirst = writer.groups().stream()
                 .filter(group -> !group.isDeleted()
                         && !group.isBroken()
@@ -82,6 +82,18 @@ final class Retention {
             }
         }
         return writer.bytes() < before;
+    }
+
+    /** If no whole file can go, there may be no room for the new manifest. A rebase can still split a segment. */
+    private void dropWholeFiles() throws IOException {
+        try {
+            atStart();
+        } catch (IOException failure) {
+            if (!writer.isDiskFull(failure)) {
+                throw failure;
+            }
+            writer.reopen();
+        }
     }
 
     private void rebase(GroupWriter group, ReplicatedStateMachine client) throws IOException {

@@ -264,6 +264,33 @@ class ContinuousBackupTest {
         }
     }
 
+    /** Retention then frees no whole file, so there is no room for the manifest that would drop the old points. */
+    @Test
+    void onAFullDiskItSplitsTheSegmentThatReachesBeyondItsSnapshot() throws IOException {
+        assumeTrue(SmallDisk.canMount(), "no disk can be mounted here");
+        try (SmallDisk disk = SmallDisk.mount(Files.createDirectory(backup), 6);
+                EmbeddedCluster cluster = start(1, "")) {
+            backup = disk.inside(backup);
+            addLong(cluster, 40);
+            try (RunningBackup running = follow(cluster, "")) {
+                running.awaitComplete();
+            }
+            cluster.takeSnapshots(1);
+            add(cluster, 1);
+            try (RunningBackup running = follow(cluster, " --snapshot-interval 20ms")) {
+                running.awaitComplete();
+                eventually(() -> assertThat(backup).isDirectoryRecursivelyContaining("glob:**.snapshot"));
+            }
+            fillTheDisk();
+
+            try (RunningBackup running = follow(cluster, " --max-size 2MiB --retain 1s")) {
+                add(cluster, 1);
+                running.awaitComplete();
+            }
+            assertThat(restoredCount()).isEqualTo(42);
+        }
+    }
+
     private static void addLong(EmbeddedCluster cluster, int count) {
         for (int i = 0; i < count; i++) {
             cluster.leader().node().submitAndWait(new byte[100_000], TIMEOUT).asLong();
