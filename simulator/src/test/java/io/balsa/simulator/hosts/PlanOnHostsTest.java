@@ -44,7 +44,12 @@ class PlanOnHostsTest {
 
     @Test
     void aReplicaThatIsFencedWhileItMeasuresASnapshotDoesNotOfferIt() {
-        play(HostPlans.applicable(Nemesis.draw(696_000_600)));
+        // Each leader keeps measuring new snapshots for node 5. Three are fenced, as one fence may miss a measurement.
+        play(Plan.parse("seed=1 nodes=5 safety-ms=10000 clients=2 think-ms=20 read-percent=0 check-ms=100"
+                + " segment-bytes=8192 snapshot-log-bytes=64 snapshot-work-us=100000;"
+                + " 1.5s transfer successor=1; 2s crash node=5; 5.2s diverge node=1 in=state;"
+                + " 6.5s transfer successor=2; 7.2s diverge node=2 in=state;"
+                + " 8.5s transfer successor=3; 9.2s diverge node=3 in=state"));
     }
 
     @Test
