@@ -70,6 +70,8 @@
     <balsa.test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</balsa.test.jvm>
     <!-- What one module's tests need beyond that and jvm.args. -->
     <balsa.test.flags/>
+    <!-- The formatter parses with the compiler of the JVM it runs in. -->
+    <balsa.formatter.flags>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</balsa.formatter.flags>
     <balsa.warnings.fail>true</balsa.warnings.fail>
     <!-- Old tests, by name, that Error Prone and NullAway do not look at; each module has its own. May only shrink: see
          CheckedSourcesTest. -->
@@ -672,6 +674,35 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- mvn -N -Pformat validate exec:exec. Runs from source, so that it also works on code that does not compile. -->
+      <id>format</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.palantir.javaformat</groupId>
+          <artifactId>palantir-java-format</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <configuration>
+              <executable>java</executable>
+              <!-- 1 when a source cannot be parsed, which it has said; Maven's stack trace would bury it. -->
+              <successCodes>
+                <successCode>0</successCode>
+                <successCode>1</successCode>
+              </successCodes>
+              <classpathScope>test</classpathScope>
+              <commandlineArgs>${balsa.formatter.flags} -cp %classpath system-tests/src/test/java/io/balsa/tidy/Format.java</commandlineArgs>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- mvn -Prelease install: adds a Javadoc jar to each module that has an API. -->
       <id>release</id>

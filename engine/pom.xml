@@ -19,8 +19,6 @@
     <balsa.unchecked>BacklogsTest|ClaimsTest|ClientTransportContract|HostileRepliesTest|NodeLimitsTest|NodesTest|OutOfMemoryTest|PolledClientTest|RaftNodeTest|RebornReaderTest|RecordQueueTest|RecordingTransport|SafetyLedger|TransportContract|TransportStage</balsa.unchecked>
     <!-- Many tests wait for elections, so a third process uses the idle time. -->
     <balsa.test.forks>3</balsa.test.forks>
-    <!-- The formatter parses with the compiler of the JVM it runs in. -->
-    <balsa.test.flags>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</balsa.test.flags>
   </properties>
 
   <dependencies>
@@ -49,11 +47,6 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.palantir.javaformat</groupId>
-      <artifactId>palantir-java-format</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -142,20 +135,6 @@
               <sourceRoot>${project.build.directory}/generated-sources/sbe</sourceRoot>
             </configuration>
           </execution>
-          <execution>
-            <!-- mvn -q -pl engine validate exec:exec@format; from source, so that it also works on code that does not compile. -->
-            <id>format</id>
-            <configuration>
-              <executable>java</executable>
-              <!-- 1 when a source cannot be parsed, which it has said; Maven's stack trace would bury it. -->
-              <successCodes>
-                <successCode>0</successCode>
-                <successCode>1</successCode>
-              </successCodes>
-              <classpathScope>test</classpathScope>
-              <commandlineArgs>${balsa.test.flags} -cp %classpath ${project.basedir}/src/test/java/io/balsa/tidy/Format.java</commandlineArgs>
-            </configuration>
-          </execution>
         </executions>
         <dependencies>
           <dependency>
@@ -222,12 +201,6 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
-            <configuration>
-              <excludes>
-                <exclude>io/balsa/tidy/**</exclude>
-                <exclude>tidy-exceptions.txt</exclude>
-              </excludes>
-            </configuration>
           </execution>
         </executions>
       </plugin>

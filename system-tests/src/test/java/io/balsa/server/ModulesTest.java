@@ -22,8 +22,12 @@ class ModulesTest {
     private static final ImportOption NO_TEST_CLASSES =
             location -> !location.matches(Pattern.compile(".*Test(\\$.*)?\\.class"));
 
+    /** The benchmarks and the visualizer may use every module and library. */
+    private static final ImportOption NO_TOOLS =
+            location -> !location.contains("io/balsa/benchmarks/") && !location.contains("io/balsa/visualizer/");
+
     private static final JavaClasses ALL = new ClassFileImporter(
-                    List.of(new ImportOption.DoNotIncludeTests(), NO_TEST_JARS, NO_TEST_CLASSES))
+                    List.of(new ImportOption.DoNotIncludeTests(), NO_TEST_JARS, NO_TEST_CLASSES, NO_TOOLS))
             .importPackages("io.balsa");
 
     @ParameterizedTest

@@ -1,4 +1,4 @@
-package io.balsa.benchmarks.released;
+package io.balsa.released;
 
 import io.balsa.benchmarks.cluster.ClusterRun;
 import io.balsa.benchmarks.cluster.CommitCommand;

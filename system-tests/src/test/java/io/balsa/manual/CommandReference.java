@@ -1,4 +1,4 @@
-package io.balsa.benchmarks.manual;
+package io.balsa.manual;
 
 import io.balsa.benchmarks.cluster.ClusterRun;
 import io.balsa.benchmarks.cluster.CommitCommand;

@@ -1,4 +1,4 @@
-package io.balsa.benchmarks.released;
+package io.balsa.released;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;

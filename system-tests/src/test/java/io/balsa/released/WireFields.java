@@ -1,4 +1,4 @@
-package io.balsa.benchmarks.released;
+package io.balsa.released;
 
 import java.nio.file.Path;
 import java.util.Collection;

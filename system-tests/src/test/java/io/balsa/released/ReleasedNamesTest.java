@@ -1,4 +1,4 @@
-package io.balsa.benchmarks.released;
+package io.balsa.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,7 +22,7 @@ class ReleasedNamesTest {
     private static final Path ROOT = Path.of(System.getProperty("repository.root"));
     private static final Path LIST = ROOT.resolve("docs/released-names.txt");
     private static final String REWRITE =
-            "mvn verify -pl benchmarks -am -Dtest=ReleasedNamesTest -Dsurefire.failIfNoSpecifiedTests=false"
+            "mvn verify -pl system-tests -am -Dtest=ReleasedNamesTest -Dsurefire.failIfNoSpecifiedTests=false"
                     + " -Dbalsa.rewrite=true";
 
     private static final String MARK = "@hidden Internal, not part of the API.";

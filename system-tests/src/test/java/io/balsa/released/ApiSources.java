@@ -1,4 +1,4 @@
-package io.balsa.benchmarks.released;
+package io.balsa.released;
 
 import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;

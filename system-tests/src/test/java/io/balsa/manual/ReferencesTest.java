@@ -1,4 +1,4 @@
-package io.balsa.benchmarks.manual;
+package io.balsa.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ReferencesTest {
     private static final Path ROOT = Path.of(System.getProperty("repository.root"));
     private static final String REWRITE =
-            "mvn verify -pl benchmarks -am -Dtest=ReferencesTest -Dsurefire.failIfNoSpecifiedTests=false"
+            "mvn verify -pl system-tests -am -Dtest=ReferencesTest -Dsurefire.failIfNoSpecifiedTests=false"
                     + " -Dbalsa.rewrite=true";
 
     @Test

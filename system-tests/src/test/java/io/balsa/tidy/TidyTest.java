@@ -16,7 +16,8 @@ class TidyTest {
     /** Only ever lowered: a rule that needs more exceptions is discussed, not excused. */
     private static final int EXCEPTIONS_AT_MOST = 2;
 
-    private static final Path EXCEPTIONS = Repository.ROOT.resolve("engine/src/test/resources/tidy-exceptions.txt");
+    private static final Path EXCEPTIONS =
+            Repository.ROOT.resolve("system-tests/src/test/resources/tidy-exceptions.txt");
 
     private static final List<Violation> VIOLATIONS = new ArrayList<>();
 

@@ -1,4 +1,4 @@
-package io.balsa.benchmarks.manual;
+package io.balsa.manual;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

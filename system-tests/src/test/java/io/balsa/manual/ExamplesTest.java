@@ -1,4 +1,4 @@
-package io.balsa.benchmarks.manual;
+package io.balsa.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
