@@ -4,16 +4,9 @@ import io.balsa.api.Command;
 import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
-import io.balsa.codec.EntryType;
-import io.balsa.internal.eventloop.LoopClock;
-import io.balsa.internal.eventloop.TimeBudget;
-import io.balsa.internal.platform.BufferPool;
-import io.balsa.internal.platform.Interrupts;
-import io.balsa.internal.statemachine.GuardedStateMachine;
+import io.balsa.internal.statemachine.OfflineApplier;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.statemachine.ServiceSnapshot;
-import io.balsa.internal.wire.UnknownEntryException;
-import io.balsa.node.LoopCounters;
 import io.balsa.node.StateMachineException;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotHead;
@@ -31,14 +24,12 @@ import org.jspecify.annotations.Nullable;
  * that was set when this was created. One thread.
  */
 public final class Replayer implements Closeable {
-    private final TimeBudget unlimited = new TimeBudget(new LoopClock(() -> 0, () -> 0), Long.MAX_VALUE);
-    private final Interrupts interrupts = new Interrupts();
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
     private final StateMachine stateMachine;
     private final @Nullable StateInspector inspector;
     private final ObservedMachine observed;
     private final Service service;
-    private final GuardedStateMachine machine;
+    private final OfflineApplier applier;
     private final Input input;
     private final Bounds bounds;
 
@@ -46,11 +37,6 @@ public final class Replayer implements Closeable {
     private @Nullable EntryFrame entry;
 
     private long startIndex;
-    private long index;
-    private long term;
-    private long stamp;
-    private long configurationIndex;
-    private byte[] configuration = {};
     private boolean isPastTime;
 
     /**
@@ -65,26 +51,19 @@ public final class Replayer implements Closeable {
         observed = new ObservedMachine(stateMachine, observer);
         service = Service.of(observed, limits.sessions());
         inspector = stateMachine.stateInspector();
-        machine = new GuardedStateMachine(
-                service, limits.maxResultLength(), new LoopCounters(), interrupts, BufferPool.NONE);
+        applier = new OfflineApplier(service, limits.maxResultLength());
         try {
             this.bounds = input.begin(bounds, this::restore);
         } catch (IOException | RuntimeException failure) {
             input.close();
             throw failure;
         }
-        service.feed().onRestored(index, 0);
+        service.feed().onRestored(index(), 0);
     }
 
     private void restore(SnapshotHead head, SnapshotStore.Content content) throws IOException {
-        service.restore(content).run();
-        service.onRestored(head.clusterTimeMs());
+        applier.restore(head, content);
         startIndex = head.index();
-        index = head.index();
-        term = head.term();
-        stamp = head.clusterTimeMs();
-        configurationIndex = head.configurationIndex();
-        configuration = head.configuration();
     }
 
     /** The condition is asked now, and after each index. */
@@ -102,7 +81,7 @@ public final class Replayer implements Closeable {
     public boolean advanceTo(long toIndex) throws IOException {
         long limit = Math.min(toIndex, endIndex());
         try (var _ = new ContextLoader(loader)) {
-            while (index < limit && !isStopped()) {
+            while (index() < limit && !isStopped()) {
                 step(limit);
                 if (observed.observerFailure != null) {
                     throw observed.observerFailure;
@@ -111,44 +90,22 @@ public final class Replayer implements Closeable {
         } catch (StateMachineException e) {
             throw observed.observerFailure == null ? e : observed.observerFailure;
         }
-        return index < endIndex() && !isStopped();
+        return index() < endIndex() && !isStopped();
     }
 
     private void step(long limit) throws IOException {
         EntryFrame current = entry == null ? input.next() : entry;
-        if (current == null || entry == null && current.index() != index + 1) {
-            throw new IOException("the log lacks entry " + (index + 1));
+        if (current == null || entry == null && current.index() != index() + 1) {
+            throw new IOException("the log lacks entry " + (index() + 1));
         }
         if (entry == null && bounds.isPastTime(current.index(), current.clusterTimeMs())) {
             isPastTime = true;
             return;
         }
-        if (entry == null) {
-            begin(current);
-        }
-        if (service.remaining() > 0) {
-            index += machine.next(current, (int) Math.min(limit - index, Integer.MAX_VALUE), unlimited)
-                    .count();
-        } else {
-            // The entry was refused, so none of its indexes changes anything.
-            index = Math.min(current.lastIndex(), limit);
-        }
-        entry = index < current.lastIndex() ? current : null;
+        applier.step(current, limit);
+        entry = index() < current.lastIndex() ? current : null;
         if (observed.condition != null && !observed.isConditionMet) {
             observed.isConditionMet = observed.condition.getAsBoolean();
-        }
-    }
-
-    private void begin(EntryFrame next) {
-        UnknownEntryException.checkType(next);
-        machine.reach(next, unlimited);
-        machine.begin(next);
-        term = next.term();
-        stamp = Math.max(stamp, next.clusterTimeMs());
-        if (next.typeRaw() == EntryType.CONFIGURATION.value()) {
-            configurationIndex = next.index();
-            configuration = new byte[next.length()];
-            next.buffer().getBytes(next.offset(), configuration);
         }
     }
 
@@ -160,8 +117,9 @@ public final class Replayer implements Closeable {
     /** Whether the replay has ended at its index, time or condition, and not merely at the end of the log. */
     public boolean hasReachedStop() {
         return isStopped()
-                || index >= bounds.toIndex()
-                || (index >= input.lastIndex() && Math.max(clusterTimeMs(), input.completeAtMs()) >= bounds.toTimeMs());
+                || index() >= bounds.toIndex()
+                || (index() >= input.lastIndex()
+                        && Math.max(clusterTimeMs(), input.completeAtMs()) >= bounds.toTimeMs());
     }
 
     /** The index of the snapshot that it started from; 0 for none. */
@@ -171,7 +129,7 @@ public final class Replayer implements Closeable {
 
     /** The last index that the state reflects. */
     public long index() {
-        return index;
+        return applier.index();
     }
 
     /** The last index that it may reach. */
@@ -180,7 +138,7 @@ public final class Replayer implements Closeable {
     }
 
     public long clusterTimeMs() {
-        return TimeStamps.millis(stamp);
+        return TimeStamps.millis(head(0).clusterTimeMs());
     }
 
     /** How many commands the state machine has applied. */
@@ -216,7 +174,7 @@ public final class Replayer implements Closeable {
 
     /** Describes the present state as a snapshot. */
     public SnapshotHead head(long id) {
-        return new SnapshotHead(index, term, stamp, configurationIndex, configuration, id);
+        return applier.head(id);
     }
 
     /**
@@ -243,7 +201,7 @@ public final class Replayer implements Closeable {
 
     /** As on a node, an interrupt that arrives while the state machine runs is put aside, because it would close files. This sets it again. */
     public void restoreInterrupt() {
-        interrupts.giveBack();
+        applier.interrupts.giveBack();
     }
 
     @Override

@@ -1,9 +1,13 @@
 package io.balsa.internal.restore;
 
+import io.balsa.api.Command;
 import io.balsa.api.Membership;
+import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.membership.NameSource;
+import io.balsa.internal.statemachine.OfflineApplier;
+import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.statemachine.StoredSchemas;
 import io.balsa.spi.LogEnd;
 import io.balsa.spi.LogSource;
@@ -11,14 +15,20 @@ import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import io.balsa.spi.TimeStamps;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Instant;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** A committed point of a source, with the verified snapshot and log that lead to it. {@link KeptLog} writes them. */
 public final class RestorePoint {
+    /** Only the catalogue of hosts has results here. */
+    private static final int MAX_RESULT_LENGTH = 1 << 24;
+
     final CommittedLog log;
 
     /** Null if the log is kept from index 1. */
@@ -68,18 +78,21 @@ public final class RestorePoint {
         }
     }
 
-    private RestorePoint(CommittedLog log, @Nullable SnapshotHead snapshot, DryRun run) {
+    /** Replays the log that the restore keeps, before anything is written. */
+    private RestorePoint(CommittedLog log, @Nullable SnapshotHead snapshot, OfflineApplier run, long toIndex)
+            throws IOException {
         this.log = log;
         this.snapshot = snapshot;
-        isLastApplied = run.isLastApplied;
-        longestCommand = run.longestCommand;
+        longestCommand = replay(log, run, toIndex);
+        isLastApplied = run.isLastApplied();
         schemas = run.service.schemas();
         hasTimers = run.service.nextTimerMs() != Long.MAX_VALUE;
-        index = run.index;
-        term = run.term;
-        stamp = run.stamp;
-        configuration = run.configuration;
-        stateMachine = run.stateMachine;
+        SnapshotHead reached = run.head(0);
+        index = reached.index();
+        term = reached.term();
+        stamp = reached.clusterTimeMs();
+        configuration = reached.configuration();
+        stateMachine = run.service.stateMachine();
     }
 
     /** @throws IllegalArgumentException if the source does not have the target; the message names what it has */
@@ -94,7 +107,7 @@ public final class RestorePoint {
     /** As {@link #of}, for one of many groups: it may have been idle at the time of the target, or still empty. */
     public static RestorePoint atOrBefore(LogSource source, Target target, Consumer<String> warnings)
             throws IOException {
-        return atOrBefore(source, target, DryRun.NoState::new, warnings);
+        return atOrBefore(source, target, NoState::new, warnings);
     }
 
     /** As {@link #atOrBefore(LogSource, Target, Consumer)}, and brings a state machine to that point. */
@@ -117,34 +130,37 @@ public final class RestorePoint {
             throws IOException {
         LogSource source = log.source;
         for (SnapshotHead head : log.snapshotsFor(index)) {
-            DryRun run = new DryRun(stateMachines.get());
-            try {
-                run.restore(source, head);
+            var run = new OfflineApplier(Service.of(stateMachines.get()), MAX_RESULT_LENGTH);
+            try (SnapshotStore.Content content = source.open(head)) {
+                run.restore(head, content);
             } catch (IOException e) {
                 warnings.accept("the snapshot at index " + head.index() + " is not used: " + e.getMessage());
                 continue;
             }
-            return replay(log, head, run, index);
+            return new RestorePoint(log, head, run, index);
         }
         if (!log.leads(0, index)) {
             throw new IOException(source.name() + " has no intact snapshot from which its log leads to index " + index
                     + "; restore to another point, or from another copy");
         }
-        return replay(log, null, new DryRun(stateMachines.get()), index);
+        return new RestorePoint(
+                log, null, new OfflineApplier(Service.of(stateMachines.get()), MAX_RESULT_LENGTH), index);
     }
 
-    private static RestorePoint replay(CommittedLog log, @Nullable SnapshotHead snapshot, DryRun run, long toIndex)
-            throws IOException {
+    /** @return the length of the longest command */
+    private static int replay(CommittedLog log, OfflineApplier run, long toIndex) throws IOException {
+        int[] longest = {0};
         try {
-            log.read(run.index, toIndex, entry -> {
+            log.read(run.index(), toIndex, entry -> {
+                longest[0] = Math.max(longest[0], entry.isCommand() || entry.isOnce() ? entry.length() : 0);
                 run.apply(entry, toIndex);
                 return true;
             });
         } catch (IOException e) {
             throw new IOException(
-                    log.source.name() + " can be restored only up to index " + run.index + ": " + e.getMessage(), e);
+                    log.source.name() + " can be restored only up to index " + run.index() + ": " + e.getMessage(), e);
         }
-        return new RestorePoint(log, snapshot, run);
+        return longest[0];
     }
 
     /** The index that the time of a target means; 0 if the source lacks that part of the log. */
@@ -258,5 +274,23 @@ public final class RestorePoint {
     /** The head that a snapshot at this point would have. */
     public SnapshotHead head() {
         return new SnapshotHead(index, term, stamp, index, configuration, id());
+    }
+
+    /** Stands in for the user's state machine, on which sessions and schemas do not depend. */
+    private static final class NoState implements StateMachine {
+        @Override
+        public void apply(Command command, ResultWriter result) {}
+
+        @Override
+        public void query(DirectBuffer query, int offset, int length, ResultWriter result) {}
+
+        @Override
+        public void onTimer(long timer, long index, long clusterTimeMs) {}
+
+        @Override
+        public Runnable restore(InputStream state) throws IOException {
+            state.transferTo(OutputStream.nullOutputStream());
+            return () -> {};
+        }
     }
 }

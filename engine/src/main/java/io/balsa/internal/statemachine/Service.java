@@ -476,7 +476,7 @@ public final class Service {
         return wantsSessionEvents && sessions.hasEvents() && sessions.size() > 0;
     }
 
-    StateMachine stateMachine() {
+    public StateMachine stateMachine() {
         return stateMachine;
     }
 

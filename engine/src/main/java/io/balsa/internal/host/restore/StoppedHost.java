@@ -2,19 +2,14 @@ package io.balsa.internal.host.restore;
 
 import io.balsa.api.Membership;
 import io.balsa.config.BalsaConfig;
-import io.balsa.internal.eventloop.LoopClock;
-import io.balsa.internal.eventloop.TimeBudget;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.journal.OfflineReplay;
 import io.balsa.internal.membership.History;
 import io.balsa.internal.membership.OwnIncarnation;
 import io.balsa.internal.membership.SurvivingLog;
-import io.balsa.internal.platform.BufferPool;
-import io.balsa.internal.platform.Interrupts;
-import io.balsa.internal.statemachine.GuardedStateMachine;
+import io.balsa.internal.statemachine.OfflineApplier;
 import io.balsa.internal.statemachine.Service;
-import io.balsa.node.LoopCounters;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.SnapshotHead;
@@ -121,28 +116,21 @@ public final class StoppedHost {
     /** The catalogue if its whole log is committed. */
     private Catalogue replayCatalogue(HostRestore.Snapshots contents) throws IOException {
         Catalogue catalogue = new Catalogue();
-        Service service = Service.of(catalogue, config.sessions());
+        var applier = new OfflineApplier(Service.of(catalogue, config.sessions()), Integer.MAX_VALUE);
         SnapshotHead head = snapshots.get(Catalogue.GROUP_ID);
         if (head != null) {
             try (SnapshotStore.Content content = contents.open(Catalogue.GROUP_ID)) {
-                service.restore(content).run();
+                applier.restore(head, content);
             }
         }
-        var machine = new GuardedStateMachine(
-                service, config.limits().maxResultLength(), new LoopCounters(), new Interrupts(), BufferPool.NONE);
-        TimeBudget unlimited = new TimeBudget(new LoopClock(() -> 0, () -> 0), Long.MAX_VALUE);
         long lastIndex = log(CATALOGUE).survivor().last().index();
         EntryFrame entry = new EntryFrame();
-        for (long index = head == null ? 1 : head.index() + 1; index <= lastIndex; index = entry.lastIndex() + 1) {
+        for (long index = applier.index() + 1; index <= lastIndex; index = entry.lastIndex() + 1) {
             byte[] bytes = catalogueEntries.get(index);
             if (bytes == null) {
                 throw new JournalException("the journal lacks entry " + index + " of the catalogue");
             }
-            machine.reach(entry.wrap(new UnsafeBuffer(bytes), 0), unlimited);
-            machine.begin(entry);
-            while (service.remaining() > 0) {
-                machine.next(entry, Integer.MAX_VALUE, unlimited);
-            }
+            applier.apply(entry.wrap(new UnsafeBuffer(bytes), 0), lastIndex);
         }
         return catalogue;
     }
