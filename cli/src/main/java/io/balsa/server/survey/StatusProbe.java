@@ -4,6 +4,7 @@ import io.balsa.api.Reason;
 import io.balsa.codec.ClientHelloEncoder;
 import io.balsa.codec.ElsewhereDecoder;
 import io.balsa.codec.WelcomeDecoder;
+import io.balsa.internal.host.client.StatusCall;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
@@ -12,6 +13,7 @@ import io.balsa.server.survey.Inquiry.Outcome;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.NodeIdentity;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
@@ -38,7 +40,6 @@ public final class StatusProbe implements AutoCloseable {
     /** An earlier release ignores the request and answers a hello. It comes late, because a wrong cluster name in it is logged. */
     private static final long HELLO_AFTER_NS = 500 * MS;
 
-    private static final long REPEAT_NS = 20 * MS;
     /** A longer step means that this process stood still or loaded classes, which is no silence of the node. */
     private static final long LONGEST_STEP_NS = 50 * MS;
 
@@ -54,9 +55,8 @@ public final class StatusProbe implements AutoCloseable {
     private final String address;
     private final Envelope envelope;
 
-    private @Nullable NodeInfo answer;
+    private CompletableFuture<Map<String, String>> answer = new CompletableFuture<>();
     private long nonce;
-    private int requestLength;
     private long askedAtNs = System.nanoTime() - IDLE_NS;
     private boolean wasSilent;
     private boolean isEarlierRelease;
@@ -72,32 +72,30 @@ public final class StatusProbe implements AutoCloseable {
     /** Blocks for a few seconds at most. The outcome is {@code ANSWERED}, {@code REFUSED} or {@code NOBODY}. */
     public synchronized Inquiry ask() {
         StatusFrames.writeRequest(request, envelope, ++nonce);
-        requestLength = StatusFrames.REQUEST_LENGTH;
-        return exchange();
+        return exchange(StatusFrames.REQUEST_LENGTH);
     }
 
     /** As {@link #ask}, for a snapshot of the expected group. Repeat it with the same id until the answer has the result. */
     public synchronized Inquiry takeSnapshot(long requestId) {
         StatusFrames.writeTakeSnapshot(request, envelope, ++nonce, requestId);
-        requestLength = StatusFrames.TAKE_SNAPSHOT_LENGTH;
-        return exchange();
+        return exchange(StatusFrames.TAKE_SNAPSHOT_LENGTH);
     }
 
     /** As {@link #ask}, to choose this member's state in the expected group. The answer has the values of a {@code ResolveReply}. */
     public synchronized Inquiry resolveDispute(long token) {
         StatusFrames.writeResolveDispute(request, envelope, ++nonce, token);
-        requestLength = StatusFrames.RESOLVE_DISPUTE_LENGTH;
-        return exchange();
+        return exchange(StatusFrames.RESOLVE_DISPUTE_LENGTH);
     }
 
-    private Inquiry exchange() {
+    private Inquiry exchange(int length) {
         boolean isIdle = System.nanoTime() - askedAtNs >= IDLE_NS;
         if (isIdle) {
             transport.connect(address);
         }
         long beforeMs = System.currentTimeMillis();
-        answer = null;
-        NodeInfo info = await(wasSilent && !isIdle ? SHORT_TIMEOUT_NS : TIMEOUT_NS);
+        answer = new CompletableFuture<>();
+        var call = StatusCall.values(new UnsafeBuffer(request, 0, length), nonce, answer);
+        NodeInfo info = await(call, wasSilent && !isIdle ? SHORT_TIMEOUT_NS : TIMEOUT_NS);
         askedAtNs = System.nanoTime();
         wasSilent = info == null;
         if (info == null) {
@@ -112,13 +110,12 @@ public final class StatusProbe implements AutoCloseable {
                 : new Inquiry(Outcome.REFUSED, null, explain(Reason.REMOVED_MEMBER));
     }
 
-    private @Nullable NodeInfo await(long timeoutNs) {
+    private @Nullable NodeInfo await(StatusCall<?> call, long timeoutNs) {
         boolean wasConnected = transport.isConnected();
         long deadlineNs = timeoutNs;
         long helloAtNs = isEarlierRelease ? 0 : HELLO_AFTER_NS;
-        long sendAtNs = 0;
         long waitedNs = 0;
-        while (answer == null && waitedNs < deadlineNs) {
+        while (!answer.isDone() && waitedNs < deadlineNs) {
             boolean isConnected = transport.isConnected();
             if (isConnected && !wasConnected) {
                 wasConnected = true;
@@ -127,43 +124,33 @@ public final class StatusProbe implements AutoCloseable {
             } else if (!wasConnected && transport.isHandshaking() && transport.refusal() == null) {
                 deadlineNs = Math.clamp(waitedNs + SHORT_TIMEOUT_NS, deadlineNs, HANDSHAKE_TIMEOUT_NS);
             }
-            if (isConnected && waitedNs >= sendAtNs) {
-                sendAtNs = waitedNs + REPEAT_NS;
-                send(waitedNs >= helloAtNs);
+            if (call.send(transport, waitedNs) && waitedNs >= helloAtNs) {
+                transport.send(hello, 0, hello.capacity());
             }
-            waitedNs += step();
+            waitedNs += step((frame, offset, length) -> onFrame(call, frame, offset, length));
         }
-        return answer;
-    }
-
-    private void send(boolean withHello) {
-        transport.send(request, 0, requestLength);
-        if (withHello) {
-            transport.send(hello, 0, hello.capacity());
-        }
+        return answer.isDone() ? new NodeInfo(answer.join()) : null;
     }
 
     /** @return the time that counts as waiting */
-    private long step() {
+    private long step(ClientTransport.FrameHandler handler) {
         long beganNs = System.nanoTime();
-        int work = transport.flush() + transport.poll(this::onFrame, FRAMES_PER_POLL);
+        int work = transport.flush() + transport.poll(handler, FRAMES_PER_POLL);
         if (work == 0 && !transport.await(MS)) {
             LockSupport.parkNanos(MS / 4);
         }
         return Math.min(System.nanoTime() - beganNs, LONGEST_STEP_NS);
     }
 
-    private void onFrame(DirectBuffer frame, int offset, int length) {
-        String lines = StatusFrames.readReply(frame, offset, length, nonce);
-        if (lines != null) {
-            answer = NodeInfo.parse(lines);
-            return;
-        }
+    private void onFrame(StatusCall<?> call, DirectBuffer frame, int offset, int length) {
         ReceivedFrame header = new ReceivedFrame();
-        if (header.wrap(frame, offset, length) && header.isOfSchema() && header.version() < Features.STATUS) {
+        if (header.wrap(frame, offset, length)
+                && !call.onFrame(header, frame, offset, length, Runnable::run)
+                && header.isOfSchema()
+                && header.version() < Features.STATUS) {
             String cluster = clusterOf(header, frame, length);
             if (cluster != null) {
-                answer = new NodeInfo(Map.ofEntries(
+                answer.complete(Map.ofEntries(
                         Map.entry(StatusFrames.KIND, EARLIER_RELEASE),
                         Map.entry("cluster_name", cluster),
                         Map.entry("group_id", Integer.toString(header.groupId())),

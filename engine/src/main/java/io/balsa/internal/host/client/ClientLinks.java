@@ -8,6 +8,8 @@ import io.balsa.spi.Arrivals;
 import io.balsa.spi.ClientTransport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
@@ -24,6 +26,8 @@ final class ClientLinks implements Arrivals {
     private static final long SLOW_FRAME_NS = 20_000_000;
     /** Each attempt to connect gets twice the time of the one before, up to so many timeouts, because a busy host needs long for each. */
     private static final int MAX_BACKOFF = 8;
+    /** For so long a link is kept for the next {@link StatusCall}. */
+    private static final long KEEP_NS = 30_000_000_000L;
 
     private final List<Link> links = new ArrayList<>();
     private final Supplier<? extends ClientTransport> opener;
@@ -49,9 +53,14 @@ final class ClientLinks implements Arrivals {
         /** Groups that use it. */
         int users;
 
+        final List<StatusCall<?>> calls = new ArrayList<>();
+        /** Calls that were answered. As the nonce of a report, it admits a late reply to the next call, but no duplicate. */
+        long answers;
+
         /** Rises while a slow frame arrives (Rule 31). Other traffic does not count: it would hide a replica that has hung. */
         long progress;
 
+        private long keptUntilNs;
         private boolean isInFrame;
         private long frameBeganNs;
         private long polledAtNs;
@@ -73,6 +82,7 @@ final class ClientLinks implements Arrivals {
             this.connectAtNs = nowNs;
             this.polledAtNs = nowNs;
             this.probedAtNs = nowNs;
+            this.keptUntilNs = nowNs;
         }
 
         boolean send(DirectBuffer frame, int offset, int length) {
@@ -138,7 +148,13 @@ final class ClientLinks implements Arrivals {
                 backoff = Math.min(2 * backoff, MAX_BACKOFF);
                 transport.connect(address);
             }
-            return transport.poll(this, FRAMES_PER_POLL);
+            int work = transport.poll(this, FRAMES_PER_POLL);
+            calls.removeIf(call -> call.answer.isDone());
+            for (int i = 0; i < calls.size(); i++) {
+                keptUntilNs = nowNs + KEEP_NS;
+                work += calls.get(i).send(transport, nowNs) ? 1 : 0;
+            }
+            return work;
         }
     }
 
@@ -182,10 +198,12 @@ final class ClientLinks implements Arrivals {
     /** Closes the links that no group uses, unless they lead to a host. */
     void closeUnused(Predicate<String> isHost) {
         for (int i = links.size() - 1; i >= 0; i--) {
-            if (links.get(i).users == 0 && !isHost.test(links.get(i).address)) {
-                Link unused = links.remove(i);
+            Link link = links.get(i);
+            boolean isAsked = !link.calls.isEmpty() || link.polledAtNs - link.keptUntilNs < 0;
+            if (link.users == 0 && !isAsked && !isHost.test(link.address)) {
+                links.remove(i);
                 onChanged();
-                unused.transport.close();
+                link.transport.close();
             }
         }
     }
@@ -244,7 +262,9 @@ final class ClientLinks implements Arrivals {
         }
     }
 
-    void close(ClosingSteps ending) {
+    void close(ClosingSteps ending, Consumer<CompletableFuture<?>> refuse) {
+        links.forEach(
+                link -> ending.step("fail the requests", () -> link.calls.forEach(call -> refuse.accept(call.answer))));
         only = null;
         links.forEach(link -> ending.step("close a link", link.transport::close));
         if (spare != null) {

@@ -17,9 +17,11 @@ import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.platform.Interrupts;
+import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.Arrivals;
 import io.balsa.spi.ClientTransport;
+import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.WarmUpAwareLogger;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,6 +34,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -67,14 +70,14 @@ public final class ClientShard implements Loop {
 
     private final ClientSettings settings;
     private final ClientLinks links;
-    private final ReportQuestions reports;
-    private final LogEndRequests logEnds;
+    private final Envelope envelope;
     private final GroupClient catalogue;
     private final DeletedGroups deleted;
     private final LoopRunner runner;
     private volatile boolean isClosed;
     private long workedAtNs;
     private long tidiedAtNs;
+    private long lastNonce;
 
     /** Without threads: the caller turns it, and those turns also complete futures. */
     public ClientShard(ClientSettings settings, Supplier<? extends ClientTransport> transports, NanoClock clock) {
@@ -94,8 +97,7 @@ public final class ClientShard implements Loop {
         tidiedAtNs = workedAtNs;
         pool = new BufferPool(settings.limits().submitRingBytes());
         queue = new RunQueue<>(1, workedAtNs);
-        reports = new ReportQuestions(settings.clusterName(), completers);
-        logEnds = new LogEndRequests(settings.clusterName(), completers);
+        envelope = new Envelope(new NodeIdentity(settings.clusterName(), Catalogue.GROUP_ID, 0), 0);
         links = new ClientLinks(transports, settings.times(), this::onFrame);
         try {
             catalogue = add(new ClientSettings(
@@ -106,7 +108,7 @@ public final class ClientShard implements Loop {
                     settings.loop(),
                     settings.times()));
         } catch (RuntimeException e) {
-            links.close(new ClosingSteps());
+            links.close(new ClosingSteps(), this::refuse);
             throw e;
         }
         deleted = new DeletedGroups(catalogue.pendingCalls().forms(), this::postIfOpen);
@@ -151,28 +153,34 @@ public final class ClientShard implements Loop {
 
     /** The report of the host at an address. It is asked until the future is complete, so the caller must set a timeout. Any thread. */
     public CompletableFuture<HostReport> report(String address) {
-        CompletableFuture<HostReport> answer = new CompletableFuture<>();
+        return ask(address, (link, answer) -> {
+            workedAtNs = clock.nanoTime();
+            return StatusCall.report(envelope, link.answers, answer);
+        });
+    }
+
+    /** A page of the host at an address. Only an answer completes the future, so the caller must set a timeout. Any thread. */
+    public CompletableFuture<LogEnds> logEnds(String address, int afterGroupId, long knownDigest) {
+        return ask(
+                address, (_, answer) -> StatusCall.logEnds(envelope, ++lastNonce, afterGroupId, knownDigest, answer));
+    }
+
+    private <T> CompletableFuture<T> ask(
+            String address, BiFunction<ClientLinks.Link, CompletableFuture<T>, StatusCall<T>> call) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
         post(() -> {
             if (isClosed) {
-                reports.refuse(answer);
+                refuse(answer);
             } else {
-                workedAtNs = clock.nanoTime();
-                reports.ask(links.to(address, workedAtNs), answer, workedAtNs);
+                ClientLinks.Link link = links.to(address, clock.nanoTime());
+                link.calls.add(call.apply(link, answer));
             }
         });
         return answer;
     }
 
-    /** A page of the host at an address. Only an answer completes the future, so the caller must set a timeout. Any thread. */
-    public CompletableFuture<LogEnds> logEnds(String address, int afterGroupId, long knownDigest) {
-        CompletableFuture<LogEnds> answer = new CompletableFuture<>();
-        post(() -> {
-            if (!isClosed) {
-                long nowNs = clock.nanoTime();
-                logEnds.add(links.to(address, nowNs), afterGroupId, knownDigest, answer, nowNs);
-            }
-        });
-        return answer;
+    private void refuse(CompletableFuture<?> answer) {
+        completers.execute(() -> answer.completeExceptionally(new IllegalStateException("the client is closed")));
     }
 
     private void post(Runnable task) {
@@ -290,15 +298,14 @@ public final class ClientShard implements Loop {
         if (!header.wrap(frame, offset, length)) {
             return;
         }
-        if (header.template() == StatusReplyDecoder.TEMPLATE_ID) {
-            reports.onStatus(link, header, frame, offset, length);
+        if (header.template() == StatusReplyDecoder.TEMPLATE_ID
+                || header.template() == HostReportDecoder.TEMPLATE_ID
+                || header.template() == LogEndsReplyDecoder.TEMPLATE_ID) {
+            link.answers +=
+                    link.calls.removeIf(call -> call.onFrame(header, frame, offset, length, completers)) ? 1 : 0;
         } else if (header.template() == HostHeartbeatDecoder.TEMPLATE_ID) {
             // The host is still receiving a long frame of this client (Rule 31).
             link.progress++;
-        } else if (header.template() == HostReportDecoder.TEMPLATE_ID) {
-            reports.onFrame(link, header, frame, length);
-        } else if (header.template() == LogEndsReplyDecoder.TEMPLATE_ID) {
-            logEnds.onReply(link, header, frame, offset + length);
         } else {
             if (header.groupId() == Catalogue.GROUP_ID && settings.addresses().contains(link.address)) {
                 hostsByAddress.put(link.address, header.sender());
@@ -313,7 +320,7 @@ public final class ClientShard implements Loop {
     @Override
     public int turn() {
         long nowNs = clock.nanoTime();
-        int work = links.poll(nowNs) + runPosted() + reports.poll(nowNs) + logEnds.poll(nowNs);
+        int work = links.poll(nowNs) + runPosted();
         links.watch(catalogue.loop);
         if (nowNs - tidiedAtNs >= TIDY_NS) {
             tidiedAtNs = nowNs;
@@ -377,8 +384,7 @@ public final class ClientShard implements Loop {
             ending.step("end the client of a group", () -> client.finish(inGoodOrder));
         }
         ending.step("complete the last requests", this::runPosted);
-        ending.step("fail the pending requests to hosts", reports::close);
-        links.close(ending);
+        links.close(ending, this::refuse);
         ending.done();
     }
 

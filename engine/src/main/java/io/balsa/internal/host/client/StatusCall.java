@@ -1,0 +1,140 @@
+package io.balsa.internal.host.client;
+
+import io.balsa.codec.HostReportDecoder;
+import io.balsa.codec.HostReportRequestEncoder;
+import io.balsa.codec.LogEndsReplyDecoder;
+import io.balsa.codec.LogEndsRequestEncoder;
+import io.balsa.internal.host.HostReport;
+import io.balsa.internal.host.HostValues;
+import io.balsa.internal.host.LogEnds;
+import io.balsa.internal.host.catalogue.CatalogueCalls;
+import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.Features;
+import io.balsa.internal.wire.ReceivedFrame;
+import io.balsa.internal.wire.StatusFrames;
+import io.balsa.spi.ClientTransport;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request to the node or host at one address, which needs no session and no leader. It is repeated until its future is complete, so the
+ * caller must set a timeout. Replies that are damaged or have another nonce are dropped. One thread.
+ */
+public final class StatusCall<T> {
+    private static final long MS = 1_000_000;
+
+    final CompletableFuture<T> answer;
+
+    private final long repeatNs;
+    private final Reader<T> reader;
+    private final DirectBuffer[] frames;
+    private boolean wasSent;
+    private long sentAtNs;
+
+    private interface Reader<T> {
+        @Nullable
+        T read(ReceivedFrame header, DirectBuffer frame, int offset, int length);
+    }
+
+    private StatusCall(CompletableFuture<T> answer, long repeatNs, Reader<T> reader, DirectBuffer... frames) {
+        this.answer = answer;
+        this.repeatNs = repeatNs;
+        this.reader = reader;
+        this.frames = frames;
+    }
+
+    /** Any request that a {@code StatusReply} answers, from whichever cluster. */
+    public static StatusCall<Map<String, String>> values(
+            DirectBuffer request, long nonce, CompletableFuture<Map<String, String>> answer) {
+        return new StatusCall<>(
+                answer, 20 * MS, (_, frame, at, length) -> readValues(frame, at, length, nonce), request);
+    }
+
+    /** Also sends the request that hosts before {@link Features#HOST_STATUS} know. */
+    static StatusCall<HostReport> report(Envelope envelope, long nonce, CompletableFuture<HostReport> answer) {
+        var request = new UnsafeBuffer(new byte[StatusFrames.REQUEST_LENGTH]);
+        StatusFrames.writeRequest(request, envelope, nonce);
+        var released = new UnsafeBuffer(new byte[Envelope.LENGTH]);
+        envelope.write(released, 0, HostReportRequestEncoder.TEMPLATE_ID, HostReportRequestEncoder.BLOCK_LENGTH);
+        Reader<HostReport> reader = (header, frame, offset, length) -> {
+            if (!header.isOfGroup(envelope)) {
+                return null;
+            }
+            try {
+                Map<String, String> values = readValues(frame, offset, length, nonce);
+                return values == null ? readReleasedReport(header, frame, length) : HostValues.parse(values);
+            } catch (UncheckedIOException | IllegalArgumentException damaged) {
+                return null;
+            }
+        };
+        return new StatusCall<>(answer, 100 * MS, reader, request, released);
+    }
+
+    static StatusCall<LogEnds> logEnds(
+            Envelope envelope, long nonce, int afterGroupId, long knownDigest, CompletableFuture<LogEnds> answer) {
+        var request = new UnsafeBuffer(new byte[Envelope.LENGTH + LogEndsRequestEncoder.BLOCK_LENGTH]);
+        envelope.write(request, 0, LogEndsRequestEncoder.TEMPLATE_ID, LogEndsRequestEncoder.BLOCK_LENGTH);
+        var encoder = new LogEndsRequestEncoder().wrap(request, Envelope.LENGTH);
+        encoder.nonce(nonce).afterGroupId(afterGroupId).knownDigest(knownDigest);
+        Reader<LogEnds> reader = (header, frame, offset, length) -> {
+            if (header.template() != LogEndsReplyDecoder.TEMPLATE_ID
+                    || !header.isOfGroup(envelope)
+                    || header.version() < Features.LOG_ENDS
+                    || header.blockLength() < LogEndsReplyDecoder.BLOCK_LENGTH) {
+                return null;
+            }
+            var reply =
+                    new LogEndsReplyDecoder().wrap(frame, header.bodyOffset(), header.blockLength(), header.version());
+            return reply.nonce() == nonce ? LogEnds.readFrom(header.sender(), reply, offset + length) : null;
+        };
+        return new StatusCall<>(answer, 200 * MS, reader, request);
+    }
+
+    /** @return whether the request was due, and has been sent */
+    public boolean send(ClientTransport transport, long nowNs) {
+        if ((wasSent && nowNs - sentAtNs < repeatNs) || !transport.isConnected()) {
+            return false;
+        }
+        for (DirectBuffer frame : frames) {
+            if (!transport.send(frame, 0, frame.capacity())) {
+                return false;
+            }
+        }
+        wasSent = true;
+        sentAtNs = nowNs;
+        return true;
+    }
+
+    /** @return whether the frame is the answer */
+    public boolean onFrame(ReceivedFrame header, DirectBuffer frame, int offset, int length, Executor completer) {
+        T value = header.isOfSchema() ? reader.read(header, frame, offset, length) : null;
+        if (value != null) {
+            completer.execute(() -> answer.complete(value));
+        }
+        return value != null;
+    }
+
+    private static @Nullable Map<String, String> readValues(DirectBuffer frame, int offset, int length, long nonce) {
+        String lines = StatusFrames.readReply(frame, offset, length, nonce);
+        return lines == null ? null : StatusFrames.parse(lines);
+    }
+
+    private static @Nullable HostReport readReleasedReport(ReceivedFrame header, DirectBuffer frame, int length) {
+        int room = length - Envelope.LENGTH - header.blockLength() - HostReportDecoder.reportHeaderLength();
+        var reply = new HostReportDecoder().wrap(frame, header.bodyOffset(), header.blockLength(), header.version());
+        if (header.template() != HostReportDecoder.TEMPLATE_ID
+                || room < 1
+                || reply.reportLength() < 1
+                || reply.reportLength() > room) {
+            return null;
+        }
+        byte[] bytes = new byte[reply.reportLength()];
+        reply.getReport(bytes, 0, bytes.length);
+        return bytes[0] == HostReport.VERSION ? CatalogueCalls.decode(bytes, HostReport::readFrom) : null;
+    }
+}
