@@ -51,7 +51,7 @@ public final class Provisioning {
 
     /** How many sessions are open in the state of a node, which must be up. */
     public int openSessions(Node node) {
-        return Objects.requireNonNull(node.host().process()).loop().openSessions();
+        return Objects.requireNonNull(node.host().process()).loop().service().sessions();
     }
 
     /** For {@code balsa recover} on a stopped node, or on the host of a catalogue's replica. */

@@ -36,7 +36,9 @@ public final class NodeHandle {
         this.completer = completer;
         this.closeTimeoutNs = closeTimeoutNs;
         loop.pendingCalls().connect(control, completer);
-        loop.onTaskDone(control::wake);
+        if (loop.parts.snapshots != null) {
+            loop.parts.snapshots.tasks().onResult(control::wake);
+        }
     }
 
     /** The loop has finished, by this failure or none. */
@@ -56,7 +58,7 @@ public final class NodeHandle {
     /** Asks the loop while it runs. */
     public NodeStatus status() {
         control.checkMayWait();
-        return loop.statusBoard().ask(control);
+        return loop.statusBoard.ask(control);
     }
 
     /** At least as recent as the last {@link #status} that returned. */
@@ -66,7 +68,7 @@ public final class NodeHandle {
 
     /** The numbers of this moment. Asks the loop, as {@link #status} does. */
     public NodeMetrics metrics() {
-        return loop.metrics(status());
+        return new MetricList(status(), loop).read();
     }
 
     public Counters counters() {

@@ -4,7 +4,6 @@ import io.balsa.api.NodeStatus;
 import io.balsa.api.Reason;
 import io.balsa.codec.EntryType;
 import io.balsa.config.LimitsConfig;
-import io.balsa.core.Quiescence;
 import io.balsa.core.Raft;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.MessageTaker;
@@ -16,9 +15,8 @@ import io.balsa.internal.eventloop.LoopClock;
 import io.balsa.internal.eventloop.StatusBoard;
 import io.balsa.internal.feed.Feed;
 import io.balsa.internal.repair.Repairer;
-import io.balsa.internal.request.Authorizer;
 import io.balsa.internal.request.Requester;
-import io.balsa.metrics.NodeMetrics;
+import io.balsa.internal.statemachine.Service;
 import io.balsa.node.Counter;
 import io.balsa.node.Counters;
 import io.balsa.node.LoopCounters;
@@ -27,8 +25,6 @@ import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
 import io.balsa.spi.Transport;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
-import java.util.function.IntPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -38,11 +34,12 @@ import org.jspecify.annotations.Nullable;
  * load and no timer waits for more. One thread turns the loop and owns all that it holds. The simulator turns the same object with its
  * own clock.
  */
-public final class NodeLoop implements Loop, JournalEvents {
+public final class NodeLoop implements Loop, LoopView, JournalEvents {
     private static final long LIVELY_NS = 20_000_000;
     private static final UnsafeBuffer NO_PAYLOAD = new UnsafeBuffer(0, 0);
 
     final LoopParts parts;
+    final StatusBoard statusBoard;
 
     private final Raft raft;
     private final LoopClock clock;
@@ -51,7 +48,6 @@ public final class NodeLoop implements Loop, JournalEvents {
     private final Journal journal;
     private final Transport transport;
     private final LimitsConfig limits;
-    private final StatusBoard statusBoard;
 
     /** As of the last status that was published. Any thread. */
     volatile StatusDetails details;
@@ -64,7 +60,7 @@ public final class NodeLoop implements Loop, JournalEvents {
 
     private long workedAtNs;
     private boolean isFresh = true;
-    private boolean hasStored;
+    boolean hasStored;
 
     NodeLoop(ReplicaAssembly setup) {
         parts = new LoopParts(setup, this);
@@ -217,7 +213,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         return transport;
     }
 
-    /** Where callers place calls. */
+    @Override
     public PendingCalls pendingCalls() {
         return pendingCalls;
     }
@@ -227,23 +223,11 @@ public final class NodeLoop implements Loop, JournalEvents {
         parts.messages.own().deliverTo(listener);
     }
 
-    /** Decides what clients may do. Loop thread, or before the first turn. */
-    public Authorizer authorizer() {
-        return parts.context.authorizer();
-    }
-
     /** A leader hands over first. */
     @Override
     public void refuseCalls() {
         if (!parts.resignation.isLeading()) {
             pendingCalls.close();
-        }
-    }
-
-    /** Sets what wakes a sleeping loop when a background task has ended. Before the first turn. */
-    public void onTaskDone(Runnable wake) {
-        if (parts.snapshots != null) {
-            parts.snapshots.tasks().onResult(wake);
         }
     }
 
@@ -257,28 +241,21 @@ public final class NodeLoop implements Loop, JournalEvents {
         parts.releaseBuffers();
     }
 
-    /** Ends the transfers of snapshots to these members. One that asks for more starts another. Between any two turns. */
-    public void endSnapshotTransfers(IntPredicate hasCaughtUp) {
-        if (parts.snapshots != null) {
-            parts.snapshots.endTransfers(hasCaughtUp);
-        }
-    }
-
-    /** The next turn takes a snapshot, if this node keeps any. Any thread. */
+    @Override
     public void wantSnapshot() {
         if (parts.snapshots != null) {
             parts.snapshots.want();
         }
     }
 
-    /** The host needs the space of this group's log. Between two turns. */
+    @Override
     public void compactLog() {
         if (parts.snapshots != null) {
             parts.snapshots.compact();
         }
     }
 
-    /** Last index that the newest snapshot reflects; 0 for none. Any thread. */
+    @Override
     public long snapshotIndex() {
         return parts.snapshots == null ? 0 : parts.snapshots.newestIndex();
     }
@@ -288,28 +265,36 @@ public final class NodeLoop implements Loop, JournalEvents {
         return parts.repairer;
     }
 
-    /** Numbers about this loop; any thread. */
+    @Override
     public Counters counters() {
         return counters;
     }
 
-    /** Compares the state machine with those of the other members. Loop thread, or before the first turn. */
+    @Override
     public DivergenceMonitor divergence() {
         return parts.applier.divergence;
     }
 
-    /** The core, for inspection. Loop thread. */
+    @Override
     public Raft raft() {
         return raft;
     }
 
-    /** Last index of the log that the state machine reflects. Loop thread. */
+    @Override
     public long appliedIndex() {
         return parts.applier.reportedIndex();
     }
 
-    public int openSessions() {
-        return parts.service.sessions();
+    @Override
+    public Service service() {
+        return parts.service;
+    }
+
+    @Override
+    public long msUntilTimer() {
+        return parts.service.needsTime() && parts.context.isLeader()
+                ? parts.service.nextDueMs(clock.nowMs()) - clock.nowMs()
+                : Long.MAX_VALUE;
     }
 
     /** The status between two turns. Loop thread. */
@@ -322,7 +307,7 @@ public final class NodeLoop implements Loop, JournalEvents {
         return status();
     }
 
-    /** The named values of a {@code StatusReply}, in a new map. Between two turns. */
+    @Override
     public Map<String, Object> statusValues() {
         return parts.router.status.values();
     }
@@ -339,89 +324,6 @@ public final class NodeLoop implements Loop, JournalEvents {
     /** Whether only a frame, a call, the journal, a background task or a timer of the state machine can give this loop work. */
     public boolean isIdle() {
         return parts.areIdle();
-    }
-
-    /** Refuses new commands as {@code BUSY} while the condition holds, which any thread may evaluate. Before the first turn. */
-    public void refuseCommandsWhile(BooleanSupplier isOverloaded) {
-        pendingCalls().refuseCommandsWhile(isOverloaded);
-        parts.proposals.refuseCommandsWhile(isOverloaded);
-    }
-
-    /** As {@link #isIdle}, but commands may wait for their commit. */
-    public boolean isIdleButForCommands() {
-        return parts.areIdleButForCommands();
-    }
-
-    /**
-     * Between turns: acknowledges entries that have become durable, which costs far less than a turn. Runs none of the embedder's code.
-     *
-     * @return false if the journal had something else to report, so that a turn has to follow
-     */
-    public boolean acknowledge() {
-        long durableIndex = raft.durableIndex();
-        if (durableIndex >= raft.lastIndex() || raft.writtenIndex() < raft.lastIndex()) {
-            return false;
-        }
-        int events = journal.poll(this);
-        raft.acknowledge();
-        return events == 1 && raft.durableIndex() > durableIndex;
-    }
-
-    /** Whether a feed reader or a message listener waits for what this loop applies, although it is idle. */
-    public boolean hasSubscribers() {
-        return parts.feed.isInUse() || parts.messages.hasListeners();
-    }
-
-    /**
-     * Between turns: takes an append that {@linkplain Quiescence#isContinuedBy continues the log}, and writes its entries. Runs none of the
-     * embedder's code, so what the append commits is applied by a later turn.
-     *
-     * @return false if anything else came of it, so that a turn has to follow
-     */
-    public boolean store(DirectBuffer frame, int offset, int length) {
-        long lastIndex = raft.lastIndex();
-        long configurationIndex = raft.members().configurationIndex();
-        hasStored = true;
-        raft.onTime(clock.turn());
-        parts.router.onPeerFrame(frame, offset, length);
-        raft.persist();
-        return raft.lastIndex() > lastIndex
-                && raft.writtenIndex() == raft.lastIndex()
-                && raft.members().configurationIndex() == configurationIndex
-                && journal.hasKeptNotes();
-    }
-
-    /** On a leader, milliseconds until the state machine's next timer is due; else, and without one, {@link Long#MAX_VALUE}. */
-    public long msUntilTimer() {
-        return parts.service.needsTime() && parts.context.isLeader()
-                ? parts.service.nextDueMs(clock.nowMs()) - clock.nowMs()
-                : Long.MAX_VALUE;
-    }
-
-    /** Before each turn of a loop that is not turned all the time. */
-    public void onResumed(long nowNs, long hostLeapsNs, boolean hasSlept) {
-        parts.clocks.onResumed(nowNs, hostLeapsNs, hasSlept);
-        parts.failureDetector.onResumed(nowNs);
-    }
-
-    /** The next turn asks that member whether it is there. */
-    public void probe(int member) {
-        parts.failureDetector.probe(member);
-    }
-
-    /** The group has no heartbeats, and those between its hosts stand in for them. Before a turn. */
-    public void onHostsHeard(Quiescence.Hosts hosts) {
-        parts.failureDetector.onHostsHeard(hosts);
-    }
-
-    /** Where other threads ask for the status. */
-    public StatusBoard statusBoard() {
-        return statusBoard;
-    }
-
-    /** The numbers of this moment. Any thread. */
-    public NodeMetrics metrics(NodeStatus status) {
-        return new MetricList(status, this).read();
     }
 
     @Override

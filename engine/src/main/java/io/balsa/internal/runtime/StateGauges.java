@@ -14,8 +14,8 @@ public final class StateGauges {
     private long timers;
 
     /** Of cursors with the same name, the one that is furthest behind counts. */
-    public void add(NodeLoop loop) {
-        Service service = loop.parts.service;
+    public void add(LoopView loop) {
+        Service service = loop.service();
         sessions += service.sessions();
         timers += service.pendingTimers();
         service.feed().oldestUnreadMs().forEach((cursor, timeMs) -> oldestUnreadMs.merge(cursor, timeMs, Math::min));

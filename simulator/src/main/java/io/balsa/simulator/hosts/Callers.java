@@ -3,7 +3,7 @@ package io.balsa.simulator.hosts;
 import static io.balsa.simulator.hosts.HostCluster.MS;
 
 import io.balsa.api.Outcome;
-import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.LoopView;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Operation;
@@ -121,7 +121,7 @@ final class Callers {
 
     /** On a replica that runs. */
     static CompletableFuture<Outcome> call(SimHost host, int groupId, int kind, UnsafeBuffer payload) {
-        NodeLoop loop = Objects.requireNonNull(host.loop(groupId));
+        LoopView loop = Objects.requireNonNull(host.loop(groupId));
         host.openCalls++;
         return loop.pendingCalls()
                 .forms()

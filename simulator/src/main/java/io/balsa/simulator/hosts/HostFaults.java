@@ -4,7 +4,7 @@ import static io.balsa.simulator.hosts.HostCluster.MS;
 import static io.balsa.simulator.hosts.HostCluster.SECOND;
 
 import io.balsa.api.RoleName;
-import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.LoopView;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.DiskFaults;
 import io.balsa.simulator.machine.Link;
@@ -202,7 +202,7 @@ final class HostFaults {
         boolean takesFollower = fault == Fault.POISON || fault == Fault.BLOCKED_REPLICA;
         List<Integer> groups = cluster.groups.keySet().stream()
                 .filter(id -> {
-                    NodeLoop loop = host.loop(id);
+                    LoopView loop = host.loop(id);
                     return loop != null && (takesFollower || loop.raft().role() == RoleName.LEADER);
                 })
                 .toList();

@@ -5,7 +5,7 @@ import io.balsa.api.RoleName;
 import io.balsa.core.Raft;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.server.Replica;
-import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.LoopView;
 import io.balsa.simulator.SimClient;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +79,7 @@ final class HostLiveness {
     private @Nullable SimHost leaderOf(SimGroup group) {
         int groupId = group.spec.id();
         for (SimHost host : cluster.hosts) {
-            NodeLoop loop = host.loop(groupId);
+            LoopView loop = host.loop(groupId);
             if (host.runs(groupId) && loop != null && loop.raft().role() == RoleName.LEADER) {
                 Raft raft = loop.raft();
                 if (isMajority(raft.membership().voters(), id -> follows(id, groupId, host.id, raft.term()))) {
@@ -96,7 +96,7 @@ final class HostLiveness {
 
     private boolean follows(int id, int groupId, int leader, long term) {
         SimHost host = cluster.host(id);
-        NodeLoop loop = host == null || !host.runs(groupId) ? null : host.loop(groupId);
+        LoopView loop = host == null || !host.runs(groupId) ? null : host.loop(groupId);
         return loop != null
                 && cluster.areConnected(id, leader)
                 && loop.raft().leaderId() == leader
@@ -173,7 +173,7 @@ final class HostLiveness {
         List<Integer> working = hosts.stream().filter(id -> works(id, group)).toList();
         for (int id : working) {
             SimHost host = Objects.requireNonNull(cluster.host(id));
-            NodeLoop loop = host.loop(groupId);
+            LoopView loop = host.loop(groupId);
             if (loop == null
                     || loop.appliedIndex() != raft.lastIndex()
                     || !follows(id, groupId, leader.id, raft.term())
@@ -206,7 +206,7 @@ final class HostLiveness {
     }
 
     private static String describe(Replica replica) {
-        NodeLoop loop = replica.loop();
+        LoopView loop = replica.loop();
         if (loop == null || replica.hasEnded()) {
             return replica.hasEnded() ? "stopped" : "starting";
         }

@@ -4,7 +4,7 @@ import io.balsa.api.RoleName;
 import io.balsa.config.RaftConfig;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
-import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.LoopView;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeOptions;
 import io.balsa.simulator.check.Checkers;
@@ -103,7 +103,7 @@ public final class PlanOnHosts {
         if (created == groups.size()) {
             return;
         }
-        NodeLoop loop = host.loop(Catalogue.GROUP_ID);
+        LoopView loop = host.loop(Catalogue.GROUP_ID);
         if (loop != null && loop.raft().role() == RoleName.LEADER && host.openCalls == 0) {
             GroupSpec spec = groups.get(created).spec;
             var unused = HostOperator.catalogue(host)

@@ -10,6 +10,7 @@ import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.server.Replica;
 import io.balsa.internal.platform.BufferPool;
+import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.simulator.BrokenNodeException;
 import io.balsa.simulator.HostedReplica;
@@ -141,7 +142,7 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
 
     /** Null unless the replica runs. */
     @Nullable
-    NodeLoop loop(int groupId) {
+    LoopView loop(int groupId) {
         Replica replica = replica(groupId);
         return replica == null || replica.hasEnded() ? null : replica.loop();
     }
@@ -369,8 +370,8 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
     }
 
     @Override
-    public void onStarted(Replica replica) {
-        node(replica.spec().id()).onStarted(Objects.requireNonNull(replica.loop()));
+    public void onStarted(Replica replica, NodeLoop loop) {
+        node(replica.spec().id()).onStarted(loop);
         if (failsNewReplicas && replica.spec().id() != Catalogue.GROUP_ID) {
             poison(replica.spec().id());
         }

@@ -5,7 +5,7 @@ import io.balsa.api.Reason;
 import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.codec.GoodbyeEncoder;
 import io.balsa.codec.MessageHeaderEncoder;
-import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.ReceivedFrame;
 import java.util.List;
@@ -37,7 +37,7 @@ final class AbsentReplicas {
         } else if (replica == null && shard.catalogue.wasCreated(groupId)) {
             send(link, groupId, 0, 0);
         } else if (replica != null && replica.hasEnded() && !replica.isCatalogue()) {
-            NodeLoop loop = replica.loop();
+            LoopView loop = replica.loop();
             List<Integer> voters = loop == null
                     ? replica.spec.founders()
                     : loop.raft().membership().voters().stream().map(Member::id).toList();
@@ -46,7 +46,7 @@ final class AbsentReplicas {
     }
 
     private void send(long link, int groupId, int reason, int voters) {
-        NodeLoop loop = shard.catalogueLoop();
+        LoopView loop = shard.catalogueLoop();
         if (loop != null && shard.security.mayRead(link)) {
             loop.raft().envelope().write(frame, 0, GoodbyeEncoder.TEMPLATE_ID, GoodbyeEncoder.BLOCK_LENGTH);
             header.groupId(groupId);

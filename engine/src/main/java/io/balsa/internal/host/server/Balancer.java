@@ -6,7 +6,7 @@ import io.balsa.core.Raft;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
 import io.balsa.internal.host.server.PlacementPolicy.Move;
-import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.wire.Features;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -100,7 +100,7 @@ final class Balancer {
     /** The core of a group that this host leads, unless its members are changing. */
     private @Nullable Raft settledLeader(int groupId) {
         Replica replica = shard.find(groupId);
-        NodeLoop loop = replica != null && replica.leads() && !replica.isBlocked ? replica.loop() : null;
+        LoopView loop = replica != null && replica.leads() && !replica.isBlocked ? replica.loop() : null;
         if (loop == null) {
             return null;
         }

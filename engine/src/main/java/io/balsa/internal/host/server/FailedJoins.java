@@ -1,6 +1,6 @@
 package io.balsa.internal.host.server;
 
-import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.LoopView;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -38,7 +38,7 @@ final class FailedJoins {
     private boolean wasJoining(Replica replica) {
         int groupId = replica.spec.id();
         int self = shard.hosts.self();
-        NodeLoop loop = replica.loop();
+        LoopView loop = replica.loop();
         boolean votes = loop == null
                 ? replica.spec.founders().contains(self)
                 : loop.raft().members().quorum().isVoter(self);

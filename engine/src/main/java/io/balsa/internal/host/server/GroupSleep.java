@@ -11,6 +11,7 @@ import io.balsa.codec.VoteRequestDecoder;
 import io.balsa.config.RaftConfig;
 import io.balsa.core.Quiescence;
 import io.balsa.core.Raft;
+import io.balsa.internal.runtime.HostedLoop;
 import io.balsa.internal.runtime.NodeLoop;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +28,8 @@ final class GroupSleep {
     /** Election timeouts between a sleeping leader's probes of a voter that is behind. */
     private static final int PROBE_TIMEOUTS = 10;
 
-    private final NodeLoop loop;
+    final HostedLoop hosted;
+
     private final Raft raft;
     private final Quiescence core;
     private final HostLinks hosts;
@@ -57,7 +59,7 @@ final class GroupSleep {
     private long index;
 
     GroupSleep(NodeLoop loop, HostLinks hosts, RaftConfig config, long sleepAfterNs, long nowNs) {
-        this.loop = loop;
+        this.hosted = new HostedLoop(loop);
         this.raft = loop.raft();
         this.core = raft.quiescence(hosts);
         this.hosts = hosts;
@@ -78,7 +80,7 @@ final class GroupSleep {
             formerLeader = 0;
         } else if (template == VoteRequestDecoder.TEMPLATE_ID && leader != 0) {
             // The candidate may not reach the leader. If that slept on, this follower would time out too.
-            loop.probe(leader);
+            hosted.probe(leader);
         }
         switch (template) {
             case AppendEntriesDecoder.TEMPLATE_ID, VoteRequestDecoder.TEMPLATE_ID -> {
@@ -143,7 +145,7 @@ final class GroupSleep {
     /** @param isHeld whether it only answers in this turn: it neither campaigns nor asks silent members whether they are there */
     void beforeTurn(long nowNs, boolean isHeld, boolean isBusy) {
         hosts.beforeTurn(nowNs);
-        loop.onResumed(nowNs, hosts.leapsNs(), isQuiescent);
+        hosted.onResumed(nowNs, hosts.leapsNs(), isQuiescent);
         core.holdCampaigns(isHeld);
         if (isQuiescent && raft.role() == RoleName.LEADER) {
             core.resumeLeader(nowNs, !isCalled);
@@ -152,7 +154,7 @@ final class GroupSleep {
         resumeFollower();
         excuse(nowNs);
         if (isQuiescent || isHeld || isBusy) {
-            loop.onHostsHeard(hosts);
+            hosted.onHostsHeard(hosts);
         }
         isCalled = false;
     }
@@ -166,7 +168,7 @@ final class GroupSleep {
         List<Member> voters = raft.membership().voters();
         for (int i = 0; i < voters.size(); i++) {
             if (isLeftBehind(voters.get(i).id())) {
-                loop.probe(voters.get(i).id());
+                hosted.probe(voters.get(i).id());
                 hasProbed = true;
             }
         }
@@ -186,10 +188,10 @@ final class GroupSleep {
         List<Member> voters = raft.membership().voters();
         for (int i = 0; i < voters.size(); i++) {
             if (isLeftBehind(voters.get(i).id())) {
-                return Math.min(loop.msUntilTimer(), TimeUnit.NANOSECONDS.toMillis(probeAtNs - nowNs) + 1);
+                return Math.min(hosted.loop().msUntilTimer(), TimeUnit.NANOSECONDS.toMillis(probeAtNs - nowNs) + 1);
             }
         }
-        return loop.msUntilTimer();
+        return hosted.loop().msUntilTimer();
     }
 
     /** Rule 64, before a turn. */
@@ -216,9 +218,9 @@ final class GroupSleep {
      * @return whether the replica needs no turn until something happens
      */
     boolean afterTurn(long nowNs, boolean hasSentAppend, boolean isWanted) {
-        loop.endSnapshotTransfers(hasCaughtUp);
+        hosted.endSnapshotTransfers(hasCaughtUp);
         if (raft.role() == RoleName.LEADER) {
-            return afterLeaderTurn(nowNs, loop.isIdle() && !isWanted, hasSentAppend);
+            return afterLeaderTurn(nowNs, hosted.loop().isIdle() && !isWanted, hasSentAppend);
         }
         busyAtNs = nowNs;
         // A follower with a call in flight needs its own timer: it is the one that notices a leader that does not
@@ -227,8 +229,9 @@ final class GroupSleep {
                 && hosts.isUp(leader)
                 && hosts.incarnationOf(leader) == leaderIncarnation
                 && core.isFollowerSettled(leader, term, index)
-                && loop.pendingCalls().isQuiet();
-        return (isQuiescent || (raft.leaderId() == 0 && (!core.isQuorumUp() || core.isPassive()))) && loop.isIdle();
+                && hosted.loop().pendingCalls().isQuiet();
+        return (isQuiescent || (raft.leaderId() == 0 && (!core.isQuorumUp() || core.isPassive())))
+                && hosted.loop().isIdle();
     }
 
     /** After every turn: notifies the followers of a leader that has stepped down without a successor. */
@@ -243,14 +246,14 @@ final class GroupSleep {
 
     /** How long a leader needs no turn, because it only waits for acknowledgements; else 0 or less. */
     long commitWaitNs(long nowNs, long longestNs) {
-        return core.isLeaderAwaitingCommit() && loop.isIdleButForCommands()
+        return core.isLeaderAwaitingCommit() && hosted.isIdleButForCommands()
                 ? core.nextHeartbeatNs(nowNs + longestNs) - nowNs
                 : 0;
     }
 
     /** In place of a turn of a replica that only waits: handles a sync. @return false if it needs a turn all the same */
     boolean acknowledge() {
-        return !core.isCommitDue() && loop.acknowledge();
+        return !core.isCommitDue() && hosted.acknowledge();
     }
 
     /** As {@link Quiescence#isContinuedBy}, for an append with entries. */
@@ -260,7 +263,9 @@ final class GroupSleep {
 
     /** How long a leader that is awake needs no turn, because it only waits for a heartbeat or for its sleep; else 0 or less. */
     long leaderRestNs(long nowNs) {
-        return loop.isIdle() && core.isLeaderSettled() ? core.nextHeartbeatNs(busyAtNs + sleepAfterNs) - nowNs : 0;
+        return hosted.loop().isIdle() && core.isLeaderSettled()
+                ? core.nextHeartbeatNs(busyAtNs + sleepAfterNs) - nowNs
+                : 0;
     }
 
     /** A former leader knows it from the sleep of its successor. */
@@ -272,7 +277,9 @@ final class GroupSleep {
         // A successor that sleeps no longer sends anything, so this leader stays awake until it has stepped down.
         boolean isDeposed = term > raft.term();
         boolean isSettled = isIdle && !isDeposed && core.isLeaderSettled();
-        if (!isSettled || (isQuiescent && hasSentAppend) || (!isQuiescent && loop.isLively())) {
+        if (!isSettled
+                || (isQuiescent && hasSentAppend)
+                || (!isQuiescent && hosted.loop().isLively())) {
             busyAtNs = nowNs;
             isQuiescent = false;
         } else if (!isQuiescent && nowNs - busyAtNs >= sleepAfterNs) {

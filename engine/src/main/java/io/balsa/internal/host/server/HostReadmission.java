@@ -10,7 +10,7 @@ import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.membership.Generations;
 import io.balsa.internal.membership.KnownIncarnations.Verdict;
 import io.balsa.internal.membership.OwnIncarnation;
-import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.ReceivedFrame;
 import java.nio.ByteBuffer;
@@ -73,11 +73,11 @@ final class HostReadmission {
 
     /** False while the other hosts refuse this one, and until its catalogue has caught up with its readmission. */
     boolean isAdmitted() {
-        NodeLoop catalogue = shard.catalogueLoop();
+        LoopView catalogue = shard.catalogueLoop();
         return catalogue == null || !(isRefused(catalogue) || isCatchingUp(catalogue));
     }
 
-    private boolean isCatchingUp(NodeLoop catalogue) {
+    private boolean isCatchingUp(LoopView catalogue) {
         long index = own(catalogue).readmittedAt();
         return index != 0 && index != handledIndex;
     }
@@ -102,7 +102,7 @@ final class HostReadmission {
 
     /** Once a round. */
     void poll(long nowNs) {
-        NodeLoop catalogue = shard.catalogueLoop();
+        LoopView catalogue = shard.catalogueLoop();
         if (catalogue == null
                 || own(catalogue).generation() == 0
                 || !own(catalogue).mayVote()) {
@@ -151,7 +151,7 @@ final class HostReadmission {
 
     /** A refused replica knows no leader, so all members get the request. */
     private void ask(Envelope host, Replica replica) {
-        NodeLoop loop = Objects.requireNonNull(replica.loop());
+        LoopView loop = Objects.requireNonNull(replica.loop());
         if (!isRefused(loop)) {
             return;
         }
@@ -173,7 +173,7 @@ final class HostReadmission {
 
     /** @return false if the request is damaged, or not from the process that the catalogue has readmitted */
     boolean onRequest(ReceivedFrame header, DirectBuffer buffer, int length) {
-        NodeLoop catalogue = shard.catalogueLoop();
+        LoopView catalogue = shard.catalogueLoop();
         int host = header.sender();
         if (catalogue == null
                 || !HostLinks.hasBlock(header, ReadmissionRequestDecoder.BLOCK_LENGTH, length)
@@ -223,15 +223,15 @@ final class HostReadmission {
     }
 
     private static boolean cannotVoteYet(Replica replica) {
-        NodeLoop loop = replica.loop();
+        LoopView loop = replica.loop();
         return !replica.hasEnded() && (loop == null || !own(loop).mayVote());
     }
 
-    private static boolean isRefused(@Nullable NodeLoop loop) {
+    private static boolean isRefused(@Nullable LoopView loop) {
         return loop != null && own(loop).refusal() != Verdict.KNOWN;
     }
 
-    private static OwnIncarnation own(NodeLoop loop) {
+    private static OwnIncarnation own(LoopView loop) {
         return loop.raft().envelope().own();
     }
 }

@@ -2,7 +2,7 @@ package io.balsa.internal.host.server;
 
 import io.balsa.api.NodeStatus;
 import io.balsa.internal.host.catalogue.Catalogue;
-import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.LoopView;
 import io.balsa.spi.Transport;
 
 /** What the groups of a host share of security: which hosts were removed, and the report of the one transport. Shard thread. */
@@ -23,7 +23,7 @@ final class HostSecurity {
             return false;
         }
         Replica catalogue = shard.find(Catalogue.GROUP_ID);
-        NodeLoop loop = catalogue == null ? null : catalogue.loop();
+        LoopView loop = catalogue == null ? null : catalogue.loop();
         return loop == null || loop.raft().members().isShutOut(host);
     }
 

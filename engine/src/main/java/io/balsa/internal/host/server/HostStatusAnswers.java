@@ -9,7 +9,7 @@ import io.balsa.internal.host.HostValues;
 import io.balsa.internal.host.LogEnds;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
-import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
@@ -39,7 +39,7 @@ final class HostStatusAnswers {
 
     /** A {@code StatusRequest}. Every role may ask, but not a removed host. */
     void onRequest(long link, long nonce) {
-        NodeLoop loop = shard.catalogueLoop();
+        LoopView loop = shard.catalogueLoop();
         if (loop != null) {
             Map<String, String> values = shard.security.mayRead(link)
                     ? HostValues.of(recentReport(loop))
@@ -50,7 +50,7 @@ final class HostStatusAnswers {
 
     /** A {@code HostReportRequest}. Current clients send one too, in case the host runs an earlier release, and need no answer. */
     void onReleasedRequest(long link, ReceivedFrame header) {
-        NodeLoop loop = shard.catalogueLoop();
+        LoopView loop = shard.catalogueLoop();
         if (loop != null
                 && header.version() < Features.HOST_STATUS
                 && shard.hosts.isOfCluster(header)
@@ -69,7 +69,7 @@ final class HostStatusAnswers {
         }
     }
 
-    private HostReport recentReport(NodeLoop loop) {
+    private HostReport recentReport(LoopView loop) {
         long beganNs = shard.nowNs();
         if (recent == null || beganNs - staleAtNs >= 0) {
             recent = report(loop);
@@ -79,7 +79,7 @@ final class HostStatusAnswers {
     }
 
     /** @param loop of the catalogue's replica */
-    private HostReport report(NodeLoop loop) {
+    private HostReport report(LoopView loop) {
         Raft raft = loop.raft();
         HostSummary now = shard.summarize();
         Membership hosts = raft.membership();
@@ -107,7 +107,7 @@ final class HostStatusAnswers {
                 furtherValues(loop, now));
     }
 
-    private Map<String, String> furtherValues(NodeLoop loop, HostSummary now) {
+    private Map<String, String> furtherValues(LoopView loop, HostSummary now) {
         Map<String, String> values = new LinkedHashMap<>();
         loop.statusValues().forEach((name, value) -> values.put(name, String.valueOf(value)));
         now.storage().putInto(values);
@@ -131,7 +131,7 @@ final class HostStatusAnswers {
         List<String> disputed = new ArrayList<>();
         List<String> timeAhead = new ArrayList<>();
         for (Replica replica : shard.replicas()) {
-            NodeLoop loop = replica.loop();
+            LoopView loop = replica.loop();
             if (loop == null || replica.hasEnded() || replica.isCatalogue()) {
                 continue;
             }

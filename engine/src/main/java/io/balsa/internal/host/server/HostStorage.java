@@ -1,7 +1,7 @@
 package io.balsa.internal.host.server;
 
 import io.balsa.internal.host.journal.SharedJournal;
-import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.runtime.StatusValues;
 import io.balsa.node.Counter;
 import io.balsa.node.Counters;
@@ -26,7 +26,7 @@ public final class HostStorage {
 
     HostStorage(Shard shard) {
         for (Replica replica : shard.replicas()) {
-            NodeLoop loop = replica.loop();
+            LoopView loop = replica.loop();
             if (loop != null) {
                 add(replica, loop.counters());
             }
@@ -36,7 +36,7 @@ public final class HostStorage {
         counters.set(Counter.JOURNAL_DAMAGE_FOUND, journal.damageFound());
         counters.set(Counter.JOURNAL_DAMAGE_REPAIRED, journal.damageRepaired());
         // The catalogue never sleeps, so its view of the disk is current.
-        NodeLoop catalogue = shard.catalogueLoop();
+        LoopView catalogue = shard.catalogueLoop();
         counters.setDiskCauses(catalogue == null ? "" : catalogue.counters().diskShortage(), cursor);
     }
 

@@ -3,7 +3,7 @@ package io.balsa.internal.host.server;
 import io.balsa.api.Member;
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.internal.host.HostReport;
-import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.runtime.StateGauges;
 import io.balsa.node.Counter;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ public record HostSummary(
         static final Totals NONE = new Totals(0, 0, 0, 0, 0);
 
         Totals plus(Replica replica) {
-            NodeLoop loop = replica.loop();
+            LoopView loop = replica.loop();
             return loop == null
                     ? this
                     : new Totals(
@@ -112,7 +112,7 @@ public record HostSummary(
         }
 
         void addGauges(Replica replica) {
-            NodeLoop loop = replica.loop();
+            LoopView loop = replica.loop();
             if (loop != null && !replica.hasEnded()) {
                 gauges.add(loop);
             }
@@ -120,7 +120,7 @@ public record HostSummary(
 
         /** The catalogue counts here too. */
         void addDivergence(Replica replica) {
-            NodeLoop loop = replica.loop();
+            LoopView loop = replica.loop();
             State state = loop == null || replica.hasEnded()
                     ? State.NONE
                     : loop.divergence().state();
@@ -152,14 +152,14 @@ public record HostSummary(
 
         /** A sleeping follower names its leader until its paced turn comes, also when the leader's host is down. */
         private boolean hasLeader(Replica replica) {
-            NodeLoop loop = replica.loop();
+            LoopView loop = replica.loop();
             return loop != null
                     && loop.raft().leaderId() != 0
                     && shard.hosts.isUp(loop.raft().leaderId());
         }
 
         private boolean isMoving(Replica replica) {
-            NodeLoop loop = replica.loop();
+            LoopView loop = replica.loop();
             List<Integer> members = loop == null
                     ? replica.spec.founders()
                     : loop.raft().membership().all().stream().map(Member::id).toList();

@@ -6,7 +6,7 @@ import io.balsa.api.Reason;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
 import io.balsa.internal.host.catalogue.Place;
-import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.LoopView;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -66,7 +66,7 @@ final class LocalCatalogue {
 
     /** By a handler, because the futures of a call are completed on the JDK's scheduler, which the application may keep busy. */
     private CompletableFuture<Outcome> call(int kind, byte[] bytes) {
-        NodeLoop loop = shard.catalogueLoop();
+        LoopView loop = shard.catalogueLoop();
         Answer answer = new Answer();
         if (bytes.length > shard.setup.config().limits().maxCommandLength()) {
             answer.onNotAppended(0, Reason.TOO_LARGE);

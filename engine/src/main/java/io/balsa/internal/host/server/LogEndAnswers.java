@@ -8,7 +8,7 @@ import io.balsa.codec.LogEndsRequestDecoder;
 import io.balsa.core.Raft;
 import io.balsa.internal.host.LogEnds;
 import io.balsa.internal.host.catalogue.Catalogue;
-import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
@@ -34,7 +34,7 @@ final class LogEndAnswers {
 
     /** Whoever may ask for the status may ask this. */
     void onRequest(long link, ReceivedFrame header, DirectBuffer bytes, int length) {
-        NodeLoop catalogue = shard.catalogueLoop();
+        LoopView catalogue = shard.catalogueLoop();
         if (catalogue == null
                 || !shard.hosts.isOfCluster(header)
                 || header.version() < Features.LOG_ENDS
@@ -66,7 +66,7 @@ final class LogEndAnswers {
 
     /** Null unless the replica is between turns, and counts towards a simple majority. */
     private LogEnds.@Nullable Log logOf(Replica replica) {
-        NodeLoop loop = replica.loop();
+        LoopView loop = replica.loop();
         if (loop == null || replica.hasEnded() || replica.isBlocked) {
             return null;
         }

@@ -19,6 +19,7 @@ import io.balsa.internal.host.RunQueue;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.catalogue.Place;
+import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.runtime.NodeHandle;
 import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.internal.runtime.ReplicaAssembly;
@@ -76,7 +77,6 @@ public final class Replica extends RunQueue.Item {
     private boolean areNotesDurable;
     private boolean mustEnd;
     private boolean isStopping;
-
     private boolean isAsleep;
     /** Whether the other hosts are told that this leader is blocked. */
     private boolean isGivenUp;
@@ -128,7 +128,7 @@ public final class Replica extends RunQueue.Item {
     }
 
     /** Null until it has started. */
-    public @Nullable NodeLoop loop() {
+    public @Nullable LoopView loop() {
         return loop;
     }
 
@@ -253,13 +253,13 @@ public final class Replica extends RunQueue.Item {
             endUnstarted(e);
             return;
         }
-        if (!isCatalogue()) {
-            loop.refuseCommandsWhile(shard.load::isOverloaded);
-            loop.raft().members().allowReturns(this::mayLeave);
-        }
-        loop.authorizer().useRules(isCatalogue() ? Role.OPERATE : Role.WRITE, shard.security::isShutOut);
         long nowNs = shard.nowNs();
         sleep = new GroupSleep(loop, shard.hosts, shard.groupConfig, shard.hostConfig.sleepAfterNs(), nowNs);
+        if (!isCatalogue()) {
+            sleep.hosted.refuseCommandsWhile(shard.load::isOverloaded);
+            loop.raft().members().allowReturns(this::mayLeave);
+        }
+        sleep.hosted.authorizer().useRules(isCatalogue() ? Role.OPERATE : Role.WRITE, shard.security::isShutOut);
         placeAtNs = nowNs;
         String name = isCatalogue() ? "balsa-catalogue" : "balsa-group-" + spec.name();
         Control control = new Control();
@@ -275,7 +275,7 @@ public final class Replica extends RunQueue.Item {
         StateLog.attach(loop, "group " + spec.name(), System.Logger.Level.DEBUG);
         handle = made;
         state = State.RUNNING;
-        shard.observer.onStarted(this);
+        shard.observer.onStarted(this, loop);
         shard.queue.add(this);
         announcer().execute(() -> started.complete(made));
     }
@@ -326,7 +326,7 @@ public final class Replica extends RunQueue.Item {
             running.releaseBuffers();
         }
         shard.onTurn(running.isLively());
-        schedule(running, nowNs, isHeld);
+        schedule(running, sleeping, nowNs, isHeld);
     }
 
     /** If an outcome handler makes the next call on a busy host, a second turn takes it while the group's memory is still in the cache. */
@@ -341,9 +341,9 @@ public final class Replica extends RunQueue.Item {
         }
     }
 
-    private void schedule(NodeLoop running, long nowNs, boolean isHeld) {
+    private void schedule(NodeLoop running, GroupSleep sleeping, long nowNs, boolean isHeld) {
         if (isAsleep) {
-            long timerMs = Objects.requireNonNull(sleep).msUntilTurn(nowNs);
+            long timerMs = sleeping.msUntilTurn(nowNs);
             if (timerMs == Long.MAX_VALUE) {
                 shard.queue.cancelTimer(this);
             } else {
@@ -351,11 +351,11 @@ public final class Replica extends RunQueue.Item {
             }
         } else if (transport.takeRefused()
                 || transport.hasFrames()
-                || !(awaitCommit(nowNs) || rest(running, nowNs, isHeld))) {
+                || !(awaitCommit(nowNs) || rest(running, sleeping, nowNs, isHeld))) {
             tick(running, nowNs);
         } else {
             isWaiting = journal.hasKeptNotes() && running.raft().leaderId() != 0;
-            if (isWaiting && !isCatalogue() && !leads() && !running.hasSubscribers()) {
+            if (isWaiting && !isCatalogue() && !leads() && !sleeping.hosted.hasSubscribers()) {
                 storableBytes = shard.hostConfig.maxUnappliedBytes();
                 storesUntilNs = nowNs + shard.groupConfig.electionTimeoutNs() / 2;
             }
@@ -387,14 +387,14 @@ public final class Replica extends RunQueue.Item {
                 && !shard.setup.journal().hasRefusedGroups();
     }
 
-    /** In place of a turn: see {@link NodeLoop#store}. */
+    /** In place of a turn: see {@code HostedLoop.store}. */
     void store(DirectBuffer frame, int offset, int length) {
         storableBytes -= length;
         shard.onTurn(true);
         shard.observer.beforeStep(this);
         shard.observer.onTaken(frame, offset, length);
         try {
-            if (!Objects.requireNonNull(loop).store(frame, offset, length)) {
+            if (!Objects.requireNonNull(sleep).hosted.store(frame, offset, length)) {
                 isWaiting = false;
                 shard.queue.add(this);
             }
@@ -422,23 +422,23 @@ public final class Replica extends RunQueue.Item {
     }
 
     /** Sets the timer of a replica that only waits for a known time. @return false for any other */
-    private boolean rest(NodeLoop running, long nowNs, boolean isHeld) {
+    private boolean rest(NodeLoop running, GroupSleep sleeping, long nowNs, boolean isHeld) {
         if (isStopping || !running.isIdle()) {
             return false;
         }
         long intervalNs = shard.groupConfig.heartbeatIntervalNs();
-        boolean leads = running.raft().role() == RoleName.LEADER;
+        RoleName role = running.raft().role();
+        boolean leads = role == RoleName.LEADER;
         // A candidate asks again before its timer ends.
-        long longestNs =
-                running.raft().role() == RoleName.CANDIDATE ? 2 * intervalNs : shard.groupConfig.electionTimeoutNs();
+        long longestNs = role == RoleName.CANDIDATE ? 2 * intervalNs : shard.groupConfig.electionTimeoutNs();
         long restNs = leads
-                ? Math.min(Objects.requireNonNull(sleep).leaderRestNs(nowNs), shard.load.longestRestNs())
+                ? Math.min(sleeping.leaderRestNs(nowNs), shard.load.longestRestNs())
                 : Math.min(running.raft().candidacy().patienceNs(), longestNs);
         if ((restNs <= 0 && (leads || !isHeld)) || running.msUntilTimer() <= restNs / NS_PER_MS) {
             return false;
         }
         tickNs = 0;
-        if (leads || isCatalogue() || Objects.requireNonNull(sleep).isAwaited(nowNs + restNs)) {
+        if (leads || isCatalogue() || sleeping.isAwaited(nowNs + restNs)) {
             shard.queue.addAt(this, nowNs + restNs);
         } else {
             // No caller waits, so a campaign begins only when the host has time to finish it.

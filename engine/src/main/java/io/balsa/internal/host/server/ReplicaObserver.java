@@ -3,6 +3,7 @@ package io.balsa.internal.host.server;
 import io.balsa.api.StateMachine;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
+import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.spi.Journal;
 import org.agrona.DirectBuffer;
 
@@ -24,7 +25,7 @@ public interface ReplicaObserver {
     default void beforeStep(Replica replica) {}
 
     /** Within a step: the replica has its loop, which has not been turned yet. */
-    default void onStarted(Replica replica) {}
+    default void onStarted(Replica replica, NodeLoop loop) {}
 
     /** Within a step: the replica takes a member's frame from its inbox. */
     default void onTaken(DirectBuffer frame, int offset, int length) {}

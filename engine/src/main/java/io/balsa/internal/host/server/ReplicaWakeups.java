@@ -3,7 +3,7 @@ package io.balsa.internal.host.server;
 import io.balsa.api.Member;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.journal.SharedJournal;
-import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.LoopView;
 import java.util.List;
 
 /** Gives a turn to the replicas that an event of the journal or of another host concerns. Shard thread. */
@@ -27,7 +27,7 @@ final class ReplicaWakeups implements SharedJournal.Events, HostLinks.Listener {
     @Override
     public void onSnapshotWanted(int groupId) {
         Replica replica = shard.find(groupId);
-        NodeLoop loop = replica == null ? null : replica.loop();
+        LoopView loop = replica == null ? null : replica.loop();
         if (replica != null && loop != null) {
             loop.compactLog();
             shard.queue.addPaced(replica);
@@ -38,7 +38,7 @@ final class ReplicaWakeups implements SharedJournal.Events, HostLinks.Listener {
     public void onHostChanged(int host) {
         for (Replica replica : shard.replicas()) {
             GroupSleep sleep = replica.sleep();
-            NodeLoop loop = replica.loop();
+            LoopView loop = replica.loop();
             if (sleep != null
                     && loop != null
                     && concerns(replica.spec.id(), loop.raft().membership().all(), host)

@@ -17,8 +17,8 @@ import io.balsa.internal.host.journal.SharedJournal;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.ClientMemory;
 import io.balsa.internal.request.Latencies;
+import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.runtime.NodeHandle;
-import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.spi.Arrivals;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
@@ -278,7 +278,7 @@ public final class Shard implements Loop {
 
     /** The members of the catalogue. Its leader keeps a link to a removed host for a while, so the links are not the measure. */
     List<Integer> memberHosts() {
-        NodeLoop loop = catalogueReplica.loop();
+        LoopView loop = catalogueReplica.loop();
         return loop == null
                 ? List.of()
                 : loop.raft().membership().all().stream().map(Member::id).toList();
@@ -286,7 +286,7 @@ public final class Shard implements Loop {
 
     /** Null while the catalogue's replica starts. */
     @Nullable
-    NodeLoop catalogueLoop() {
+    LoopView catalogueLoop() {
         return catalogueReplica.loop();
     }
 
@@ -393,7 +393,7 @@ public final class Shard implements Loop {
             return false;
         }
         for (Replica replica : replicas.all()) {
-            NodeLoop loop = replica.loop();
+            LoopView loop = replica.loop();
             boolean isBusy = loop != null
                     && !replica.hasEnded()
                     && !replica.isAsleep()

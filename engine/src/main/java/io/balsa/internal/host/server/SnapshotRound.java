@@ -1,7 +1,7 @@
 package io.balsa.internal.host.server;
 
 import io.balsa.internal.host.HostReport;
-import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.LoopView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -99,7 +99,7 @@ final class SnapshotRound {
     /** @return whether nothing more is to be done for it */
     private boolean advance(Request request) {
         Replica replica = request.replica;
-        NodeLoop loop = replica.loop();
+        LoopView loop = replica.loop();
         if (shard.find(replica.spec.id()) == null) {
             return true;
         }
@@ -130,7 +130,7 @@ final class SnapshotRound {
         return isGivenUp;
     }
 
-    private void ask(Replica replica, NodeLoop loop) {
+    private void ask(Replica replica, LoopView loop) {
         loop.wantSnapshot();
         shard.queue.addPaced(replica);
     }

@@ -9,7 +9,7 @@ import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
 import io.balsa.internal.divergence.Resolution;
 import io.balsa.internal.divergence.ResolveReply;
-import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.LoopView;
 import io.balsa.testing.MemoryNetwork;
 import java.time.Duration;
 import java.util.List;
@@ -90,7 +90,7 @@ class DisputedMoveTest {
         return loop(1).raft().membership().voters().stream().map(Member::id).toList();
     }
 
-    private NodeLoop loop(int host) {
+    private LoopView loop(int host) {
         return requireNonNull(requireNonNull(hosts.host(host).shard.find(1)).loop());
     }
 }

@@ -10,7 +10,7 @@ import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
 import io.balsa.internal.client.feed.FeedCalls;
-import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.LoopView;
 import io.balsa.node.Counter;
 import io.balsa.testing.MemoryNetwork;
 import java.time.Duration;
@@ -79,7 +79,7 @@ class HostBackfillTest {
         return hosts.await(hosts.host(host).shard.handle(GROUP)).calls().feeds();
     }
 
-    private NodeLoop loop(int host) {
+    private LoopView loop(int host) {
         return requireNonNull(requireNonNull(hosts.host(host).shard.find(GROUP)).loop());
     }
 }

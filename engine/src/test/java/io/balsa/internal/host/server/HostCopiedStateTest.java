@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.internal.divergence.Resolution;
 import io.balsa.internal.divergence.ResolveReply;
-import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.LoopView;
 import io.balsa.node.Counter;
 import io.balsa.spi.SnapshotHead;
 import java.io.IOException;
@@ -131,7 +131,7 @@ class HostCopiedStateTest {
         return requireNonNull(hosts.host(id).counts.get("g1"));
     }
 
-    private NodeLoop loop(int id) {
+    private LoopView loop(int id) {
         return requireNonNull(requireNonNull(hosts.host(id).shard.find(1)).loop());
     }
 }

@@ -13,6 +13,7 @@ import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.MessageTaker;
 import io.balsa.internal.client.SessionMessage;
+import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.spi.Journal;
 import java.lang.reflect.Proxy;
@@ -136,7 +137,7 @@ class OverloadTest {
     @Test
     void aFollowerWithAMessageListenerDoesNotLag() {
         start("", CHEAP_CLOCK_NS);
-        loop(2, 1).deliverTo(new MessageTaker() {
+        ((NodeLoop) loop(2, 1)).deliverTo(new MessageTaker() {
             @Override
             public boolean message(SessionMessage message) {
                 return true;
@@ -327,7 +328,7 @@ class OverloadTest {
         return loop(host, group).appliedIndex() < loop(host, group).raft().commitIndex();
     }
 
-    private NodeLoop loop(int host, int group) {
+    private LoopView loop(int host, int group) {
         return requireNonNull(requireNonNull(hosts.host(host).shard.find(group)).loop());
     }
 

@@ -1,0 +1,44 @@
+package io.balsa.internal.runtime;
+
+import io.balsa.core.Raft;
+import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.divergence.DivergenceMonitor;
+import io.balsa.internal.statemachine.Service;
+import io.balsa.node.Counters;
+import java.util.Map;
+
+/** What the components of a host see of a group's {@link NodeLoop}. Only its replica turns, schedules or ends the loop. */
+public interface LoopView {
+    /** The core, for inspection. Loop thread. */
+    Raft raft();
+
+    /** The replicated state, for inspection. Loop thread. */
+    Service service();
+
+    /** On a leader, milliseconds until the state machine's next timer is due; else, and without one, {@link Long#MAX_VALUE}. */
+    long msUntilTimer();
+
+    /** Numbers about this loop; any thread. */
+    Counters counters();
+
+    /** Compares the state machine with those of the other members. Loop thread, or before the first turn. */
+    DivergenceMonitor divergence();
+
+    /** Where callers place calls. */
+    PendingCalls pendingCalls();
+
+    /** Last index of the log that the state machine reflects. Loop thread. */
+    long appliedIndex();
+
+    /** Last index that the newest snapshot reflects; 0 for none. Any thread. */
+    long snapshotIndex();
+
+    /** The next turn takes a snapshot, if this node keeps any. Any thread. */
+    void wantSnapshot();
+
+    /** The host needs the space of this group's log. Between two turns. */
+    void compactLog();
+
+    /** The named values of a {@code StatusReply}, in a new map. Between two turns. */
+    Map<String, Object> statusValues();
+}
