@@ -1,5 +1,7 @@
 package io.balsa.simulator.mutant;
 
+import io.balsa.simulator.nemesis.Nemesis;
+import io.balsa.simulator.nemesis.Plan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -79,6 +81,19 @@ public record Mutant(
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** The run on nodes that a mutant's {@code plan} and a seed stand for. */
+    public static Plan planOf(long seed, String plan) {
+        return switch (plan) {
+            case "" -> Nemesis.drawWholeLogs(seed);
+            case SNAPSHOTS -> Nemesis.drawFixedMembers(seed);
+            case CHANGES -> Nemesis.drawLastingSessions(seed);
+            case EXPIRY, BATCHES -> Nemesis.draw(seed);
+            case DISPUTES -> Nemesis.drawWithDispute(seed);
+            case IDENTITIES -> Nemesis.drawWithIdentities(seed);
+            default -> Plan.parse("seed=" + seed + " " + plan);
+        };
     }
 
     /** The broken sources: name of the class and its text. */

@@ -5,7 +5,6 @@ import io.balsa.simulator.hosts.HostPlans;
 import io.balsa.simulator.hosts.HostRun;
 import io.balsa.simulator.hosts.PlanOnHosts;
 import io.balsa.simulator.nemesis.LivenessException;
-import io.balsa.simulator.nemesis.Nemesis;
 import io.balsa.simulator.nemesis.Plan;
 import io.balsa.simulator.run.HistoryException;
 import io.balsa.simulator.run.Jury;
@@ -32,15 +31,7 @@ public final class SeedRun {
         if (plan.equals(Mutant.SCHEMAS)) {
             return runSchemas(seed);
         }
-        Plan played = switch (plan) {
-            case "" -> Nemesis.drawWholeLogs(seed);
-            case Mutant.SNAPSHOTS -> Nemesis.drawFixedMembers(seed);
-            case Mutant.CHANGES -> Nemesis.drawLastingSessions(seed);
-            case Mutant.EXPIRY, Mutant.BATCHES -> Nemesis.draw(seed);
-            case Mutant.DISPUTES -> Nemesis.drawWithDispute(seed);
-            case Mutant.IDENTITIES -> Nemesis.drawWithIdentities(seed);
-            default -> Plan.parse("seed=" + seed + " " + plan);
-        };
+        Plan played = Mutant.planOf(seed, plan);
         return describe(judge.isEmpty() ? Run.of(played).failure() : noticedBy(judge, played));
     }
 

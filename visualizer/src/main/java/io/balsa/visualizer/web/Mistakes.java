@@ -3,12 +3,11 @@ package io.balsa.visualizer.web;
 import io.balsa.simulator.mutant.MemoryCompiler;
 import io.balsa.simulator.mutant.Mutant;
 import io.balsa.simulator.mutant.MutantWorld;
-import io.balsa.simulator.nemesis.Nemesis;
 import io.balsa.simulator.run.Jury;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
@@ -22,7 +21,10 @@ final class Mistakes {
             .filter(mutant -> seedOf(mutant).isPresent())
             .toList();
 
-    private final Map<String, MutantWorld> worlds = new ConcurrentHashMap<>();
+    /** Only the latest is kept: each world holds a copy of every class and its compiled code. */
+    private volatile @Nullable Loaded latest;
+
+    private record Loaded(String name, MutantWorld world) {}
 
     /** {@code [{name, title, rule, text}]}. */
     String toJson() {
@@ -49,21 +51,17 @@ final class Mistakes {
     }
 
     private static String runOf(Mutant mutant) {
-        int seed = seedOf(mutant).orElseThrow();
-        return switch (mutant.plan()) {
-            case "" -> Nemesis.drawWholeLogs(seed).toString();
-            case Mutant.SNAPSHOTS -> Nemesis.drawFixedMembers(seed).toString();
-            case Mutant.CHANGES -> Nemesis.drawLastingSessions(seed).toString();
-            case Mutant.EXPIRY, Mutant.BATCHES -> Nemesis.draw(seed).toString();
-            case Mutant.DISPUTES -> Nemesis.drawWithDispute(seed).toString();
-            case Mutant.IDENTITIES -> Nemesis.drawWithIdentities(seed).toString();
-            default -> "seed=" + seed + " " + mutant.plan();
-        };
+        return Mutant.planOf(seedOf(mutant).orElseThrow(), mutant.plan()).toString();
     }
 
     /** @throws IllegalArgumentException when there is no such mutant */
     MutantWorld world(String name) {
-        return worlds.computeIfAbsent(name, this::make);
+        Loaded loaded = latest;
+        if (loaded == null || !loaded.name().equals(name)) {
+            loaded = new Loaded(name, make(name));
+            latest = loaded;
+        }
+        return loaded.world();
     }
 
     private MutantWorld make(String name) {
