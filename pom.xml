@@ -64,10 +64,13 @@
     <balsa.test.forks>2</balsa.test.forks>
     <!-- How many times as long as usual tests of threads, of crashes and of seeds look. -->
     <test.effort>1</test.effort>
-    <!-- Tests that only -Pthorough runs: more of what another test shows once. -->
+    <!-- The second tier, which only -Pthorough runs: see docs/testing.md. -->
     <balsa.test.excluded>thorough</balsa.test.excluded>
     <!-- Tests and the nodes that they start live for seconds: the first compiler and the simplest collector cost least. -->
     <balsa.test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</balsa.test.jvm>
+    <!-- With -Pthorough. Each mutant loads all classes anew, which needs room for code and never repays the second compiler.
+         Modules that test races between threads turn that compiler on. -->
+    <balsa.thorough.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</balsa.thorough.jvm>
     <!-- What one module's tests need beyond that and jvm.args. -->
     <balsa.test.flags/>
     <!-- The formatter parses with the compiler of the JVM it runs in. -->
@@ -740,7 +743,7 @@
       <id>thorough</id>
       <properties>
         <test.effort>10</test.effort>
-        <balsa.test.jvm>-XX:+UseSerialGC</balsa.test.jvm>
+        <balsa.test.jvm>${balsa.thorough.jvm}</balsa.test.jvm>
         <balsa.test.excluded>excluded-by-nothing</balsa.test.excluded>
       </properties>
       <build>

@@ -19,6 +19,7 @@
     <balsa.unchecked>BacklogsTest|ClaimsTest|ClientTransportContract|HostileRepliesTest|NodeLimitsTest|NodesTest|OutOfMemoryTest|PolledClientTest|RaftNodeTest|RebornReaderTest|RecordQueueTest|RecordingTransport|SafetyLedger|TransportContract|TransportStage</balsa.unchecked>
     <!-- Many tests wait for elections, so a third process uses the idle time. -->
     <balsa.test.forks>3</balsa.test.forks>
+    <balsa.thorough.jvm>-XX:+UseSerialGC</balsa.thorough.jvm>
   </properties>
 
   <dependencies>

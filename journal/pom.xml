@@ -17,6 +17,7 @@
   <properties>
     <balsa.module.name>io.balsa.journal</balsa.module.name>
     <balsa.unchecked>ChannelWriterTest|KilledProcessTest|ManualThreads|MemoryStore|SaysWhySkipped</balsa.unchecked>
+    <balsa.thorough.jvm>-XX:+UseSerialGC</balsa.thorough.jvm>
   </properties>
 
   <dependencies>

@@ -75,6 +75,7 @@ class RaftNodeTest {
         assertThat(node.awaitStop()).isNull();
     }
 
+    @Tag("thorough")
     @Test
     void anInterruptEndsTheWaiting() throws Exception {
         cluster.start(3);

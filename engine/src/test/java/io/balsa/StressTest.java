@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Callers on virtual threads in all three forms, while leaders step down and nodes close and come back. */
 @Timeout(600)
+@Tag("thorough")
 class StressTest {
     private static final int EFFORT = Integer.getInteger("test.effort", 1);
     private static final int MEMBERS = 3;
@@ -48,7 +49,6 @@ class StressTest {
     private volatile boolean isOver;
 
     @Test
-    @Tag("thorough")
     void everyCallHasOneTrueOutcomeOnVirtualThreads() throws Exception {
         everyCallHasOneTrueOutcomeWhileLeadersChange("virtual");
     }

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class CoreUnderFaultsTest {
     private static final int FIRST_SEED = Integer.getInteger("balsa.test.first-seed", 1);
-    private static final int SEEDS = Integer.getInteger("balsa.test.seeds", 10);
+    private static final int SEEDS = Integer.getInteger("balsa.test.seeds", 3 * Integer.getInteger("test.effort", 1));
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5})

@@ -16,6 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +81,7 @@ class SlowDiskTest {
     }
 
     /** What the loop has for the journal may be longer than the files that are ready. */
+    @Tag("thorough")
     @Test
     void noRunThatIsAdmittedWaitsForTheNextFile() {
         JournalConfig config = Directories.config(directory).withDurability(Durability.PAGE_CACHE).toBuilder()

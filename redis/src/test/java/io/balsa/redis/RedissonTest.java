@@ -28,6 +28,7 @@ import org.redisson.config.Config;
 import org.redisson.config.ReadMode;
 
 /** What Redisson makes of scripts, as its users know it. */
+@Tag("thorough")
 class RedissonTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -110,7 +111,6 @@ class RedissonTest {
     }
 
     /** The watchdog renews a lock whose holder lives. */
-    @Tag("thorough")
     @Test
     void keepsLocks() {
         RLock lock = one.getLock("lock");

@@ -116,6 +116,7 @@ class TestKitTest {
         assertThatThrownBy(() -> run(Format.BINARY, maker)).hasMessageContaining("messages or timers");
     }
 
+    @Tag("thorough")
     @Test
     void iterationOrderInsideApplyIsReportedByOtherJvms() {
         assertThatThrownBy(() -> OtherJvms.check(() -> run(

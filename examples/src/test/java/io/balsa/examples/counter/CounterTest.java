@@ -10,10 +10,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replicated counter against lost power and partitions. */
+@Tag("thorough")
 class CounterTest {
     private static final SimulationOptions COUNTERS = SimulationOptions.of(3).stateMachine(Counter::new);
     private static final byte[] ADD = Counter.PROTOCOL.encodeCommand(new Counter.Add(1));

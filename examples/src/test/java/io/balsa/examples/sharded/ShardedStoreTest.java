@@ -18,10 +18,12 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three hosts with real UDP sockets and journals. */
+@Tag("thorough")
 class ShardedStoreTest {
     private static final List<String> KEYS =
             IntStream.range(0, 500).mapToObj(i -> "key-" + i).toList();

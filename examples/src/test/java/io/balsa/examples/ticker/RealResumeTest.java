@@ -26,10 +26,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.agrona.DirectBuffer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Resuming, fencing and closing a session through the public API, over real UDP. */
+@Tag("thorough")
 class RealResumeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final byte[] SUBSCRIBE = new byte[0];

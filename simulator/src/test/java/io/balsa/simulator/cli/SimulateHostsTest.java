@@ -8,6 +8,7 @@ import io.balsa.simulator.mutant.Mutant;
 import io.balsa.simulator.mutant.MutantWorld;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SimulateHostsTest {
@@ -30,6 +31,7 @@ class SimulateHostsTest {
                 .doesNotContain("hosts");
     }
 
+    @Tag("thorough")
     @Test
     void aReplayPrintsTheEventsAndIsTheSameEachTime() throws InterruptedException {
         String first = run(0, "--hosts", "--replay", "3");

@@ -10,6 +10,7 @@ import io.balsa.transport.aeron.AeronConfig.DriverMode;
 import java.lang.management.ManagementFactory;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
  * compiler removes, and not always. What the embedded driver adds of ours is in {@link DirectReceiveTest}.
  */
 @Timeout(180)
+@Tag("thorough")
 class AllocationTest {
     private static final int EXCHANGES = 1_000;
     /** The first ones load classes and fill buffers. */

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A relay alters and repeats datagrams. {@link TlsNetwork.Arrivals} fails if a frame arrives changed or twice. */
+@Tag("thorough")
 class AlteredDatagramsTest {
     private static final int PAYLOAD_AT = Wiretap.DATA_HEADER_LENGTH;
 
@@ -77,7 +78,6 @@ class AlteredDatagramsTest {
     }
 
     @Test
-    @Tag("thorough")
     void plainTextInPlaceOfARecordIsNotDelivered() {
         breakOnce(Channels.CLIENT_STREAM, datagram -> {
             System.arraycopy(new byte[Long.BYTES], 0, datagram, DataHeaderFlyweight.RESERVED_VALUE_OFFSET, Long.BYTES);
@@ -106,7 +106,6 @@ class AlteredDatagramsTest {
     }
 
     @Test
-    @Tag("thorough")
     void linksRecoverWhicheverBitIsFlipped() {
         Random random = new Random(1);
         for (int at = 0; at < PAYLOAD_AT + 8; at++) {

@@ -47,6 +47,7 @@ class CongestedLinkTest {
     }
 
     /** The first burst is sent before anybody knows of the queue. Without congestion control ten times the frame is sent. */
+    @Tag("thorough")
     @ParameterizedTest
     @EnumSource(names = {"EMBEDDED", "DEDICATED"})
     void aLongFrameIsNotSentAgainAndAgain(DriverMode mode) throws IOException {

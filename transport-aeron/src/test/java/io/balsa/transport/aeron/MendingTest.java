@@ -10,6 +10,7 @@ import io.balsa.transport.aeron.AeronConfig.DriverMode;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.agrona.IoUtil;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Links in every driver mode, and how they come back when something under them is taken away. */
 @Timeout(90)
+@Tag("thorough")
 class MendingTest {
     private static final int IDLE_TURNS = 1000;
 

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * A receiver times a new stream out before its first record arrives, while the sender still takes it for connected. Aeron then joins that stream
  * again at its current position. This happens to a process that starts under load, whose {@link TurnClock} runs slow.
  */
+@Tag("thorough")
 class RejoinedStreamTest {
     private int sessionId;
     private boolean isSilenced = true;

@@ -54,6 +54,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real nodes and clients over UDP, with their logs in memory. */
 @Timeout(180)
+@Tag("thorough")
 class TlsClusterTest {
     private static final String COMMAND = "text of a command";
     private static final String RESULT = "text of a result";
@@ -167,7 +168,6 @@ class TlsClusterTest {
     }
 
     /** Without TLS the relay sees all three texts, which shows that it would. */
-    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(strings = {"off", "require"})
     void aRelayReadsCommandsResultsAndSnapshotsOnlyWithoutTls(String mode) {

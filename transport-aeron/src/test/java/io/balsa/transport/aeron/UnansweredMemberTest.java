@@ -16,12 +16,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.IoUtil;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members that do not answer at first, and would never answer the same publication. */
 @Timeout(60)
+@Tag("thorough")
 class UnansweredMemberTest {
     /** A sender that nobody answers presents itself every 100 ms. */
     private static final long SOME_SETUPS_NS = TimeUnit.MILLISECONDS.toNanos(500);

@@ -135,6 +135,7 @@ class WrongCertificatesTest {
         assertThat(one.from(2).lost).isZero();
     }
 
+    @Tag("thorough")
     @Test
     void removingAnAuthorityEndsItsLinksAndNoOthers() {
         TestCertificates old = otherAuthority();

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** The page of {@code balsa visualize}, as people use it. */
+@Tag("thorough")
 class PageTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     /** What the logs show, a line for each node. */
@@ -103,7 +104,6 @@ class PageTest {
     }
 
     /** All three clicks come before the server has answered the first. */
-    @Tag("thorough")
     @Test
     void quickActionsAllHappenInOrder() {
         browser.goTo(home());
@@ -116,7 +116,6 @@ class PageTest {
     }
 
     @Test
-    @Tag("thorough")
     void aNodeIsSeenToRepairEachFault() {
         browser.goTo(home());
         awaitText(browser, "#story", "is LEADER in term 1");
@@ -148,7 +147,6 @@ class PageTest {
     }
 
     /** Nodes 3 and 4 are below the line. The address has what was done, also while time passes. */
-    @Tag("thorough")
     @Test
     void aLineThroughTheRingSplitsTheCluster() {
         browser.goTo(home());
@@ -162,7 +160,6 @@ class PageTest {
     }
 
     /** Time passes, and each answer takes longer than until the next question. */
-    @Tag("thorough")
     @Test
     void saysWhyAlsoWhenAnswersAreSlow() {
         browser.goTo(home());
@@ -174,7 +171,6 @@ class PageTest {
         assertThat(browser.text("#play")).isEqualTo("Pause");
     }
 
-    @Tag("thorough")
     @Test
     void aLearnerIsShownAsOne() {
         browser.goTo(home() + "#lesson=joint-change");
@@ -192,7 +188,6 @@ class PageTest {
     }
 
     /** Played by clicks, and opened by its link in another process, Figure 8 ends as the paper says. */
-    @Tag("thorough")
     @Test
     void figure8EndsAsThePaperSaysAndItsLinkReproducesTheEnd() throws IOException {
         browser.goTo(home());
@@ -219,7 +214,6 @@ class PageTest {
     }
 
     /** What an accessibility checker calls serious, in each of the two looks; and nothing lies beyond the edge of a phone. */
-    @Tag("thorough")
     @Test
     void anAccessibilityCheckFindsNothingSeriousAndAPhoneIsWideEnough() throws IOException {
         try (InputStream axe = Objects.requireNonNull(PageTest.class.getResourceAsStream("/axe.min.js"))) {
@@ -246,7 +240,6 @@ class PageTest {
     }
 
     /** The keyboard steps through time, and acting in the past begins another history. */
-    @Tag("thorough")
     @Test
     void timeGoesBackAndAnotherHistoryBegins() {
         browser.goTo(home() + "#run="
@@ -271,7 +264,6 @@ class PageTest {
     }
 
     /** The lesson's own crash of node 1 has the very time at which its fifth step ends. */
-    @Tag("thorough")
     @Test
     void whatIsStillToComeOrWasUndoneIsNotDone() {
         browser.goTo(home());
@@ -307,7 +299,6 @@ class PageTest {
      * A thousand events of a busy cluster, one after the other. What a moment changes is little, and the page does not grow: that is what
      * lets it play them without a stutter.
      */
-    @Tag("thorough")
     @Test
     void aThousandEventsAreLittleWork() {
         browser.goTo(home() + "#run=cluster%20nodes%3D5%20snapshot-bytes%3D100%20snapshot-every%3D1000%0A"
@@ -327,7 +318,6 @@ class PageTest {
     }
 
     /** Also one that takes a millisecond, and that the candidate sends while the command runs that made it campaign. */
-    @Tag("thorough")
     @Test
     void aMessageOfACampaignCanBeLost() {
         browser.goTo(home() + "#run=cluster%20nodes%3D3%0Acampaign%201%0Arun%201s&event=0");
@@ -358,7 +348,6 @@ class PageTest {
     }
 
     /** The dot has left the mouse before the button is up, and the list of messages on a link changes all the time. */
-    @Tag("thorough")
     @Test
     void clicksCountWhileTimePasses() {
         browser.goTo(home());
@@ -378,7 +367,6 @@ class PageTest {
     }
 
     /** Node 2 stopped long ago; its end is compared with what the others have there, and the newest entries are followed again. */
-    @Tag("thorough")
     @Test
     void longLogsAreSeenAsAWhole() throws IOException {
         site.close();
@@ -433,7 +421,6 @@ class PageTest {
     }
 
     /** A click on the button takes the focus first, and a frame may be drawn before the click ends. */
-    @Tag("thorough")
     @Test
     void anEditedRunStaysWhileTimePasses() {
         browser.goTo(home());
@@ -446,7 +433,6 @@ class PageTest {
     }
 
     /** Windows of 1366 by 768 and 1280 by 720, less the bars of the browser and the desktop; the last event has the longest logs. */
-    @Tag("thorough")
     @Test
     void theLogsAndThePlayButtonOfEveryLessonFitALaptop() {
         String outOfSight = """
@@ -487,7 +473,6 @@ class PageTest {
     }
 
     /** Goes through an election message by message. */
-    @Tag("thorough")
     @Test
     void aPreVoteIsLabelledAndEveryMessageLooksAsInTheLegend() {
         browser.goTo(home() + "#run=cluster%20nodes%3D3%0Acampaign%201%0Arun%20400ms&event=0");

@@ -12,6 +12,7 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -117,6 +118,7 @@ class SiteTest {
         assertThat(ask("POST /why?event=0&about=moon", host(), "cluster")).startsWith("HTTP/1.1 400");
     }
 
+    @Tag("thorough")
     @Test
     void playsARunWithAMistakeInTheEngine() throws IOException {
         String run = "seed=1 nodes=3 safety-ms=3000; 0.000s isolate node=1";
