@@ -20,11 +20,18 @@ package io.balsa.api;
  */
 public interface CommandStream extends ReplicatedStateMachine {
     /**
-     * The whole result of a command that a typed state machine has rejected.
+     * The result of a command that a typed state machine has rejected.
      *
      * @hidden Internal, not part of the API.
      */
     byte REJECTED = '-';
+
+    /**
+     * Begins a rejection that goes on with its cause. The cause can differ between replicas, which compare such a result as {@link #REJECTED}.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    String REJECTED_BECAUSE = "-the cluster rejected the command: ";
 
     /** Whether a command has failed since the last {@link #resume}. True before the outcome of that command is delivered. */
     boolean isBroken();

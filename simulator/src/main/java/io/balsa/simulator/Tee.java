@@ -1,6 +1,7 @@
 package io.balsa.simulator;
 
 import io.balsa.api.ResultWriter;
+import io.balsa.internal.wire.Guards;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
@@ -28,7 +29,11 @@ final class Tee implements ResultWriter {
         if (isExcluded || other.isExcluded) {
             return isExcluded == other.isExcluded;
         }
-        return Arrays.equals(copy.byteArray(), 0, length, other.copy.byteArray(), 0, other.length);
+        return Arrays.equals(copy.byteArray(), 0, comparedLength(), other.copy.byteArray(), 0, other.comparedLength());
+    }
+
+    private int comparedLength() {
+        return Guards.comparedLength(copy, 0, length);
     }
 
     DirectBuffer bytes() {
@@ -37,7 +42,7 @@ final class Tee implements ResultWriter {
 
     long checksum() {
         CRC32C crc = new CRC32C();
-        crc.update(copy.byteArray(), 0, isExcluded ? 0 : length);
+        crc.update(copy.byteArray(), 0, isExcluded ? 0 : comparedLength());
         return crc.getValue();
     }
 

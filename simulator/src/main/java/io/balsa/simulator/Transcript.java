@@ -5,6 +5,7 @@ import io.balsa.api.Command;
 import io.balsa.api.Identity;
 import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.api.TimeReset;
+import io.balsa.internal.wire.Guards;
 import io.balsa.simulator.machine.Chance;
 import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
@@ -45,7 +46,11 @@ final class Transcript implements Replay.Listener {
 
     @Override
     public void onResult(Command command, DirectBuffer result) {
-        add(command.index(), 2, hashOf(result, 0, result.capacity()), stateHash.getAsLong());
+        add(
+                command.index(),
+                2,
+                hashOf(result, 0, Guards.comparedLength(result, 0, result.capacity())),
+                stateHash.getAsLong());
     }
 
     @Override

@@ -30,6 +30,7 @@ final class CommandGate<C> {
     private @Nullable String inForceText;
     private OwnSchema.@Nullable Stored inForce;
     private boolean hasWarned;
+    private String rejection = "";
 
     CommandGate(DualCodec<C> codec, @Nullable OwnSchema own) {
         this.codec = codec;
@@ -74,8 +75,19 @@ final class CommandGate<C> {
                 }
                 warnOfRejection(entry.index(), malformed);
             }
+            rejection = "it is not a valid " + codec.type.getSimpleName() + ": " + DualCodec.describe(malformed);
             return null;
         }
+    }
+
+    /** Why {@link #decode} last returned null. The text may differ between replicas. */
+    String rejection() {
+        return rejection;
+    }
+
+    private boolean reject(String cause) {
+        rejection = cause;
+        return false;
     }
 
     /** Without a schema, a malformed command cannot be told from one whose type has changed. Logs off the event loop. */
@@ -116,16 +128,17 @@ final class CommandGate<C> {
         if (stored == null) {
             // Release 0.2.0 wrote this part of the log, or still runs on a member. It rejects binary commands.
             requireReadable(isBinary || codec.otherFormat() != null, Schema.JSON);
-            return !isBinary;
+            return !isBinary || reject("binary commands need a schema in force, and the cluster has none yet");
         }
         if (!acceptsFormat(stored, isBinary)) {
-            return false;
+            return reject("the schema in force has only the formats "
+                    + stored.schema().formats());
         }
         if (stored.isSame()) {
             return true;
         }
-        if (!codec.fits(stored.schema(), bytes, offset, length)) {
-            return false;
+        if (codec.mismatch(stored.schema(), bytes, offset, length) instanceof String mismatch) {
+            return reject("it does not fit the schema in force: " + mismatch);
         }
         if (!stored.isRelated() || !codec.fits(types.withLimits(stored.schema().limits()), bytes, offset, length)) {
             throw unknownCommand(stored.schema(), types);

@@ -145,16 +145,26 @@ final class DualCodec<T> implements Codec<T> {
 
     /** Whether a command fits a schema, which need not be that of this type. */
     boolean fits(Schema schema, DirectBuffer bytes, int offset, int length) {
+        return mismatch(schema, bytes, offset, length) == null;
+    }
+
+    /** Why a command does not fit a schema; null if it does. */
+    @Nullable
+    String mismatch(Schema schema, DirectBuffer bytes, int offset, int length) {
         try {
             if (isBinary(bytes, offset, length)) {
                 BinaryValidator.validate(schema, bytes, offset, length);
             } else {
                 ((ValidatingCodec<T>) other()).validate(schema, Schema.Root.COMMANDS, copy(bytes, offset, length));
             }
-            return true;
+            return null;
         } catch (RuntimeException mismatch) {
-            return false;
+            return describe(mismatch);
         }
+    }
+
+    static String describe(RuntimeException failure) {
+        return failure.getMessage() instanceof String message ? message : failure.toString();
     }
 
     static byte[] copy(DirectBuffer buffer, int offset, int length) {

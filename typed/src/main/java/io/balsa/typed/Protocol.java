@@ -40,6 +40,9 @@ public final class Protocol<C, Q, R> {
     private static final byte ACCEPTED = '+';
     private static final byte REJECTED = CommandStream.REJECTED;
 
+    /** A cause may quote the command, and sessions retain their results. */
+    private static final int MAX_REJECTION_LENGTH = 1024;
+
     /** Null for a binary protocol without Jackson. */
     private final Codec.@Nullable Factory codecs;
 
@@ -300,6 +303,16 @@ public final class Protocol<C, Q, R> {
             replies.binary().write(reply, result);
         } else {
             result.putBytes(replies.other().encode(reply));
+        }
+    }
+
+    static void writeCommandRejection(String cause, ResultWriter result) {
+        byte[] bytes = (CommandStream.REJECTED_BECAUSE + cause).getBytes(StandardCharsets.UTF_8);
+        try {
+            result.putBytes(bytes, 0, Math.min(bytes.length, MAX_REJECTION_LENGTH));
+        } catch (IllegalArgumentException tooLong) {
+            // A low limit on results must not let a bad command stop the replicas.
+            result.putByte(REJECTED);
         }
     }
 

@@ -80,7 +80,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     }
 
     /**
-     * Whether to apply a decoded command. If not, it is rejected exactly like one that cannot be decoded. Must depend only on the
+     * Whether to apply a decoded command. If not, it is rejected like one that cannot be decoded. Must depend only on the
      * command and the state.
      *
      * @return true unless overridden
@@ -158,9 +158,13 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     @Override
     public final void apply(Command entry, ResultWriter result) {
         C command = commandGate.decode(entry);
-        if (command == null || !accepts(command)) {
-            // Without the codec's message, which can differ between replicas and between releases.
-            Protocol.writeRejection("", result);
+        if (command == null) {
+            Protocol.writeCommandRejection(commandGate.rejection(), result);
+        } else if (!accepts(command)) {
+            Protocol.writeCommandRejection(
+                    "the state machine's accepts() returned false for this "
+                            + command.getClass().getSimpleName(),
+                    result);
         } else {
             keeper.checkCommand(protocol.commands, command);
             protocol.writeResult(apply(command, entry), entry.buffer(), entry.offset(), entry.length(), result);

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.balsa.api.Command;
 import io.balsa.api.Reason;
 import io.balsa.api.StateSnapshot;
+import io.balsa.internal.wire.Guards;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.SimClient;
@@ -33,6 +34,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -96,14 +98,17 @@ class TypedStateMachineTest {
     }
 
     @Test
-    void aCommandThatIsNotAcceptedHasTheResultOfAnUnknownOne() {
+    void aCommandThatIsNotAcceptedIsComparedLikeAnUnknownOne() {
         byte[] unknown = simulation
                 .await(client.propose("{\"Later\":{}}".getBytes(UTF_8)))
                 .result();
         Operation early = simulation.await(client.propose(PROTOCOL.encodeCommand(new Clear())));
 
-        assertThat(early.result()).isEqualTo(unknown);
-        assertThatIllegalArgumentException().isThrownBy(await(early)::result).withMessageContaining("not a valid Edit");
+        assertThat(List.of(early.result(), unknown))
+                .allMatch(result -> Guards.isRejection(new UnsafeBuffer(result), 0, result.length));
+        assertThatIllegalArgumentException()
+                .isThrownBy(await(early)::result)
+                .withMessageContaining("accepts() returned false for this Clear");
         submit(new AllowClear());
         assertThat(submit(new Clear()).result()).isEqualTo(new Texts(List.of()));
     }

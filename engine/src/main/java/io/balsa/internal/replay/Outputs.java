@@ -1,6 +1,7 @@
 package io.balsa.internal.replay;
 
 import io.balsa.api.Command;
+import io.balsa.internal.wire.Guards;
 import io.balsa.spi.Checksum;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ final class Outputs implements Observer {
     @Override
     public void onResult(Command applied, DirectBuffer result, boolean isCompared) {
         if (isCompared) {
-            add(applied.index(), result);
+            add(applied.index(), result, Guards.comparedLength(result, 0, result.capacity()));
             if (lines != null) {
                 lines.add("returns " + printer.result(result));
             }
@@ -55,7 +56,7 @@ final class Outputs implements Observer {
     @Override
     public void onMessage(long session, DirectBuffer message, long index) {
         add(index, session);
-        add(index, message);
+        add(index, message, message.capacity());
         if (lines != null) {
             lines.add("sends session " + session + " " + printer.message(message));
         }
@@ -78,8 +79,7 @@ final class Outputs implements Observer {
         }
     }
 
-    private void add(long index, DirectBuffer bytes) {
-        int length = bytes.capacity();
+    private void add(long index, DirectBuffer bytes, int length) {
         add(index, (long) length << Integer.SIZE ^ (length == 0 ? 0 : checksum.of(bytes, 0, length)));
     }
 

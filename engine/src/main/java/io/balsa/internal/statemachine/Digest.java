@@ -1,5 +1,6 @@
 package io.balsa.internal.statemachine;
 
+import io.balsa.api.CommandStream;
 import java.nio.ByteOrder;
 import java.util.Objects;
 import java.util.zip.CRC32C;
@@ -15,6 +16,9 @@ import org.agrona.DirectBuffer;
 final class Digest {
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
+    /** With its length, as earlier releases write it. */
+    private static final byte[] BARE_REJECTION = {1, 0, 0, 0, CommandStream.REJECTED};
+
     private final CRC32C results = new CRC32C();
     private final boolean coversResults;
     private long effects;
@@ -27,6 +31,9 @@ final class Digest {
     void addResults(ResultBuffer block) {
         if (coversResults) {
             results.update(Objects.requireNonNull(block.bytes().byteArray()), 0, block.comparedEnd());
+            if (block.endsWithCause()) {
+                results.update(BARE_REJECTION);
+            }
         }
     }
 

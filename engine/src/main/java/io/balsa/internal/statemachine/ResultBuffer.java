@@ -26,6 +26,8 @@ public final class ResultBuffer implements ResultWriter {
     /** Whether the last result may differ between replicas. */
     private boolean isExcluded;
 
+    private boolean hasCause;
+
     public ResultBuffer(int maxLength) {
         this(maxLength, BufferPool.NONE);
     }
@@ -41,6 +43,7 @@ public final class ResultBuffer implements ResultWriter {
         start = 0;
         end = 0;
         isExcluded = false;
+        hasCause = false;
         limit = maxLength;
         return this;
     }
@@ -64,6 +67,15 @@ public final class ResultBuffer implements ResultWriter {
     /** Ends the result that {@link #beginPrefixed} began. */
     void endPrefixed() {
         bytes.putInt(start - Integer.BYTES, end - start, ByteOrder.LITTLE_ENDIAN);
+        if (Guards.comparedLength(bytes, start, length()) < length() && !isExcluded) {
+            hasCause = true;
+            isExcluded = true;
+        }
+    }
+
+    /** Whether the last result is excluded only because it is a rejection with a cause. */
+    boolean endsWithCause() {
+        return hasCause;
     }
 
     /** Bytes of all results since {@link #reset}. */

@@ -27,23 +27,32 @@ public final class Guards {
     }
 
     public static boolean isRejection(DirectBuffer result, int offset, int length) {
-        return length == 1 && result.getByte(offset) == CommandStream.REJECTED;
+        return comparedLength(result, offset, length) == 1 && result.getByte(offset) == CommandStream.REJECTED;
+    }
+
+    /** How many bytes of a result all replicas and releases agree on: all but the cause of a rejection. */
+    public static int comparedLength(DirectBuffer result, int offset, int length) {
+        if (length < CommandStream.REJECTED_BECAUSE.length()) {
+            return length;
+        }
+        for (int i = 0; i < CommandStream.REJECTED_BECAUSE.length(); i++) {
+            if (result.getByte(offset + i) != CommandStream.REJECTED_BECAUSE.charAt(i)) {
+                return length;
+            }
+        }
+        return 1;
     }
 
     /** Whether the last of these results is a rejection. */
     public static boolean endsWithRejection(ResultBlock results) {
         DirectBuffer bytes = results.buffer();
         int at = results.offset();
-        int end = at + results.length();
         if (results.count() == 1) {
             return isRejection(bytes, at, results.length());
-        }
-        if (bytes.getByte(end - 1) != CommandStream.REJECTED) {
-            return false;
         }
         for (int i = 1; i < results.count(); i++) {
             at += ResultBlock.PREFIX_LENGTH + bytes.getInt(at, LITTLE_ENDIAN);
         }
-        return bytes.getInt(at, LITTLE_ENDIAN) == 1;
+        return isRejection(bytes, at + ResultBlock.PREFIX_LENGTH, bytes.getInt(at, LITTLE_ENDIAN));
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.typed.internal.binary;
 
 import io.balsa.typed.internal.schema.Definition;
+import io.balsa.typed.internal.schema.InvalidRequestException;
 import io.balsa.typed.internal.schema.Scalar;
 import io.balsa.typed.internal.schema.Schema;
 import io.balsa.typed.internal.schema.Shape;
@@ -66,7 +67,11 @@ public final class BinaryValidator {
                 while (!in.take(Tags.END)) {
                     Definition.Member member = readMember(definition, in);
                     present.add(member.name());
-                    validate(member.valueShape());
+                    try {
+                        validate(member.valueShape());
+                    } catch (RuntimeException e) {
+                        throw InvalidRequestException.at(member.name(), e);
+                    }
                 }
                 definition.requireComplete(present);
             }

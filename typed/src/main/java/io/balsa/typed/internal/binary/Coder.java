@@ -16,8 +16,12 @@ interface Coder {
         }
     }
 
-    /** In a request, null is a value of the wrong type. */
+    /** A request cannot hold null. */
     default @Nullable Object readNullable(Input in) {
-        return !in.isRequest() && in.take(Tags.NULL) ? null : read(in);
+        if (!in.take(Tags.NULL)) {
+            return read(in);
+        }
+        Input.require(!in.isRequest(), "a value is null");
+        return null;
     }
 }

@@ -6,6 +6,7 @@ import io.balsa.typed.internal.model.Container;
 import io.balsa.typed.internal.model.DefaultValue;
 import io.balsa.typed.internal.model.StoredNames;
 import io.balsa.typed.internal.schema.Definition;
+import io.balsa.typed.internal.schema.InvalidRequestException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -63,7 +64,12 @@ final class RecordCoder implements Coder {
                 }
                 return absent.create();
             }
-            Object value = coder.readNullable(in);
+            Object value;
+            try {
+                value = coder.readNullable(in);
+            } catch (RuntimeException e) {
+                throw owner.locate(e, "." + source.getName(), in);
+            }
             Input.require(
                     absent == null || !in.isRequest() || !absent.matches(value), "a default value is written out");
             return value;
@@ -154,13 +160,17 @@ final class RecordCoder implements Coder {
         try {
             value = (Object) reader.invokeExact(in);
         } catch (Throwable e) {
-            throw unchecked(e);
+            throw locate(unchecked(e), "", in);
         }
         while (!in.take(Tags.END)) {
             skipUnknown(in);
         }
         in.leave();
         return value;
+    }
+
+    private RuntimeException locate(RuntimeException failure, String component, Input in) {
+        return in.isRequest() ? InvalidRequestException.at(type.getSimpleName() + component, failure) : failure;
     }
 
     private void skipUnknown(Input in) {

@@ -3,6 +3,7 @@ package io.balsa.typed.internal.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.typed.internal.schema.Definition;
+import io.balsa.typed.internal.schema.InvalidRequestException;
 import io.balsa.typed.internal.schema.Scalar;
 import io.balsa.typed.internal.schema.Schema;
 import io.balsa.typed.internal.schema.Shape;
@@ -78,8 +79,12 @@ public final class JsonValidator {
         while (next() != JsonToken.END_OBJECT) {
             Definition.Member member = member(definition, parser.currentName());
             require(present.add(member.name()), "a record has a component twice");
-            next();
-            validate(member.shape());
+            try {
+                next();
+                validate(member.shape());
+            } catch (RuntimeException e) {
+                throw InvalidRequestException.at(member.name(), e);
+            }
         }
         if (definition.kind() == Definition.Kind.RECORD) {
             definition.requireComplete(present);

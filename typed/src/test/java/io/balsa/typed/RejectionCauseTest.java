@@ -1,0 +1,82 @@
+package io.balsa.typed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.api.Command;
+import io.balsa.internal.statemachine.ResultBuffer;
+import io.balsa.simulator.Simulation;
+import io.balsa.simulator.SimulationOptions;
+import java.math.BigDecimal;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RejectionCauseTest {
+    record Order(String symbol, int quantity, BigDecimal price) {
+        Order {
+            if (quantity < 0) {
+                throw new IllegalArgumentException("a negative quantity of " + symbol.repeat(1000));
+            }
+        }
+    }
+
+    /** What a careless client sends. */
+    record Unchecked(@Nullable String symbol, long quantity, BigDecimal price) {}
+
+    private static final class Book extends TypedStateMachine<Order, String, Long, Long> {
+        Book(boolean isBinary) {
+            super(Bank.protocol(Order.class, isBinary), Long.class, 0L);
+        }
+
+        @Override
+        protected boolean accepts(Order order) {
+            return !order.symbol().isEmpty();
+        }
+
+        @Override
+        protected Long apply(Order order, Command entry) {
+            return ++state;
+        }
+
+        @Override
+        protected Long query(String query) {
+            return state;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void namesTheComponentOrCheck(boolean isBinary) {
+        try (Simulation cluster = new Simulation(1, SimulationOptions.of(3).stateMachine(() -> new Book(isBinary)))) {
+            assertThat(cause(cluster, isBinary, new Unchecked(null, 1, BigDecimal.ONE)))
+                    .contains("symbol", isBinary ? "null" : "missing");
+            assertThat(cause(cluster, isBinary, new Unchecked("a", 1L << 40, BigDecimal.ONE)))
+                    .contains("quantity: ");
+            assertThat(cause(cluster, isBinary, new Unchecked("a", 1, new BigDecimal("1e9999"))))
+                    .contains("price: ");
+            assertThat(cause(cluster, isBinary, new Unchecked("abc", -1, BigDecimal.ONE)))
+                    .contains("Order", "a negative quantity")
+                    .hasSizeLessThan(1024);
+            assertThat(cause(cluster, isBinary, new Unchecked("", 1, BigDecimal.ONE)))
+                    .contains("accepts()", "Order");
+        }
+    }
+
+    @Test
+    void aCauseBeyondTheLimitOnResultsIsLeftOut() {
+        var result = new ResultBuffer(16);
+        Protocol.writeCommandRejection("any", result);
+        assertThat(result.bytes().getStringWithoutLengthUtf8(0, result.length()))
+                .isEqualTo("-");
+    }
+
+    private static String cause(Simulation cluster, boolean isBinary, Unchecked order) {
+        var protocol = Bank.protocol(Unchecked.class, isBinary);
+        var outcome = protocol.decode(
+                Objects.requireNonNull(cluster.await(cluster.client(1).propose(protocol.encodeCommand(order)))
+                        .outcome()));
+        return ((TypedOutcome.Rejected<Long>) outcome).message();
+    }
+}
