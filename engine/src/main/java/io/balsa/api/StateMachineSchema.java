@@ -1,5 +1,11 @@
 package io.balsa.api;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The schema of a typed state machine. The engine stores it in the log and in snapshots without interpreting it. Any thread.
  *
@@ -22,4 +28,34 @@ public interface StateMachineSchema {
 
     /** As {@link #checkLog}, for a state that was written with a stored schema. */
     void checkSnapshot(String stored, boolean mayBeNewer);
+
+    /**
+     * Checks this schema against all that have been in force, oldest first.
+     *
+     * @param isStarting false for a running node, which may not know the end of the history
+     * @throws IllegalStateException if it uses a removed name again, or a starting node is too old for the state
+     */
+    default void checkHistory(List<String> history, boolean isStarting) {}
+
+    /**
+     * Whether a node with a stored schema could restore the snapshots of this one, while no new command has been applied.
+     *
+     * @param stored null for a release that stored none
+     */
+    default boolean isStateReadableBy(@Nullable String stored) {
+        return true;
+    }
+
+    /** Calls {@link StateMachine#restore}. */
+    default DecodedState decodeState(StateMachine machine, InputStream state) throws IOException {
+        return new DecodedState(machine.restore(state), _ -> {});
+    }
+
+    /**
+     * A state that has been read before the schema that wrote it.
+     *
+     * @param checkWriter gets that schema, and throws {@link IllegalStateException} if a value was misread
+     * @hidden Internal, not part of the API.
+     */
+    record DecodedState(Runnable install, Consumer<String> checkWriter) {}
 }

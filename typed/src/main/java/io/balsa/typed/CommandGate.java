@@ -114,6 +114,12 @@ final class CommandGate<C> {
         return true;
     }
 
+    /** As {@link Schema#keepsReplyOrder}, of the schema in force. */
+    boolean keepsReplyOrder() {
+        OwnSchema.Stored stored = inForce();
+        return stored != null && stored.schema().keepsReplyOrder();
+    }
+
     /** Replicas compare their messages, so the schema in force chooses the format for all of them. */
     boolean sendsBinary() {
         OwnSchema.Stored stored = inForce();

@@ -4,8 +4,11 @@ import io.balsa.typed.internal.binary.BinaryCodec;
 import io.balsa.typed.internal.binary.BinaryPartReader;
 import io.balsa.typed.internal.binary.BinaryValidator;
 import io.balsa.typed.internal.binary.Purpose;
+import io.balsa.typed.internal.model.SortOrder;
 import io.balsa.typed.internal.schema.Limits;
 import io.balsa.typed.internal.schema.Schema;
+import io.balsa.typed.internal.state.IterationOrder;
+import io.balsa.typed.internal.state.Part;
 import io.balsa.typed.internal.state.PartReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,9 +30,18 @@ final class DualCodec<T> implements Codec<T> {
     private final @Nullable BinaryCodec<T> binary;
     private final @Nullable Codec<T> other;
     private final @Nullable String otherFormat;
+    /** Of a state; 1 for any other value. */
+    private final int revision;
+    /** Null unless the values are requests with sorted collections that Jackson writes, which does not see the declared types. */
+    private final @Nullable Part sortedRequest;
 
     /** @param factory null for a binary protocol without Jackson */
     DualCodec(Class<T> type, Use use, @Nullable Factory factory, boolean writesBinary) {
+        this(type, use, factory, writesBinary, 1);
+    }
+
+    DualCodec(Class<T> type, Use use, @Nullable Factory factory, boolean writesBinary, int revision) {
+        this.revision = revision;
         this.type = type;
         this.writesBinary = writesBinary;
         this.other = factory == null ? null : factory.create(type, use);
@@ -40,6 +52,8 @@ final class DualCodec<T> implements Codec<T> {
         } else {
             this.binary = Schema.JSON.equals(otherFormat) ? binaryIfPossible(type, purpose) : null;
         }
+        this.sortedRequest =
+                use == Use.REQUEST && otherFormat != null && SortOrder.occursIn(type) ? Part.of(type) : null;
     }
 
     /** An application that uses JSON must start even if its types do not suit the binary codec. */
@@ -57,7 +71,8 @@ final class DualCodec<T> implements Codec<T> {
     }
 
     /** Reads what {@link #write} wrote, piece by piece. Only for a built-in codec. */
-    PartReader partReader(InputStream in) {
+    PartReader partReader(InputStream stored) throws IOException {
+        InputStream in = afterHeader(stored);
         return writesBinary ? new BinaryPartReader(in) : ((ValidatingCodec<T>) other()).partReader(in);
     }
 
@@ -91,6 +106,7 @@ final class DualCodec<T> implements Codec<T> {
 
     @Override
     public void write(T value, OutputStream out) throws IOException {
+        RevisionHeader.write(revision, out);
         if (writesBinary) {
             binary().write(value, out);
         } else {
@@ -100,6 +116,15 @@ final class DualCodec<T> implements Codec<T> {
 
     @Override
     public T read(InputStream in) throws IOException {
+        return readValue(afterHeader(in));
+    }
+
+    private InputStream afterHeader(InputStream stored) throws IOException {
+        return revision == 1 ? stored : RevisionHeader.read(stored).rest();
+    }
+
+    /** Reads what follows the {@link RevisionHeader}. */
+    T readValue(InputStream in) throws IOException {
         if (binary == null) {
             return other().read(in);
         }
@@ -113,11 +138,15 @@ final class DualCodec<T> implements Codec<T> {
 
     @Override
     public byte[] encode(T value) {
-        return encode(value, writesBinary);
+        return revision == 1 ? encode(value, writesBinary) : Codec.super.encode(value);
     }
 
     byte[] encode(T value, boolean asBinary) {
-        return asBinary ? binary().encode(value) : other().encode(value);
+        byte[] bytes = asBinary ? binary().encode(value) : other().encode(value);
+        if (!asBinary && sortedRequest != null) {
+            IterationOrder.requireNatural(sortedRequest, value); // after the encoder, which limits the depth
+        }
+        return bytes;
     }
 
     @Override

@@ -8,8 +8,10 @@ import io.balsa.typed.internal.json.JsonPartReader;
 import io.balsa.typed.internal.json.JsonValidator;
 import io.balsa.typed.internal.json.PersistentCollections;
 import io.balsa.typed.internal.json.SealedInterfaces;
+import io.balsa.typed.internal.json.SortedReplies;
 import io.balsa.typed.internal.json.StableOrder;
 import io.balsa.typed.internal.json.Surrogates;
+import io.balsa.typed.internal.json.TextualTimes;
 import io.balsa.typed.internal.model.DeclaredType;
 import io.balsa.typed.internal.model.DeclaredTypes;
 import io.balsa.typed.internal.schema.Schema;
@@ -43,9 +45,12 @@ import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.cfg.CoercionAction;
+import tools.jackson.databind.cfg.CoercionInputShape;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.MapperBuilder;
 import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.type.LogicalType;
 import tools.jackson.databind.type.TypeFactory;
 
 /**
@@ -98,8 +103,8 @@ public final class JacksonCodecs implements Codec.Factory {
     private ObjectMapper newMapper(Codec.Use use) {
         boolean isRequest = use == Codec.Use.REQUEST;
         MapperBuilder<?, ?> builder = new ObjectMapper(formatFor(use)).rebuild();
-        return builder.annotationIntrospector(new SealedInterfaces(isRequest))
-                .addModule(new DefaultComponents())
+        builder.annotationIntrospector(new SealedInterfaces(isRequest))
+                .addModule(new DefaultComponents(use == Codec.Use.STATE))
                 .addModule(new SimpleModule()
                         .setDeserializers(new PersistentCollections())
                         .setSerializerModifier(new StableOrder(use == Codec.Use.STATE))
@@ -116,14 +121,29 @@ public final class JacksonCodecs implements Codec.Factory {
                 .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
                 .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
                 .configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, use != Codec.Use.REPLY)
-                .configure(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES, isRequest)
+                .configure(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES, use != Codec.Use.REPLY)
                 .configure(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES, isRequest)
                 .changeDefaultNullHandling(nulls -> isRequest ? JsonSetter.Value.forContentNulls(Nulls.FAIL) : nulls)
                 // An empty Optional is left out, so that a record with a new one keeps its bytes until the Optional is
                 // used.
                 .changeDefaultPropertyInclusion(
-                        _ -> JsonInclude.Value.construct(JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS))
-                .build();
+                        _ -> JsonInclude.Value.construct(JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS));
+        addReaders(builder, use);
+        return builder.build();
+    }
+
+    private static void addReaders(MapperBuilder<?, ?> builder, Codec.Use use) {
+        if (use == Codec.Use.REPLY) {
+            builder.addModule(new SimpleModule("sorted replies").setDeserializers(new SortedReplies()));
+        } else if (use == Codec.Use.STATE) {
+            // A snapshot of release 0.2.0 has no schema, so only its tokens can show that a type has changed.
+            builder.addModule(new SimpleModule("textual times").setDeserializerModifier(new TextualTimes()))
+                    .withCoercionConfig(
+                            LogicalType.Textual,
+                            text -> text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
+                                    .setCoercion(CoercionInputShape.Float, CoercionAction.Fail)
+                                    .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail));
+        }
     }
 
     private TokenStreamFactory formatFor(Codec.Use use) {

@@ -7,8 +7,10 @@ import io.balsa.api.MessageListener;
 import io.balsa.api.Outcome;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.api.ResultWriter;
+import io.balsa.typed.internal.binary.BinaryCodec;
 import io.balsa.typed.internal.model.DeclaredType;
 import io.balsa.typed.internal.model.Shapes;
+import io.balsa.typed.internal.model.SortOrder;
 import io.balsa.typed.internal.schema.Definition;
 import io.balsa.typed.internal.schema.Limits;
 import io.balsa.typed.internal.schema.OwnSchema;
@@ -23,6 +25,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,14 +52,17 @@ public final class Protocol<C, Q, R> {
     final DualCodec<C> commands;
     private final DualCodec<Q> queries;
     private final DualCodec<R> replies;
+    /** For schemas without {@link Schema#keepsReplyOrder}; null if that makes no difference. */
+    private final @Nullable BinaryCodec<R> resortedReplies;
+
     private final Limits limits;
     private final int breakingChange;
     /** The schema of the calls, without the state; null for an application's own codecs. */
     private final @Nullable Schema requests;
 
     // By the type of the state. Shared, because a host creates a state machine for each of its groups.
-    private final Map<Class<?>, DualCodec<?>> states = new ConcurrentHashMap<>();
-    private final Map<Class<?>, OwnSchema> schemas = new ConcurrentHashMap<>();
+    private final Map<StateType.Revisions, DualCodec<?>> states = new ConcurrentHashMap<>();
+    private final Map<StateType.Revisions, OwnSchema> schemas = new ConcurrentHashMap<>();
 
     private Protocol(
             Class<C> commands, Class<Q> queries, Class<R> replies, Codec.@Nullable Factory codecs, boolean isBinary) {
@@ -64,9 +70,13 @@ public final class Protocol<C, Q, R> {
         this.commands = new DualCodec<>(commands, Codec.Use.REQUEST, codecs, isBinary);
         this.queries = new DualCodec<>(queries, Codec.Use.REQUEST, codecs, isBinary);
         this.replies = new DualCodec<>(replies, Codec.Use.REPLY, codecs, isBinary);
+        this.resortedReplies =
+                this.replies.hasBinary() && SortOrder.occursIn(replies) ? BinaryCodec.ofResortedReplies(replies) : null;
         this.limits = Limits.DEFAULT;
         this.breakingChange = 0;
-        this.requests = codecs == null || codecs instanceof JacksonCodecs ? describe(null) : null;
+        this.requests = codecs == null || codecs instanceof JacksonCodecs
+                ? describe(null, 1).schema()
+                : null;
     }
 
     private Protocol(Protocol<C, Q, R> base, Limits limits, int breakingChange) {
@@ -77,9 +87,10 @@ public final class Protocol<C, Q, R> {
         this.commands = base.commands;
         this.queries = base.queries;
         this.replies = base.replies;
+        this.resortedReplies = base.resortedReplies;
         this.limits = limits;
         this.breakingChange = breakingChange;
-        this.requests = describe(null);
+        this.requests = describe(null, 1).schema();
     }
 
     /**
@@ -144,7 +155,7 @@ public final class Protocol<C, Q, R> {
 
     /**
      * A copy whose types are not compared with stored schemas of a lower number when a node starts. First stop all writes, and let every member
-     * take a snapshot. A node still stops at a command or snapshot that it cannot read.
+     * take a snapshot. A node still stops at a command or snapshot that it cannot read, and another type in the state needs a {@link StateType}.
      *
      * @param number 1 for the application's first incompatible change, and one more for each later one
      * @throws IllegalStateException if this protocol has the application's own codecs
@@ -210,8 +221,13 @@ public final class Protocol<C, Q, R> {
 
     /** A reader for {@link CommandFeed#restore} that decodes the state of a {@link TypedStateMachine}. */
     public <S> CommandFeed.SnapshotReader snapshotReader(Class<S> stateType, Consumer<? super S> onState) {
-        Codec<S> codec = stateCodec(stateType);
-        return snapshot -> onState.accept(codec.read(snapshot));
+        return snapshotReader(StateType.of(stateType), onState);
+    }
+
+    /** As {@link #snapshotReader(Class, Consumer)}, for a state whose type has changed. An earlier one is converted. */
+    public <S> CommandFeed.SnapshotReader snapshotReader(StateType<S> stateType, Consumer<? super S> onState) {
+        stateCodec(stateType.current, stateType.revisions.last()); // refuses an unsupported type now
+        return snapshot -> onState.accept(stateType.read(snapshot, this::stateCodec));
     }
 
     /** The bytes of a command, for the byte API or the simulator. */
@@ -292,15 +308,23 @@ public final class Protocol<C, Q, R> {
         return codec.decode(requests, root, bytes, offset, length);
     }
 
-    byte[] encodeMessage(R message, boolean asBinary) {
-        return replies.encode(message, asBinary);
+    byte[] encodeMessage(R message, CommandGate<C> gate) {
+        return gate.sendsBinary()
+                ? binaryReplies(gate).encode(message)
+                : replies.other().encode(message);
+    }
+
+    /** @param gate null for the answer to a query, which replicas do not compare */
+    private BinaryCodec<R> binaryReplies(@Nullable CommandGate<C> gate) {
+        return resortedReplies == null || gate == null || gate.keepsReplyOrder() ? replies.binary() : resortedReplies;
     }
 
     /** A result has the format of its request, so the caller can read it, and replicas with either codec write the same bytes. */
-    void writeResult(R reply, DirectBuffer request, int offset, int length, ResultWriter result) {
+    void writeResult(
+            R reply, @Nullable CommandGate<C> gate, DirectBuffer request, int offset, int length, ResultWriter result) {
         result.putByte(ACCEPTED);
         if (replies.isBinary(request, offset, length)) {
-            replies.binary().write(reply, result);
+            binaryReplies(gate).write(reply, result);
         } else {
             result.putBytes(replies.other().encode(reply));
         }
@@ -321,23 +345,41 @@ public final class Protocol<C, Q, R> {
         result.putByte(REJECTED).putBytes(bytes, 0, bytes.length);
     }
 
-    @SuppressWarnings("unchecked")
     <S> DualCodec<S> stateCodec(Class<S> type) {
+        return stateCodec(type, 1);
+    }
+
+    @SuppressWarnings("unchecked")
+    <S> DualCodec<S> stateCodec(Class<S> type, int revision) {
+        if (revision > 1 && requests == null) {
+            throw new IllegalArgumentException(
+                    "a protocol with its own Codec.Factory cannot convert its state: let that codec read the earlier"
+                            + " bytes");
+        }
         return (DualCodec<S>) states.computeIfAbsent(
-                type, _ -> new DualCodec<>(type, Codec.Use.STATE, codecs, commands.writesBinary));
+                new StateType.Revisions(revision, List.of(type)),
+                _ -> new DualCodec<>(type, Codec.Use.STATE, codecs, commands.writesBinary, revision));
     }
 
     CommandGate<C> newGate(Class<?> stateType) {
+        return newGate(StateType.of(stateType));
+    }
+
+    CommandGate<C> newGate(StateType<?> stateType) {
         return new CommandGate<>(
-                commands,
-                requests == null
-                        ? null
-                        : schemas.computeIfAbsent(
-                                stateType, _ -> new OwnSchema(describe(stateCodec(stateType)), readableFormats())));
+                commands, requests == null ? null : schemas.computeIfAbsent(stateType.revisions, this::newSchema));
+    }
+
+    private OwnSchema newSchema(StateType.Revisions revisions) {
+        return new OwnSchema(
+                IntStream.rangeClosed(revisions.first(), revisions.last())
+                        .mapToObj(revision -> describe(stateCodec(revisions.typeOf(revision), revision), revision))
+                        .toList(),
+                readableFormats());
     }
 
     /** @param state null to leave the state out */
-    private Schema describe(@Nullable DualCodec<?> state) {
+    private OwnSchema.Revision describe(@Nullable DualCodec<?> state, int revision) {
         Shapes shapes = new Shapes();
         Map<Schema.Root, Shape> roots = new EnumMap<>(Schema.Root.class);
         roots.put(Schema.Root.COMMANDS, shapes.of(DeclaredType.of(commands.type)));
@@ -351,7 +393,16 @@ public final class Protocol<C, Q, R> {
         if (state != null) {
             roots.put(Schema.Root.STATE, shapes.of(DeclaredType.of(state.type)));
         }
-        return new Schema(formats, limits, breakingChange, roots, shapes.definitions());
+        return new OwnSchema.Revision(
+                new Schema(
+                        formats,
+                        limits,
+                        breakingChange,
+                        revision,
+                        resortedReplies != null,
+                        roots,
+                        shapes.definitions()),
+                shapes.classes());
     }
 
     /** The one that this protocol writes comes first. */

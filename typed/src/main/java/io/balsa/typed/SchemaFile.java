@@ -5,11 +5,13 @@ import io.balsa.typed.internal.schema.Schema;
 import io.balsa.typed.internal.schema.SchemaText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Checks the types of a state machine against a file in the application's repository, so that an unsafe change fails its build. */
 public final class SchemaFile {
@@ -29,23 +31,37 @@ public final class SchemaFile {
             throw new IllegalArgumentException("a protocol with its own Codec.Factory has no schema");
         }
         try {
+            String text = own.text();
             if (Files.exists(file)) {
-                Schema stored = SchemaText.parse(Files.readString(file));
+                Schema stored = read(file);
                 requireSafe(file, stored, own);
-                if (SchemaText.print(stored).equals(own.text())) {
+                text = SchemaText.print(own.withNamesRemovedBy(stored));
+                if (SchemaText.print(stored).equals(text)) {
                     return;
                 }
             }
             Files.createDirectories(Objects.requireNonNull(file.toAbsolutePath().getParent()));
-            Files.writeString(file, own.text());
+            Files.writeString(file, text);
         } catch (IOException e) {
             throw new UncheckedIOException("the schema file " + file + " cannot be read or written", e);
         }
     }
 
+    private static Schema read(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        // Some Windows tools save UTF-16, with a byte order mark.
+        boolean isUtf16 = bytes.length > 0 && (bytes[0] == (byte) 0xFE || bytes[0] == (byte) 0xFF);
+        try {
+            return SchemaText.parse(new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(file + ": " + e.getMessage() + ". Restore it from version control", e);
+        }
+    }
+
     private static void requireSafe(Path file, Schema stored, OwnSchema own) {
         List<String> changes = Arrays.stream(Schema.Root.values())
-                .flatMap(root -> own.unsafeChanges(stored, root).stream())
+                .flatMap(root -> Stream.concat(
+                        own.unsafeChanges(stored, root).stream(), own.reusedNames(List.of(stored), root).stream()))
                 .distinct()
                 .toList();
         if (!changes.isEmpty()) {

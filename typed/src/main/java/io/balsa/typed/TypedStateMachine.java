@@ -36,7 +36,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     final CommandGate<C> commandGate;
 
     private final Protocol<C, Q, R> protocol;
-    private final DualCodec<S> stateCodec;
+    private final StateType<S> stateType;
     private final StateKeeper<S> keeper;
     private @Nullable Effects effects;
     private boolean hashesState;
@@ -46,11 +46,21 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
      *
      * @throws IllegalArgumentException if the protocol's codecs do not support the state's type, or a snapshot cannot hold the initial state
      */
-    @SuppressWarnings("this-escape") // the keeper reads only the field state
     protected TypedStateMachine(Protocol<C, Q, R> protocol, Class<S> stateType, S initialState) {
+        this(protocol, StateType.of(stateType), initialState);
+    }
+
+    /**
+     * Creates a state machine that also restores the states of earlier releases, which had other types.
+     *
+     * @throws IllegalArgumentException also if the state has a conversion, and the protocol has the application's own codecs
+     */
+    @SuppressWarnings("this-escape") // the keeper reads only the field state
+    protected TypedStateMachine(Protocol<C, Q, R> protocol, StateType<S> stateType, S initialState) {
         this.protocol = protocol;
         this.commandGate = protocol.newGate(stateType);
-        this.stateCodec = protocol.stateCodec(stateType);
+        this.stateType = stateType;
+        DualCodec<S> stateCodec = protocol.stateCodec(stateType.current, stateType.revisions.last());
         this.state = initialState;
         this.keeper = new StateKeeper<>(stateCodec, () -> state, overridesStateHash());
     }
@@ -118,7 +128,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
 
     /** As {@link Effects#send}. The client decodes the message with {@link Protocol#messages}. */
     protected final boolean send(long session, R message) {
-        byte[] bytes = protocol.encodeMessage(message, commandGate.sendsBinary());
+        byte[] bytes = protocol.encodeMessage(message, commandGate);
         return effects().send(session, new UnsafeBuffer(bytes), 0, bytes.length);
     }
 
@@ -146,7 +156,8 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     /** @hidden Internal, not part of the API. */
     @Override
     public final StateInspector stateInspector() {
-        return keeper;
+        int revision = stateType.revisions.last();
+        return revision == 1 ? keeper : new RevisedInspector(keeper, revision, this);
     }
 
     @Override
@@ -167,7 +178,8 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
                     result);
         } else {
             keeper.checkCommand(protocol.commands, command);
-            protocol.writeResult(apply(command, entry), entry.buffer(), entry.offset(), entry.length(), result);
+            protocol.writeResult(
+                    apply(command, entry), commandGate, entry.buffer(), entry.offset(), entry.length(), result);
         }
     }
 
@@ -203,7 +215,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
             Protocol.writeRejection("the cluster cannot decode the query: " + e.getMessage(), result);
             return;
         }
-        protocol.writeResult(query(query, caller), bytes, offset, length, result);
+        protocol.writeResult(query(query, caller), null, bytes, offset, length, result);
     }
 
     @Override
@@ -213,7 +225,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
 
     @Override
     public final Runnable restore(InputStream snapshot) throws IOException {
-        S restored = stateCodec.read(snapshot);
+        S restored = stateType.read(snapshot, protocol::stateCodec);
         return () -> state = restored;
     }
 }

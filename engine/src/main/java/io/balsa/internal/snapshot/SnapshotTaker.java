@@ -27,6 +27,10 @@ public final class SnapshotTaker {
     /** After one that failed. */
     private static final long PAUSE_NS = 10_000_000_000L;
 
+    private static final String DEFERRED =
+            "this node takes no snapshot, and keeps its log, until its schema is in force:"
+                    + " the earlier release could not restore its state. Finish the upgrade, or roll it back";
+
     private final SnapshotStore store;
     private final Service service;
     private final BackgroundTasks tasks;
@@ -38,6 +42,7 @@ public final class SnapshotTaker {
     private long newestAtNs;
     private long pausedUntilNs;
     private boolean isPaused;
+    private boolean isDeferring;
     private boolean isStarted;
     private volatile boolean isWanted;
     private boolean mayRepeatIndex;
@@ -109,6 +114,16 @@ public final class SnapshotTaker {
         if (usable.poll(nowNs, isWriting || service.isDiscarded() ? 0 : appliedIndex)) {
             isWanted = true;
         }
+        if (service.schemas().defersSnapshots()) {
+            defer(nowNs);
+            return;
+        }
+        if (isDeferring) {
+            isDeferring = false;
+            if (isPaused) {
+                isWanted = true;
+            }
+        }
         if (isWriting || isWithout || !service.isBetweenEntries() || isPaused && nowNs - pausedUntilNs < 0) {
             return;
         }
@@ -116,6 +131,21 @@ public final class SnapshotTaker {
         if (isWanted || isDue(nowNs, logBytes * 100 / percent)) {
             isWanted = false;
             take(nowNs, position);
+        }
+    }
+
+    /** A snapshot that is due just waits. One that was asked for fails at once, and is taken when the schema is in force. */
+    private void defer(long nowNs) {
+        if (!isDeferring && (isWanted || config.isDue(logBytes, newestBytes, nowNs - newestAtNs))) {
+            isDeferring = true;
+            tell(System.Logger.Level.WARNING, DEFERRED, null);
+        }
+        if (isWanted) {
+            isWanted = false;
+            failedCount++;
+            lastFailure = new IllegalStateException(DEFERRED);
+            isPaused = true;
+            pausedUntilNs = nowNs;
         }
     }
 

@@ -65,6 +65,10 @@ public record SchemaHistory(List<Version> versions) {
         return new SchemaHistory(List.copyOf(next.subList(Math.max(0, next.size() - MAX_VERSIONS), next.size())));
     }
 
+    List<String> texts() {
+        return versions.stream().map(Version::text).toList();
+    }
+
     boolean contains(String text) {
         return versions.stream().anyMatch(version -> version.text.equals(text));
     }

@@ -12,6 +12,7 @@ import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -35,6 +36,7 @@ public final class StoredSchemas {
 
     private @Nullable StateMachineSchema own;
     private boolean isAttached;
+    private boolean defersSnapshots;
     private SchemaHistory history = SchemaHistory.EMPTY;
     private @Nullable String inForce;
     /** The start of a schema whose last part has not been applied. */
@@ -104,7 +106,7 @@ public final class StoredSchemas {
             return;
         }
         noted = SchemaHistory.ofNote(opened.note(SchemaHistory.NOTE));
-        SchemaHistory newest = history.lastIndex() >= noted.lastIndex() ? history : noted;
+        SchemaHistory newest = newest();
         // Without its own schema among them, an older release cannot be told from one that has lost a command.
         boolean mayBeNewer = newest.contains(own.text());
         for (SchemaHistory.Version version : newest.after(restored == null ? 0 : restored.index())) {
@@ -113,6 +115,11 @@ public final class StoredSchemas {
             } catch (IllegalStateException e) {
                 throw new IncompatibleException(e);
             }
+        }
+        try {
+            own.checkHistory(newest.texts(), true);
+        } catch (IllegalStateException e) {
+            throw new IncompatibleException(e);
         }
         journal = opened;
         maxNoteLength = Math.max(maxCommandLength, MIN_NOTE_LENGTH);
@@ -139,6 +146,7 @@ public final class StoredSchemas {
         try {
             if (own != null) {
                 own.checkLog(text, true);
+                own.checkHistory(newest().texts(), false);
             }
         } catch (RuntimeException e) {
             throw new StateMachineException(entry.index(), entry.term(), e);
@@ -159,6 +167,17 @@ public final class StoredSchemas {
             noted = next;
             journal.keepNote(SchemaHistory.NOTE, next.toNote(maxNoteLength));
         }
+        List<String> committed = newest().texts();
+        defersSnapshots = own != null && !own.isStateReadableBy(committed.isEmpty() ? null : committed.getLast());
+    }
+
+    private SchemaHistory newest() {
+        return history.lastIndex() >= noted.lastIndex() ? history : noted;
+    }
+
+    /** Whether a member that is not upgraded, or this node after a rollback, could not restore a snapshot that was taken now. */
+    public boolean defersSnapshots() {
+        return defersSnapshots;
     }
 
     /** What a snapshot keeps in the place of these sessions. Unchanged until the log has a schema, so that earlier releases can read it. */
@@ -177,14 +196,27 @@ public final class StoredSchemas {
 
     /** Reads the state. The schemas follow it in the file; if it cannot be decoded, they name the change that is the cause. */
     Runnable restoreState(StateMachine stateMachine, SnapshotStore.Content content) throws IOException {
-        try {
+        if (own == null) {
             return stateMachine.restore(content.state());
+        }
+        StateMachineSchema.DecodedState state;
+        try {
+            state = own.decodeState(stateMachine, content.state());
         } catch (IOException | RuntimeException e) {
-            if (own != null && !(e instanceof DamagedSnapshotException)) {
+            if (!(e instanceof DamagedSnapshotException)) {
                 restore(content.sessions());
             }
             throw e;
         }
+        byte[] section = BackupSessions.schemasIn(content.sessions());
+        if (section.length > 0 && Notes.read(SchemaHistory.NOTE, section).get(WRITER) instanceof String writer) {
+            try {
+                state.checkWriter().accept(SchemaHistory.fromLine(writer));
+            } catch (RuntimeException e) {
+                throw new IOException(e.getMessage(), new IncompatibleException(e));
+            }
+        }
+        return state.install();
     }
 
     /**

@@ -22,8 +22,17 @@ public final class BinaryCodec<T> {
 
     /** @throws IllegalArgumentException if the type is not supported */
     public BinaryCodec(Class<T> type, Purpose purpose) {
+        this(type, purpose, new Coders());
+    }
+
+    /** Writes sorted collections in their natural order whatever their comparator, as release 0.3.0 did. */
+    public static <T> BinaryCodec<T> ofResortedReplies(Class<T> type) {
+        return new BinaryCodec<>(type, Purpose.REPLY, new Coders(false));
+    }
+
+    private BinaryCodec(Class<T> type, Purpose purpose, Coders coders) {
         DeclaredTypes.of(type, purpose == Purpose.STATE);
-        this.root = new Coders().of(DeclaredType.of(type));
+        this.root = coders.of(DeclaredType.of(type));
         this.purpose = purpose;
     }
 

@@ -2,6 +2,7 @@ package io.balsa.typed.internal.binary;
 
 import io.balsa.typed.internal.model.Container;
 import io.balsa.typed.internal.model.DeclaredType;
+import io.balsa.typed.internal.model.SortOrder;
 import io.balsa.typed.internal.model.StoredNames;
 import io.balsa.typed.internal.schema.Definition;
 import io.balsa.typed.internal.schema.Scalar;
@@ -16,6 +17,17 @@ final class Coders {
     /** Records and sealed interfaces, which may contain themselves. */
     private final Map<DeclaredType, Coder> started = new HashMap<>();
 
+    private final boolean keepsOrder;
+
+    Coders() {
+        this(true);
+    }
+
+    /** @param keepsOrder false to ignore the comparators in calls, as release 0.3.0 did */
+    Coders(boolean keepsOrder) {
+        this.keepsOrder = keepsOrder;
+    }
+
     Coder of(DeclaredType type) {
         Class<?> raw = type.raw();
         if (started.get(type) instanceof Coder coder) {
@@ -25,11 +37,11 @@ final class Coders {
             return ScalarCoder.of(scalar);
         }
         if (Container.of(raw) instanceof Container container) {
-            DeclaredType first = type.arguments().getFirst();
-            KeyOrder order = KeyOrder.of(container.kind(), first.raw());
-            return container.kind().isMap()
-                    ? new MapCoder(container, order, of(first), of(type.content()))
-                    : new CollectionCoder(container, order, of(first));
+            Coder plain = ofContainer(container, type);
+            Container linked = container.kind().isMap() ? Container.LINKED_MAP : Container.LINKED_SET;
+            return keepsOrder && SortOrder.appliesTo(container)
+                    ? new SortedCoder(container, plain, ofContainer(linked, type))
+                    : plain;
         }
         if (raw.isArray()) {
             return ArrayCoder.of(raw, of(type.content()));
@@ -41,6 +53,14 @@ final class Coders {
             return new EnumCoder(raw, keysOf(raw, StoredNames.ofConstants(raw)));
         }
         return raw.isRecord() ? ofRecord(type) : ofSealed(type);
+    }
+
+    private Coder ofContainer(Container container, DeclaredType type) {
+        DeclaredType first = type.arguments().getFirst();
+        KeyOrder order = KeyOrder.of(container.kind(), first.raw());
+        return container.kind().isMap()
+                ? new MapCoder(container, order, of(first), of(type.content()))
+                : new CollectionCoder(container, order, of(first));
     }
 
     private Coder ofRecord(DeclaredType type) {

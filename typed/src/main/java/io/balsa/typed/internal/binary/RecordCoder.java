@@ -4,9 +4,11 @@ import static java.lang.invoke.MethodType.methodType;
 
 import io.balsa.typed.internal.model.Container;
 import io.balsa.typed.internal.model.DefaultValue;
+import io.balsa.typed.internal.model.SortOrder;
 import io.balsa.typed.internal.model.StoredNames;
 import io.balsa.typed.internal.schema.Definition;
 import io.balsa.typed.internal.schema.InvalidRequestException;
+import io.balsa.typed.internal.schema.OwnSchema;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -52,6 +54,8 @@ final class RecordCoder implements Coder {
                 coder.writeNullable(value, out);
             } else if (out.purpose == Purpose.STATE) {
                 Container.requireNoComparator(value);
+            } else if (out.purpose == Purpose.REQUEST && coder instanceof SortedCoder) {
+                SortOrder.requireNatural(value);
             }
         }
 
@@ -69,6 +73,10 @@ final class RecordCoder implements Coder {
                 value = coder.readNullable(in);
             } catch (RuntimeException e) {
                 throw owner.locate(e, "." + source.getName(), in);
+            }
+            if (value == null && source.getType().isPrimitive()) {
+                throw new IllegalArgumentException(
+                        OwnSchema.nullInPrimitive(owner.type.getSimpleName() + "." + source.getName()));
             }
             Input.require(
                     absent == null || !in.isRequest() || !absent.matches(value), "a default value is written out");

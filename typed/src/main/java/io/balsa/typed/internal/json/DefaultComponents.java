@@ -3,12 +3,16 @@ package io.balsa.typed.internal.json;
 import io.balsa.typed.internal.model.Container;
 import io.balsa.typed.internal.model.DeclaredType;
 import io.balsa.typed.internal.model.DefaultValue;
+import io.balsa.typed.internal.model.StoredNames;
+import io.balsa.typed.internal.schema.AbsentPrimitives;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.BeanDescription;
@@ -23,10 +27,18 @@ import tools.jackson.databind.deser.bean.PropertyValueBuffer;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.ValueSerializerModifier;
+import tools.jackson.databind.util.ClassUtil;
 
 /** Leaves out components that have their {@code @Default} value, and supplies it when they are read. */
 public final class DefaultComponents extends SimpleModule {
     private static final long serialVersionUID = 1;
+
+    private final boolean isState;
+
+    /** @param isState whether to also supply zero for a missing primitive */
+    public DefaultComponents(boolean isState) {
+        this.isState = isState;
+    }
 
     @Override
     public void setupModule(SetupContext context) {
@@ -48,7 +60,10 @@ public final class DefaultComponents extends SimpleModule {
             @Override
             public ValueInstantiator modifyValueInstantiator(
                     DeserializationConfig config, BeanDescription.Supplier bean, ValueInstantiator plain) {
-                return defaultsOf(bean.getBeanClass()).isEmpty() ? plain : new Supplying(plain);
+                ValueInstantiator inner = isState && bean.getBeanClass().isRecord() && plain.canCreateFromObjectWith()
+                        ? new Zeroing(plain)
+                        : plain;
+                return defaultsOf(bean.getBeanClass()).isEmpty() ? inner : new Supplying(inner);
             }
         });
     }
@@ -107,6 +122,40 @@ public final class DefaultComponents extends SimpleModule {
                 if (!values.hasParameter(parameter)
                         && defaults.get(parameter.getCreatorIndex()) instanceof DefaultValue absent) {
                     values.assignParameter(parameter, absent.create());
+                }
+            }
+            return super.createFromObjectWith(context, parameters, values);
+        }
+    }
+
+    /** Jackson would treat a missing primitive like an explicit null, which a state must refuse. */
+    private static final class Zeroing extends ValueInstantiator.Delegating {
+        private static final long serialVersionUID = 1;
+
+        /** The components that no annotation keeps out of the JSON. */
+        private final transient Set<String> written;
+
+        Zeroing(ValueInstantiator plain) {
+            super(plain);
+            written = StoredNames.hasCustomLayout(plain.getValueClass())
+                    ? Set.of()
+                    : DeclaredType.of(plain.getValueClass()).components().stream()
+                            .filter(component -> !StoredNames.isIgnored(component.source()))
+                            .map(DeclaredType.Component::name)
+                            .collect(Collectors.toSet());
+        }
+
+        @Override
+        public Object createFromObjectWith(
+                DeserializationContext context, SettableBeanProperty[] parameters, PropertyValueBuffer values) {
+            for (SettableBeanProperty parameter : parameters) {
+                if (parameter.getType().isPrimitive() && !parameter.isRequired() && !values.hasParameter(parameter)) {
+                    values.assignParameter(
+                            parameter,
+                            ClassUtil.defaultValue(parameter.getType().getRawClass()));
+                    if (written.contains(parameter.getName())) {
+                        AbsentPrimitives.report(getValueClass(), parameter.getName());
+                    }
                 }
             }
             return super.createFromObjectWith(context, parameters, values);

@@ -1,5 +1,6 @@
 package io.balsa.typed.internal.model;
 
+import io.balsa.typed.annotation.Removed;
 import io.balsa.typed.internal.schema.Scalar;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -60,6 +61,14 @@ public final class DeclaredTypes {
                 throw refused(path, type, "it has two " + members + " named " + name + "; rename one");
             }
         });
+        if (type.getAnnotation(Removed.class) instanceof Removed removed) {
+            for (String name : removed.value()) {
+                if (seen.contains(name)) {
+                    throw refused(
+                            path, type, "it lists " + name + " in @Removed, and uses it again; choose another name");
+                }
+            }
+        }
     }
 
     private void addCollection(DeclaredType type, String path) {

@@ -22,6 +22,13 @@ public final class Shapes {
         return definitions;
     }
 
+    /** The classes of the definitions, by the same names. */
+    public Map<String, Class<?>> classes() {
+        Map<String, Class<?>> classes = new HashMap<>();
+        named.forEach((type, shape) -> classes.put(shape.name(), type.raw()));
+        return classes;
+    }
+
     public Shape of(DeclaredType type) {
         Class<?> raw = type.raw();
         if (Scalar.of(raw) instanceof Scalar scalar) {

@@ -2,14 +2,19 @@ package io.balsa.typed.internal.schema;
 
 import io.balsa.typed.internal.schema.Definition.Member;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
 /** Finds the changes that keep one schema from reading the values of another unchanged. A pure function of the two. */
 public final class Compatibility {
+    static final String CONVERT = " (keep the old type, or convert it with StateType.convertedTo)";
+
     private final Schema stored;
     private final Schema current;
     /** JSON reads a missing component of a reply or the state as zero or null, and applications rely on that. */
@@ -17,13 +22,38 @@ public final class Compatibility {
 
     private final boolean comparesJsonCommands;
     private final Set<List<Shape>> compared = new HashSet<>();
-    private final List<String> changes = new ArrayList<>();
+    private final boolean isState;
+
+    final List<String> changes = new ArrayList<>();
+    /** The unsafe changes with which stored bytes may decode without an error, but to another value. */
+    final List<String> misreadings = new ArrayList<>();
+    /** Members that only the current schema has. */
+    final Set<Name> added = new HashSet<>();
+    /** Those of them that the stored schema lists as removed. */
+    final Set<Name> reused = new LinkedHashSet<>();
+    /** Components that the stored schema always writes, unless they are null. */
+    final Set<Name> written = new LinkedHashSet<>();
+    /** The names that the stored schema lists as removed, by the current name of their type. */
+    final Map<String, Set<String>> retired = new HashMap<>();
+    /** Whether a record lost a component or gained a required one, so that the stored schema cannot read even its old values. */
+    boolean changesEveryValue;
+
     /** Members that the current schema lacks, even on purpose, or cannot read. */
     private final Set<String> differing = new TreeSet<>();
+
+    /** A member of a type of the current schema. */
+    record Name(String type, String member, boolean isComponent) {
+        String reuse() {
+            return type + "." + member
+                    + " was removed by an earlier release, and stored data may still hold its old values"
+                    + " (give it another name)";
+        }
+    }
 
     private Compatibility(Schema stored, Schema current, Schema.Root root) {
         this.stored = stored;
         this.current = current;
+        this.isState = root == Schema.Root.STATE;
         this.comparesJsonCommands =
                 root == Schema.Root.COMMANDS && !stored.formats().equals(List.of(Schema.BINARY));
         this.hasImplicitDefaults = (root == Schema.Root.STATE || root == Schema.Root.REPLIES)
@@ -43,7 +73,7 @@ public final class Compatibility {
         return paths;
     }
 
-    private static Compatibility compare(Schema stored, Schema current, Schema.Root root) {
+    static Compatibility compare(Schema stored, Schema current, Schema.Root root) {
         Compatibility comparison = new Compatibility(stored, current, root);
         comparison.compareShapes(
                 "the type of the " + SchemaText.word(root), stored.shapeOf(root), current.shapeOf(root));
@@ -54,8 +84,27 @@ public final class Compatibility {
         if (!matches(before, after)) {
             differing.add(path);
             changes.add(path + " changed from " + describe(stored, before) + " to " + describe(current, after)
-                    + " (keep the old type, and add a new component or command)");
+                    + (isState ? CONVERT : " (keep the old type, and add a new component or command)"));
+            String change = changes.getLast();
+            if (isState && !keepsValues(before, after)) {
+                misreadings.add(change);
+            }
         }
+    }
+
+    /** Whether whatever decodes as the new shape has the values and the order that it had. */
+    private boolean keepsValues(Shape before, Shape after) {
+        if (before instanceof Shape.Generic from && after instanceof Shape.Generic to) {
+            boolean keepsOrder = from.kind() == to.kind()
+                    || switch (to.kind()) {
+                        case LIST, ARRAY -> !from.kind().isMap() && from.kind() != Shape.Kind.OPTIONAL;
+                        case LINKED_SET -> from.kind() == Shape.Kind.SORTED_SET;
+                        case LINKED_MAP -> from.kind() == Shape.Kind.SORTED_MAP;
+                        default -> false;
+                    };
+            return keepsOrder && keepsValues(from.item(0), to.item(0)) && keepsValues(from.item(1), to.item(1));
+        }
+        return matches(before, after) || (after instanceof Scalar narrow && narrow.widensTo(before));
     }
 
     private static String describe(Schema schema, Shape shape) {
@@ -91,6 +140,7 @@ public final class Compatibility {
         }
         if (compared.add(List.of(oldName, newName))) {
             before.members().forEach(member -> compareMember(newName.name(), member, after));
+            compareNames(newName.name(), before, after);
             if (after.kind() == Definition.Kind.RECORD && !hasImplicitDefaults) {
                 after.members().stream()
                         .filter(member -> member.defaultValue() == null && before.member(member.name()) == null)
@@ -111,11 +161,34 @@ public final class Compatibility {
         return true;
     }
 
+    private void compareNames(String typeName, Definition before, Definition after) {
+        boolean isRecord = after.kind() == Definition.Kind.RECORD;
+        for (Member member : after.members()) {
+            Name name = new Name(typeName, member.name(), isRecord);
+            Member earlier = before.member(member.name());
+            if (earlier == null) {
+                added.add(name);
+                changesEveryValue |= isRecord && member.defaultValue() == null;
+                // A type lists one of its own components only if Jackson ignores it.
+                if (before.removed().contains(member.name()) && !after.removed().contains(member.name())) {
+                    reused.add(name);
+                }
+            } else if (isRecord && earlier.defaultValue() == null && (!before.isCustom() || after.isCustom())) {
+                written.add(name);
+            }
+        }
+        before.removed().stream()
+                .filter(name -> after.member(name) == null)
+                .forEach(name ->
+                        retired.computeIfAbsent(typeName, _ -> new HashSet<>()).add(name));
+    }
+
     private void compareMember(String typeName, Member before, Definition type) {
         String path = typeName + "." + before.name();
         Member after = type.member(before.name());
         if (after == null) {
             differing.add(path);
+            changesEveryValue |= type.kind() == Definition.Kind.RECORD;
             if (!type.removed().contains(before.name())) {
                 changes.add("%s was renamed or removed (put @Alias(\"%s\") on its new name, or @Removed(\"%s\") on %s)"
                         .formatted(path, before.name(), before.name(), typeName));
@@ -124,7 +197,11 @@ public final class Compatibility {
             compareShapes(path, before.valueShape(), after.valueShape());
             if (!Objects.equals(before.defaultValue(), after.defaultValue())) {
                 changes.add("the default of " + path + " changed from " + defaultOf(before) + " to " + defaultOf(after)
-                        + " (keep it as it was)");
+                        + (isState ? CONVERT : " (keep it as it was)"));
+                // Both formats leave out a default, and JSON also a null.
+                if (before.defaultValue() != null || !stored.writesBinary()) {
+                    misreadings.add(changes.getLast());
+                }
             }
         }
     }

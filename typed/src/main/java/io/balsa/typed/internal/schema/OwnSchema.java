@@ -1,14 +1,25 @@
 package io.balsa.typed.internal.schema;
 
+import io.balsa.api.StateMachine;
 import io.balsa.api.StateMachineSchema;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** The schema of the running code, compared with stored ones. Thread safe, and shared by the groups of a host. */
 public final class OwnSchema implements StateMachineSchema {
     private final Schema schema;
+    private final List<Revision> revisions;
     private final String text;
     private final List<String> readableFormats;
     private final Map<String, Stored> parsed = new ConcurrentHashMap<>();
@@ -21,8 +32,17 @@ public final class OwnSchema implements StateMachineSchema {
      */
     public record Stored(Schema schema, boolean acceptsBinary, boolean isSame, boolean isRelated) {}
 
-    public OwnSchema(Schema schema, List<String> readableFormats) {
-        this.schema = schema;
+    /**
+     * The schema of the running code with the state of one revision.
+     *
+     * @param classes by the names of the definitions
+     */
+    public record Revision(Schema schema, Map<String, Class<?>> classes) {}
+
+    /** @param revisions consecutive, and the current one last */
+    public OwnSchema(List<Revision> revisions, List<String> readableFormats) {
+        this.revisions = revisions;
+        this.schema = revisions.getLast().schema;
         this.text = SchemaText.print(schema).intern();
         this.readableFormats = readableFormats;
         stored(text); // now, instead of on the event loop
@@ -72,24 +92,166 @@ public final class OwnSchema implements StateMachineSchema {
     }
 
     private void check(Schema stored, Schema.Root root, boolean mayBeNewer, String action) {
-        List<String> changes = unsafeChanges(stored, root);
-        if (!changes.isEmpty()
-                && !(mayBeNewer
-                        && Compatibility.unsafeChanges(schema, stored, root).isEmpty())) {
+        boolean isSuccessor = mayBeNewer
+                && (root != Schema.Root.STATE || stored.stateRevision() == schema.stateRevision())
+                && Compatibility.unsafeChanges(schema, stored, root).isEmpty();
+        if (!isSuccessor) {
+            requireNone(unsafeChanges(stored, root), action);
+        } else if (root == Schema.Root.STATE) {
+            requireNone(reusedComponents(Compatibility.compare(stored, schema, root)), action);
+        }
+    }
+
+    private static void requireNone(List<String> changes, String action) {
+        if (!changes.isEmpty()) {
             throw new IllegalStateException(
                     "the types of this state machine cannot " + action + ": " + String.join("; ", changes)
                             + ". The data is intact: correct the types, or start the release that wrote it");
         }
     }
 
-    /** The changes since a stored schema that are unsafe and were not declared as breaking. */
-    public List<String> unsafeChanges(Schema stored, Schema.Root root) {
-        if (stored.breakingChange() < schema.breakingChange()) {
-            return List.of();
+    @Override
+    public void checkHistory(List<String> history, boolean isStarting) {
+        boolean wasInForce = history.contains(text);
+        if (history.isEmpty() || (wasInForce && !isStarting)) {
+            return;
         }
-        List<String> changes = new ArrayList<>(Compatibility.unsafeChanges(stored, schema, root));
+        List<Schema> schemas =
+                history.stream().map(each -> stored(each).schema()).toList();
+        List<String> changes = new ArrayList<>();
+        int newest = schemas.getLast().stateRevision();
+        if (isStarting && newest > schema.stateRevision()) {
+            changes.add(unknownRevision(newest, schema.stateRevision()));
+        }
+        // A rollback may bring back any name but a component of the state. Only a new release that sees the whole
+        // history is none.
+        boolean isNewRelease = isStarting && !wasInForce;
+        reused(schemas, Schema.Root.STATE).stream()
+                .filter(name -> isNewRelease || name.isComponent())
+                .forEach(name -> changes.add(name.reuse()));
+        if (isNewRelease) {
+            changes.addAll(reusedNames(schemas, Schema.Root.COMMANDS));
+        }
+        requireNone(changes, "follow the schemas in the log");
+    }
+
+    /** Describes the members that have a name which one of these schemas removed, and no later one has. */
+    public List<String> reusedNames(List<Schema> history, Schema.Root root) {
+        return reused(history, root).stream().map(Compatibility.Name::reuse).toList();
+    }
+
+    private List<Compatibility.Name> reused(List<Schema> history, Schema.Root root) {
+        Map<Integer, Set<Compatibility.Name>> byRevision = new HashMap<>();
+        for (Schema stored : history) {
+            if (compare(stored, root) instanceof Compatibility comparison) {
+                Set<Compatibility.Name> names = byRevision.computeIfAbsent(
+                        root == Schema.Root.STATE ? stored.stateRevision() : 0, _ -> new LinkedHashSet<>());
+                names.retainAll(comparison.added);
+                names.addAll(comparison.reused);
+            }
+        }
+        return byRevision.values().stream().flatMap(Set::stream).toList();
+    }
+
+    private static List<String> reusedComponents(Compatibility comparison) {
+        return comparison.reused.stream()
+                .filter(Compatibility.Name::isComponent)
+                .map(Compatibility.Name::reuse)
+                .toList();
+    }
+
+    /** This schema, also listing the names that an earlier one lists as removed. */
+    public Schema withNamesRemovedBy(Schema stored) {
+        Map<String, Definition> definitions = new LinkedHashMap<>(schema.definitions());
+        for (Schema.Root root : Schema.Root.values()) {
+            if ((root != Schema.Root.STATE || stored.stateRevision() == schema.stateRevision())
+                    && compare(stored, root) instanceof Compatibility comparison) {
+                comparison.retired.forEach((name, retired) -> definitions.computeIfPresent(name, (_, type) -> {
+                    Set<String> removed = new TreeSet<>(retired);
+                    removed.addAll(type.removed());
+                    return new Definition(type.kind(), type.isCustom(), type.members(), List.copyOf(removed));
+                }));
+            }
+        }
+        return schema.withDefinitions(definitions);
+    }
+
+    @Override
+    public boolean isStateReadableBy(@Nullable String storedText) {
+        if (storedText == null || storedText.equals(text)) {
+            return storedText != null || schema.stateRevision() == 1;
+        }
+        Schema stored = stored(storedText).schema();
+        if (stored.stateRevision() != schema.stateRevision()) {
+            return stored.stateRevision() > schema.stateRevision();
+        }
+        Compatibility forward = Compatibility.compare(stored, schema, Schema.Root.STATE);
+        Compatibility backward = Compatibility.compare(schema, stored, Schema.Root.STATE);
+        return (forward.changes.isEmpty() && !forward.changesEveryValue)
+                || (backward.changes.isEmpty() && reusedComponents(backward).isEmpty());
+    }
+
+    @Override
+    public DecodedState decodeState(StateMachine machine, InputStream state) throws IOException {
+        AbsentPrimitives absent = new AbsentPrimitives();
+        return new DecodedState(
+                absent.collect(() -> machine.restore(state)),
+                writer -> requireNoNulls(stored(writer).schema(), absent));
+    }
+
+    private void requireNoNulls(Schema writer, AbsentPrimitives absent) {
+        if (!writer.writesBinary() && revisionOf(writer) instanceof Revision reader) {
+            List<String> nulls = Compatibility.compare(writer, reader.schema, Schema.Root.STATE).written.stream()
+                    .filter(name ->
+                            absent.contains(Objects.requireNonNull(reader.classes.get(name.type())), name.member()))
+                    .map(name -> nullInPrimitive(name.type() + "." + name.member()))
+                    .toList();
+            requireNone(nulls, "restore the snapshot");
+        }
+    }
+
+    /** Describes a stored null that a component cannot hold. */
+    public static String nullInPrimitive(String path) {
+        return path + " is stored as null, and is now a primitive" + Compatibility.CONVERT;
+    }
+
+    /** Describes a stored state for which the running code has no type. */
+    public static String unknownRevision(int stored, int current) {
+        return "the state has revision " + stored
+                + (stored > current
+                        ? ", and this release is too old: its StateType ends at revision " + current
+                                + " (upgrade it; after deleting earlier types, use StateType.atRevision)"
+                        : ", which the StateType of this release no longer has (keep its type and its conversion)");
+    }
+
+    private @Nullable Revision revisionOf(Schema stored) {
+        int position = stored.stateRevision() - revisions.getFirst().schema.stateRevision();
+        return position >= 0 && position < revisions.size() ? revisions.get(position) : null;
+    }
+
+    /** Null for a state of an unknown revision, and for calls from before a breaking change. */
+    private @Nullable Compatibility compare(Schema stored, Schema.Root root) {
+        if (root == Schema.Root.STATE) {
+            Revision reader = revisionOf(stored);
+            return reader == null ? null : Compatibility.compare(stored, reader.schema, root);
+        }
+        return stored.breakingChange() < schema.breakingChange() ? null : Compatibility.compare(stored, schema, root);
+    }
+
+    /** The unsafe changes since a stored schema. A breaking change permits those that cannot alter a stored state unnoticed. */
+    public List<String> unsafeChanges(Schema stored, Schema.Root root) {
+        boolean isState = root == Schema.Root.STATE;
+        Compatibility comparison = compare(stored, root);
+        if (comparison == null) {
+            return isState ? List.of(unknownRevision(stored.stateRevision(), schema.stateRevision())) : List.of();
+        }
+        boolean isBreaking = stored.breakingChange() < schema.breakingChange();
+        List<String> changes = new ArrayList<>(isBreaking ? comparison.misreadings : comparison.changes);
+        if (isState) {
+            changes.addAll(reusedComponents(comparison));
+        }
         String format = stored.formats().getFirst();
-        if (!readableFormats.contains(format)) {
+        if (!isBreaking && !readableFormats.contains(format)) {
             changes.add("the format was " + format + ", and this protocol reads only "
                     + String.join(" and ", readableFormats)
                     + " (keep the codec; to read JSON, keep tools.jackson.core:jackson-databind, 3.1 or later)");

@@ -10,12 +10,17 @@ import java.util.Objects;
  *
  * @param formats in which commands are accepted; messages and snapshots are written in the first
  * @param breakingChange the number of the last change that the application declared as incompatible; 0 for none
+ * @param stateRevision 1, and one more for each conversion of the state
+ * @param keepsReplyOrder whether binary replies hold sorted collections in the order of their comparator. Release 0.3.0 wrote the natural
+ *     order, and replicas compare their results
  * @param definitions by the name of their {@link Shape.Named}
  */
 public record Schema(
         List<String> formats,
         Limits limits,
         int breakingChange,
+        int stateRevision,
+        boolean keepsReplyOrder,
         Map<Root, Shape> roots,
         Map<String, Definition> definitions) {
     public static final String BINARY = "binary";
@@ -50,10 +55,14 @@ public record Schema(
         Map<String, Definition> plain = new HashMap<>(definitions);
         plain.replaceAll((_, type) ->
                 type.isCustom() ? new Definition(type.kind(), false, type.members(), type.removed()) : type);
-        return new Schema(formats, limits, breakingChange, roots, plain);
+        return withDefinitions(plain);
+    }
+
+    Schema withDefinitions(Map<String, Definition> others) {
+        return new Schema(formats, limits, breakingChange, stateRevision, keepsReplyOrder, roots, others);
     }
 
     public Schema withLimits(Limits others) {
-        return new Schema(formats, others, breakingChange, roots, definitions);
+        return new Schema(formats, others, breakingChange, stateRevision, keepsReplyOrder, roots, definitions);
     }
 }

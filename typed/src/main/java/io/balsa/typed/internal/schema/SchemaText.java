@@ -26,6 +26,10 @@ public final class SchemaText {
     private static final String HEADER = "balsa-schema 1";
     private static final String CUSTOM = "custom";
     private static final String REMOVED = "removed";
+    private static final String REVISION = "state-revision";
+    private static final String REPLY_ORDER = "reply-order kept";
+    private static final Pattern DEFINITION = Pattern.compile("(record|sealed|enum) .+");
+    private static final Pattern MEMBER = Pattern.compile("[\\w.*+%-]+( \\S+( default=\\S*)?)?");
 
     private SchemaText() {}
 
@@ -36,6 +40,12 @@ public final class SchemaText {
                 .add("max-depth " + schema.limits().maxDepth())
                 .add("max-digits " + schema.limits().maxDigits())
                 .add("breaking-change " + schema.breakingChange());
+        if (schema.stateRevision() > 1) {
+            text.add(REVISION + " " + schema.stateRevision());
+        }
+        if (schema.keepsReplyOrder()) {
+            text.add(REPLY_ORDER);
+        }
         schema.roots().forEach((root, shape) -> text.add(word(root) + " " + print(shape)));
         schema.definitions().forEach((name, definition) -> {
             text.add("")
@@ -70,18 +80,41 @@ public final class SchemaText {
 
     /** @throws IllegalArgumentException if the text is not a schema that this release knows */
     public static Schema parse(String text) {
-        List<List<String>> paragraphs = Pattern.compile("\n\n+")
-                .splitAsStream(text.replace("\r", ""))
-                .map(paragraph -> paragraph.lines().toList())
-                .toList();
+        List<List<String>> paragraphs = paragraphs(text);
         try {
             if (!paragraphs.getFirst().getFirst().equals(HEADER)) {
                 throw new IllegalArgumentException("its first line is not " + HEADER);
             }
-            return parse(paragraphs.getFirst(), paragraphs.subList(1, paragraphs.size()));
+            Schema schema = parse(paragraphs.getFirst(), paragraphs.subList(1, paragraphs.size()));
+            // Throws for a type without a definition.
+            schema.roots().keySet().forEach(root -> Compatibility.compare(schema, schema, root));
+            return schema;
         } catch (IllegalArgumentException | IndexOutOfBoundsException | NoSuchElementException e) {
             throw new IllegalArgumentException("the schema is malformed, or from a newer release of Balsa: " + e, e);
         }
+    }
+
+    /** Ignores the white space that an editor may add or remove. A component can be named {@code record}, so some layout must remain. */
+    private static List<List<String>> paragraphs(String text) {
+        List<String> lines = text.replace("\uFEFF", "")
+                .replaceAll("\\h", " ")
+                .stripTrailing()
+                .stripIndent()
+                .lines()
+                .toList();
+        boolean hasIndentation = lines.stream().anyMatch(line -> line.startsWith(" "));
+        List<List<String>> paragraphs = new ArrayList<>();
+        boolean followsBlank = false;
+        for (String line : lines) {
+            if (!line.isBlank()) {
+                if (paragraphs.isEmpty() || (DEFINITION.matcher(line).matches() && (hasIndentation || followsBlank))) {
+                    paragraphs.add(new ArrayList<>());
+                }
+                paragraphs.getLast().add(line.strip().replaceAll(" +", " "));
+            }
+            followsBlank = line.isBlank();
+        }
+        return paragraphs;
     }
 
     private static Schema parse(List<String> settings, List<List<String>> paragraphs) {
@@ -98,6 +131,10 @@ public final class SchemaText {
                         Integer.parseInt(setting(settings, "max-depth")),
                         Integer.parseInt(setting(settings, "max-digits"))),
                 Integer.parseInt(setting(settings, "breaking-change")),
+                settings.stream().anyMatch(line -> line.startsWith(REVISION + " "))
+                        ? Integer.parseInt(setting(settings, REVISION))
+                        : 1,
+                settings.contains(REPLY_ORDER),
                 roots,
                 definitions);
     }
@@ -114,6 +151,9 @@ public final class SchemaText {
         List<Member> members = new ArrayList<>();
         List<String> removed = new ArrayList<>();
         for (String line : lines.subList(1, lines.size())) {
+            if (!MEMBER.matcher(line).matches()) {
+                throw new IllegalArgumentException("unexpected line: " + line);
+            }
             List<String> words = words(line);
             String name = unescape(words.getFirst());
             if (words.size() == 1) {

@@ -1,5 +1,6 @@
 package io.balsa.typed.internal.state;
 
+import io.balsa.typed.internal.model.SortOrder;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -31,6 +32,24 @@ public final class IterationOrder {
         Iterator<?> items = part.items(command);
         for (int i = 0; items.hasNext(); i++) {
             requireStable(part.child(i), items.next());
+        }
+    }
+
+    /** Applies {@link SortOrder#requireNatural} to every sorted collection of a request. */
+    public static void requireNatural(Part part, @Nullable Object request) {
+        if (request == null || part.kind == Part.Kind.LEAF) {
+            return;
+        }
+        if (part.kind == Part.Kind.SEALED) {
+            requireNatural(part.child(part.variantOf(request)), request);
+            return;
+        }
+        if (SortOrder.appliesTo(part.container)) {
+            SortOrder.requireNatural(request);
+        }
+        Iterator<?> items = part.items(request);
+        for (int i = 0; items.hasNext(); i++) {
+            requireNatural(part.child(i), items.next());
         }
     }
 
