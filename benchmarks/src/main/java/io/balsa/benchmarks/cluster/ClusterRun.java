@@ -1,23 +1,37 @@
 package io.balsa.benchmarks.cluster;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.balsa.RaftNode;
 import io.balsa.benchmarks.engine.ClusterSettings;
 import io.balsa.benchmarks.engine.EngineThreads;
 import io.balsa.benchmarks.floor.AeronPair;
+import io.balsa.benchmarks.load.Measured;
+import io.balsa.benchmarks.load.Pace;
 import io.balsa.node.Counter;
 import io.balsa.node.Counters;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.lang.management.ManagementFactory;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
+import org.agrona.LangUtil;
 
 /**
- * One run of a cluster under one {@link Caller}, for a look or for a profiler, with Aeron's round trip measured in
+ * One run of a cluster under one caller, for a look or for a profiler, with Aeron's round trip measured in
  * the same JVM before and after.
  */
 public final class ClusterRun {
     private static final long SECOND_NS = 1_000_000_000;
 
+    /** Short, so that the stretches in which other processes had the processors can be told from the rest. */
+    private static final int STRETCHES_PER_SECOND = 4;
+    /** A stretch is quiet when all other processes together used less than this part of the machine's processors. */
+    private static final double QUIET_SHARE = 0.05;
+
+    private final OperatingSystemMXBean system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+    private final Span all = new Span();
+    private final Span quiet = new Span();
+    private Span best = new Span();
     private final RunOptions options;
     private final PrintStream out;
 
@@ -41,17 +55,13 @@ public final class ClusterRun {
 
     private void run() throws IOException {
         Histogram before = floor();
-        Stretches stretches = measure();
+        measure();
         Histogram after = floor();
         line("Aeron round trip before", Span.percentiles(before));
         line("Aeron round trip after", Span.percentiles(after));
         double floorNs = Math.min(before.getValueAtPercentile(50), after.getValueAtPercentile(50));
-        line(
-                "p50 / lower round trip",
-                String.format(Locale.ROOT, "%.1f", stretches.all().medianNs() / floorNs));
-        line(
-                "  in the best quarter",
-                String.format(Locale.ROOT, "%.1f", stretches.best().medianNs() / floorNs));
+        line("p50 / lower round trip", String.format(Locale.ROOT, "%.1f", all.medianNs() / floorNs));
+        line("  in the best quarter", String.format(Locale.ROOT, "%.1f", best.medianNs() / floorNs));
     }
 
     private Histogram floor() throws IOException {
@@ -60,31 +70,42 @@ public final class ClusterRun {
         }
     }
 
-    private Stretches measure() throws IOException {
-        try (LocalCluster cluster = LocalCluster.start(options.settings(), options.nodes())) {
-            RaftNode leader = cluster.leader();
-            Caller caller = new Caller(leader, options.payload(), options.window());
-            Stretches stretches = new Stretches(caller);
-            for (long endNs = System.nanoTime() + options.warmupS() * SECOND_NS; System.nanoTime() - endNs < 0; ) {
-                caller.submit();
-            }
+    private void measure() throws IOException {
+        Pace pace = Pace.closed(options.window());
+        try (CounterFixture fixture = CounterFixture.start(options.settings(), options.nodes(), options.payload())) {
+            RaftNode leader = fixture.cluster().leader();
+            fixture.client().run(pace, options.warmupS() * SECOND_NS);
             Sample begin = new Sample(leader.counters());
-            stretches.begin();
-            long endNs = System.nanoTime() + options.seconds() * SECOND_NS;
-            for (long nowNs = System.nanoTime(); nowNs - endNs < 0; nowNs = System.nanoTime()) {
-                caller.submit();
-                stretches.look(nowNs);
+            othersShare();
+            for (int i = 0; i < options.seconds() * STRETCHES_PER_SECOND; i++) {
+                add(fixture.client().run(pace, SECOND_NS / STRETCHES_PER_SECOND));
             }
-            Sample end = new Sample(leader.counters());
-            stretches.end();
-            caller.awaitAll();
-            report(stretches, begin, end);
-            line("led by node", String.valueOf(cluster.leader().status().nodeId()));
-            return stretches;
+            report(begin, new Sample(leader.counters()));
+            line(
+                    "led by node",
+                    String.valueOf(fixture.cluster().leader().status().nodeId()));
+        } catch (Exception e) {
+            LangUtil.rethrowUnchecked(e);
         }
     }
 
-    private void report(Stretches stretches, Sample begin, Sample end) {
+    private void add(Measured stretch) {
+        all.add(stretch);
+        if (othersShare() < QUIET_SHARE) {
+            quiet.add(stretch);
+        }
+        if (best.commands() < stretch.commands()) {
+            best = new Span();
+            best.add(stretch);
+        }
+    }
+
+    /** Of all processors, since the last call. */
+    private double othersShare() {
+        return system.getCpuLoad() - system.getProcessCpuLoad();
+    }
+
+    private void report(Sample begin, Sample end) {
         ClusterSettings settings = options.settings();
         out.printf(
                 Locale.ROOT,
@@ -96,10 +117,10 @@ public final class ClusterRun {
                 options.payload(),
                 options.window(),
                 options.seconds());
-        report("all of the time", stretches.all());
-        report("while nobody else worked", stretches.quiet());
-        report("best quarter second", stretches.best());
-        long commands = stretches.all().commands();
+        report("all of the time", all);
+        report("while nobody else worked", quiet);
+        report("best quarter second", best);
+        long commands = all.commands();
         line("commands per batch", ratio(end.commands - begin.commands, end.batches - begin.batches));
         line("leader's turns per batch", ratio(end.turns - begin.turns, end.batches - begin.batches));
         for (int i = 0; i < begin.allocated.length; i++) {

@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.cluster;
 
 import io.balsa.benchmarks.engine.ClusterSettings;
+import io.balsa.benchmarks.load.Sender;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -45,27 +46,25 @@ public class CommitLatencyBenchmark {
     @Param("")
     private String config;
 
-    private LocalCluster cluster;
-    private Caller caller;
+    private CounterFixture cluster;
+    private Sender sender;
 
     @Setup
-    public void start() throws IOException {
+    public void start() throws Exception {
         cluster = config.isEmpty()
-                ? LocalCluster.start(new ClusterSettings(durability, profile, ""), nodes)
-                : LocalCluster.start(ConfiguredCluster.load(Path.of(config)), nodes);
-        caller = new Caller(cluster.leader(), payload, 1);
+                ? CounterFixture.start(new ClusterSettings(durability, profile, ""), nodes, payload)
+                : CounterFixture.start(ConfiguredCluster.load(Path.of(config))::at, nodes, payload, true);
+        sender = cluster.client().sender();
     }
 
     @Benchmark
-    public long commit() {
-        caller.submit();
-        caller.awaitAll();
-        return caller.completed();
+    public void commit() {
+        sender.sendOne(1);
+        sender.awaitAll();
     }
 
     @TearDown
     public void close() throws IOException {
-        caller.awaitAll();
         cluster.close();
     }
 }

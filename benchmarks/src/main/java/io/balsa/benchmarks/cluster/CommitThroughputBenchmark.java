@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.cluster;
 
 import io.balsa.benchmarks.engine.ClusterSettings;
+import io.balsa.benchmarks.load.Sender;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -52,11 +53,11 @@ public class CommitThroughputBenchmark {
     @Param("")
     private String config;
 
-    private LocalCluster cluster;
-    private Caller caller;
+    private CounterFixture cluster;
+    private Sender sender;
 
     @Setup
-    public void start() throws IOException {
+    public void start() throws Exception {
         int most = RING_BYTES / 2 / payload;
         if (window > most) {
             // A smaller window would stand in the table under the name of this one.
@@ -64,21 +65,19 @@ public class CommitThroughputBenchmark {
                     + " bytes is more than a node takes: it is at most " + most + " (-p window=" + most + ")");
         }
         cluster = config.isEmpty()
-                ? LocalCluster.start(new ClusterSettings(durability, profile, ""), nodes)
-                : LocalCluster.start(ConfiguredCluster.load(Path.of(config)), nodes);
-        caller = new Caller(cluster.leader(), payload, window);
+                ? CounterFixture.start(new ClusterSettings(durability, profile, ""), nodes, payload)
+                : CounterFixture.start(ConfiguredCluster.load(Path.of(config))::at, nodes, payload, true);
+        sender = cluster.client().sender();
     }
 
     @Benchmark
-    public long commit() {
-        caller.submit();
-        return caller.completed();
+    public void commit() {
+        sender.sendOne(window);
     }
 
     @TearDown
     public void close() throws IOException {
         if (cluster != null) {
-            caller.awaitAll();
             cluster.close();
         }
     }

@@ -11,7 +11,7 @@ import java.io.InputStream;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The smallest service: counts commands and answers with how many there were. */
+/** The smallest service: counts commands and answers with how many came before, which is the token of a sole client's command. */
 final class Counter implements StateMachine {
     private final boolean hasSnapshots;
     private long value;
@@ -22,8 +22,7 @@ final class Counter implements StateMachine {
 
     @Override
     public void apply(Command command, ResultWriter result) {
-        value++;
-        result.putLong(value);
+        result.putLong(value++);
     }
 
     @Override

@@ -40,7 +40,7 @@ public class ReplayBenchmark {
     @Param("32")
     private int payload;
 
-    private LocalCluster cluster;
+    private CounterFixture cluster;
 
     /** JMH reports its field as a rate. */
     @State(Scope.Thread)
@@ -50,14 +50,13 @@ public class ReplayBenchmark {
     }
 
     @Setup
-    public void writeTheLog() throws IOException {
-        cluster = LocalCluster.start(new ClusterSettings("page-cache", "low-latency", ""), 1);
-        Caller caller = new Caller(cluster.leader(), payload, window);
+    public void writeTheLog() throws Exception {
+        cluster = CounterFixture.start(new ClusterSettings("page-cache", "low-latency", ""), 1, payload);
         for (int i = 0; i < logged; i++) {
-            caller.submit();
+            cluster.client().sender().sendOne(window);
         }
-        caller.awaitAll();
-        cluster.leader().close();
+        cluster.client().sender().awaitAll();
+        cluster.cluster().close();
     }
 
     @Benchmark

@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.cluster;
 
+import io.balsa.benchmarks.load.Measured;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
@@ -8,15 +9,15 @@ final class Span {
     private static final double[] PERCENTILES = {50, 90, 99, 99.9, 99.99};
     private static final double SECOND_NS = 1e9;
 
-    private final Histogram latencies = new Histogram(Caller.MOST_NS, Caller.SIGNIFICANT_DIGITS);
+    private final Histogram latencies = new Histogram(3);
     private long commands;
     private long ns;
     private int parts;
 
-    void add(Histogram latenciesOfPart, long commandsOfPart, long nsOfPart) {
-        latencies.add(latenciesOfPart);
-        commands += commandsOfPart;
-        ns += nsOfPart;
+    void add(Measured part) {
+        latencies.add(part.latencies());
+        commands += part.commands();
+        ns += part.ns();
         parts++;
     }
 

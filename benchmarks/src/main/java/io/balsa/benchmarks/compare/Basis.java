@@ -23,7 +23,7 @@ record Basis(String text) {
 
     static Basis of(CompareOptions options) throws IOException {
         return new Basis("build " + build() + ", warm-up " + options.warmupS() + " s, measurements of "
-                + options.seconds() + " s, " + String.join(" ", Child.flags())
+                + options.seconds() + " s, " + String.join(" ", Job.HEAP)
                 + Optional.ofNullable(System.getenv(MORE_FLAGS))
                         .map(flags -> " " + flags)
                         .orElse("") + ", JDK "

@@ -26,8 +26,8 @@ public final class CompareCommand extends MeasureCommand {
 
     @Override
     protected int run(PrintWriter out) throws Exception {
-        out.println("each: " + String.join(" ", Child.flags()) + ", warm-up " + options.warmupS()
-                + " s, measurements of " + options.seconds() + " s");
+        out.println("each: " + String.join(" ", Job.HEAP) + ", warm-up " + options.warmupS() + " s, measurements of "
+                + options.seconds() + " s");
         Basis.of(options).claim(options.directory());
         int failed = new Comparison(options, out).run();
         Results results = Results.read(options.directory());

@@ -3,8 +3,10 @@ package io.balsa.benchmarks.compare;
 import io.balsa.benchmarks.command.ReportFiles;
 import io.balsa.benchmarks.floor.Jitter;
 import io.balsa.benchmarks.load.LoadReport;
+import io.balsa.benchmarks.machine.BenchProgram;
 import io.balsa.benchmarks.machine.Directories;
 import io.balsa.benchmarks.peer.Peer;
+import io.balsa.benchmarks.process.Launcher;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Runs the jobs of a matrix, one after the other. Repetitions come last, so that the peers take turns, and in each another
@@ -132,10 +135,10 @@ final class Comparison {
         Path scratch = Directories.temporary("classes");
         int exit;
         try {
-            exit = Child.run(
-                    job.build().classPath(scratch),
-                    job.row().jvmFlags(),
-                    arguments,
+            List<String> flags = Stream.concat(Job.HEAP.stream(), job.row().jvmFlags().stream())
+                    .toList();
+            exit = Launcher.run(
+                    BenchProgram.command(job.build().classPath(scratch), flags, arguments),
                     log,
                     PATIENCE_S + PATIENCE_FACTOR * expectedS(job));
         } finally {
@@ -171,7 +174,7 @@ final class Comparison {
             arguments.add("--rough");
         }
         Path log = options.directory().resolve("floor-" + when + ".log");
-        if (Child.run(System.getProperty("java.class.path"), List.of(), arguments, log, PATIENCE_S) != 0) {
+        if (Launcher.run(BenchProgram.command(Job.HEAP, arguments), log, PATIENCE_S) != 0) {
             say("        failed: %s%n", log);
         }
     }

@@ -15,6 +15,9 @@ import java.util.List;
  * @param build      that runs it
  */
 record Job(Row row, Peer peer, String mode, int repetition, Build build) {
+    /** The same for every process. */
+    static final List<String> HEAP = List.of("-Xms2g", "-Xmx2g");
+
     /** Of this build. */
     Job(Row row, Peer peer, String mode, int repetition) {
         this(row, peer, mode, repetition, Build.THIS);

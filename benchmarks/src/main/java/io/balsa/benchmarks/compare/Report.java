@@ -84,8 +84,7 @@ final class Report {
         html.append("<h2>Machine</h2><table>");
         Map<String, String> facts = Machine.describe();
         facts.put(
-                "flags of every process",
-                String.join(" ", Child.flags()) + " " + String.join(" ", JavaCommand.inherited()));
+                "flags of every process", String.join(" ", Job.HEAP) + " " + String.join(" ", JavaCommand.inherited()));
         facts.forEach((name, value) -> html.append("<tr><td>")
                 .append(Html.escaped(name))
                 .append("</td><td>")

@@ -40,6 +40,13 @@ public record ClusterSettings(String durability, String profile, String override
                 .formatted(raft.electionTimeoutNs() / MS, raft.heartbeatIntervalNs() / MS);
     }
 
+    /** The configuration of a node for each loopback port. */
+    public List<BalsaConfig> all(List<Integer> ports, Path directory) {
+        return IntStream.rangeClosed(1, ports.size())
+                .mapToObj(id -> of(id, ports, directory))
+                .toList();
+    }
+
     /** The configuration of one node. {@code ports}: of all nodes on the loopback interface, that of node 1 first. */
     public BalsaConfig of(int nodeId, List<Integer> ports, Path directory) {
         return at(nodeId, ports.stream().map(port -> "127.0.0.1:" + port).toList(), directory);

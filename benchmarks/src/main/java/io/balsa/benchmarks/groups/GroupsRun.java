@@ -1,9 +1,12 @@
 package io.balsa.benchmarks.groups;
 
 import io.balsa.benchmarks.command.Findings;
+import io.balsa.benchmarks.groups.GroupsSession.Totals;
 import io.balsa.benchmarks.groups.HostMain.Request;
 import io.balsa.benchmarks.machine.Directories;
 import io.balsa.benchmarks.peer.Spec;
+import io.balsa.benchmarks.process.Ground;
+import io.balsa.benchmarks.process.Launcher;
 import io.balsa.benchmarks.process.MemoryFacts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +35,7 @@ public final class GroupsRun {
 
     private final Plan plan;
     private final Findings findings;
-    private final HostCluster cluster;
+    private final Hosts cluster;
     private final String durability;
     private int created;
 
@@ -65,7 +68,7 @@ public final class GroupsRun {
 
     private record Baseline(int groups, List<MemoryFacts> memory) {}
 
-    private GroupsRun(Plan plan, Findings findings, HostCluster cluster, String durability) {
+    private GroupsRun(Plan plan, Findings findings, Hosts cluster, String durability) {
         this.plan = plan;
         this.findings = findings;
         this.cluster = cluster;
@@ -74,7 +77,7 @@ public final class GroupsRun {
 
     public static void run(Spec spec, Plan plan, Findings findings) throws IOException, InterruptedException {
         findings.remark("%d groups on 3 hosts of %d MiB heap; default timeouts, and callers inside the hosts"
-                .formatted(plan.groups(), HostCluster.heapMib(plan.groups())));
+                .formatted(plan.groups(), Hosts.heapMib(plan.groups())));
         if (!Set.of(Part.PAGE_CACHE, Part.SCALE_OUT).containsAll(plan.parts())) {
             runCluster(spec, spec.fsync(), plan, findings);
         }
@@ -91,7 +94,8 @@ public final class GroupsRun {
             throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory(given.directory(), "cluster");
         Spec spec = new Spec(given.mode(), fsync, given.payload(), directory, given.settings());
-        try (HostCluster cluster = new HostCluster(directory)) {
+        try (Launcher launcher = new Launcher(directory, Ground.plain(directory))) {
+            Hosts cluster = new Hosts(launcher);
             cluster.start(spec, plan.groups());
             GroupsRun run = new GroupsRun(plan, findings, cluster, spec.durability());
             if (plan.parts().equals(Set.of(Part.SCALE_OUT))) {
@@ -197,7 +201,7 @@ public final class GroupsRun {
     private void throughput() throws IOException, InterruptedException {
         settle();
         long terms = terms(0);
-        List<Load.Totals> totals = new ArrayList<>();
+        List<Totals> totals = new ArrayList<>();
         double one = 0;
         for (int window : ONE_GROUP_WINDOWS) {
             one = Math.max(one, closedLoop(1, window));
@@ -228,7 +232,7 @@ public final class GroupsRun {
     }
 
     private long applied() throws IOException, InterruptedException {
-        return sum(cluster.askAll(Load.Totals.class, Request.TOTALS), Load.Totals::applied);
+        return sum(cluster.askAll(Totals.class, Request.TOTALS), Totals::applied);
     }
 
     private long terms(int firstGroup) throws IOException, InterruptedException {
@@ -248,18 +252,18 @@ public final class GroupsRun {
         Thread.sleep(plan.warmupS() * 1000L);
     }
 
-    private List<Load.Totals> stopLoad() throws IOException, InterruptedException {
-        return cluster.askAll(Load.Totals.class, Request.STOP_LOAD);
+    private List<Totals> stopLoad() throws IOException, InterruptedException {
+        return cluster.askAll(Totals.class, Request.STOP_LOAD);
     }
 
-    private void findFailures(String what, List<Load.Totals> totals) {
+    private void findFailures(String what, List<Totals> totals) {
         Map<String, Long> failures = new TreeMap<>();
         totals.forEach(host -> host.failures().forEach((reason, count) -> failures.merge(reason, count, Long::sum)));
         findings.find(what + ", failed commands", (double) sum(List.copyOf(failures.values()), Long::longValue));
         if (!failures.isEmpty()) {
             findings.remark("by reason: " + failures);
         }
-        long longestNs = max(totals, Load.Totals::longestNs);
+        long longestNs = max(totals, Totals::longestNs);
         if (longestNs > 0) {
             findings.find(what + ", slowest command ms", longestNs / MS_NS);
         }
@@ -326,9 +330,9 @@ public final class GroupsRun {
                 "scale-out, new host's % of an even share", 100 * end.getLast().replicas() / share);
         findings.remark(
                 "leaders by host: " + end.stream().map(HostFacts::leaders).toList());
-        List<Load.Totals> totals = new ArrayList<>();
+        List<Totals> totals = new ArrayList<>();
         for (int host = 1; host <= Spec.NODES; host++) {
-            totals.add(cluster.ask(host, Load.Totals.class, Request.STOP_LOAD));
+            totals.add(cluster.ask(host, Totals.class, Request.STOP_LOAD));
         }
         findFailures("scale-out", totals);
         cluster.await("all groups sleep", facts -> sum(facts, HostFacts::asleep) == sum(facts, HostFacts::replicas));

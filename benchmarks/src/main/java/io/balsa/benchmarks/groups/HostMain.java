@@ -9,6 +9,8 @@ import io.balsa.api.ClusterOutcome;
 import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
+import io.balsa.benchmarks.load.Pace;
+import io.balsa.benchmarks.load.SteadyLoad;
 import io.balsa.benchmarks.peer.Spec;
 import io.balsa.benchmarks.process.MemoryFacts;
 import io.balsa.journal.ChronicleJournal;
@@ -46,7 +48,8 @@ public final class HostMain {
     private final HostTask task;
     private final RaftHost host;
     private final Ledger ledger;
-    private @Nullable Load load;
+    private @Nullable GroupsSession session;
+    private @Nullable SteadyLoad load;
 
     /** Groups have numbers from 0, and the hosts take turns as their preferred leaders. */
     enum Request {
@@ -130,8 +133,8 @@ public final class HostMain {
                         .size();
             case ADD -> add(new Member(numbers[0], "127.0.0.1:" + numbers[1], Member.DEFAULT_PRIORITY));
             case VERIFY_REPLICAS -> verifyReplicas();
-            case TOTALS -> Objects.requireNonNull(load).totals();
-            case STOP_LOAD -> Objects.requireNonNull(load).stop();
+            case TOTALS -> Objects.requireNonNull(session).totals();
+            case STOP_LOAD -> stop();
             case TERMS -> terms(numbers[0]);
             case BLOCK -> untracked(numbers[0], numbers[1]).join();
             case PROBE -> probe(numbers[0], numbers[1]);
@@ -188,9 +191,21 @@ public final class HostMain {
                 .forEach(entry -> nodes.put(entry.getKey(), entry.getValue()));
         byte[] command = new byte[task.payload()];
         command[0] = (byte) task.id();
-        load = new Load(nodes, ledger, command, window, ratePerSec);
-        load.start();
+        GroupsSession opened = new GroupsSession(ledger, command, window);
+        Pace pace = window > 0 ? new Pace(window * nodes.size(), 0, 1) : Pace.open(ratePerSec);
+        load = new SteadyLoad(pace, Long.BYTES, replies -> opened.connect(nodes, replies), opened::onLatency);
+        session = opened;
         return nodes.size();
+    }
+
+    private GroupsSession.Totals stop() throws InterruptedException {
+        Objects.requireNonNull(session).close();
+        Objects.requireNonNull(load).drain();
+        GroupsSession.Totals totals = session.totals();
+        // Their buffers must not count as the heap of idle replicas.
+        session = null;
+        load = null;
+        return totals;
     }
 
     private long terms(int first) {

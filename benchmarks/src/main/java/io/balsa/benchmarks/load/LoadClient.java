@@ -1,36 +1,41 @@
 package io.balsa.benchmarks.load;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.balsa.benchmarks.peer.Cluster;
-import io.balsa.benchmarks.peer.ManyClients;
 import io.balsa.benchmarks.peer.Place;
 import io.balsa.benchmarks.peer.Session;
-import io.balsa.benchmarks.peer.Spec;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 
 /** A client that sends at paces and measures. One thread. */
 public final class LoadClient implements AutoCloseable {
+    /** From this window on, two clock reads and a histogram update for each command would be a large part of what is measured. */
+    private static final int SAMPLED_FROM_WINDOW = 128;
+
+    private final OperatingSystemMXBean system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+    private final Recording recording = new Recording();
+    private final Cluster cluster;
     private final Session session;
     private final Sender sender;
 
-    private LoadClient(Session session, Sender sender) {
-        this.session = session;
-        this.sender = sender;
+    /** Connects. The processor time of {@code cluster} counts beside that of this process. */
+    public LoadClient(Cluster cluster, int payload, Connector connector) throws Exception {
+        this.cluster = cluster;
+        this.session = connector.connect(recording);
+        this.sender = new Sender(session, recording, payload);
     }
 
-    /** Connects. {@code payload}: bytes of a command, 8 or more. */
+    /** Connects. {@code payload}: bytes of a command. */
     public static LoadClient connect(Cluster cluster, Place place, int payload) throws Exception {
-        Recording recording = new Recording();
-        Session session = cluster.connect(place, recording);
-        return new LoadClient(session, new Sender(cluster, session, recording, payload));
+        return new LoadClient(cluster, payload, replies -> cluster.connect(place, replies));
     }
 
-    /** Connects so many remote clients, which one thread drives. */
-    static LoadClient connectMany(Cluster cluster, Spec spec, int count) throws Exception {
-        Recording recording = new Recording();
-        Session many = ManyClients.connect(cluster, spec, count, recording);
-        return new LoadClient(many, new Sender(cluster, many, recording, spec.payload()));
+    /** For commands that are not measured here. */
+    public Sender sender() {
+        return sender;
     }
 
     /**
@@ -39,7 +44,22 @@ public final class LoadClient implements AutoCloseable {
      * @throws IllegalStateException when a command was lost or refused
      */
     public Measured run(Pace pace, long ns) throws IOException, InterruptedException {
-        return sender.run(pace, ns);
+        long firstToken = sent();
+        recording.measureFrom(firstToken, !pace.isOpen() && pace.window() >= SAMPLED_FROM_WINDOW);
+        long allocatedBefore = cluster.allocatedBytes().orElse(0);
+        BusiestThread busiest = new BusiestThread();
+        long cpuBeforeNs = system.getProcessCpuTime() + cluster.cpuNs();
+        long beginNs = System.nanoTime();
+        sender.run(pace, ns);
+        long tookNs = System.nanoTime() - beginNs;
+        long cpuNs = system.getProcessCpuTime() + cluster.cpuNs() - cpuBeforeNs;
+        OptionalLong busiestNs = cluster.cpuNs() == 0 ? busiest.usedNs() : OptionalLong.empty();
+        recording.measureTo(sent());
+        OptionalLong allocated = cluster.allocatedBytes().stream()
+                .map(bytes -> bytes - allocatedBefore)
+                .findAny();
+        return new Measured(
+                pace, sent() - firstToken, tookNs, cpuNs, busiestNs, allocated, recording.latencies(), true);
     }
 
     /**
@@ -50,7 +70,7 @@ public final class LoadClient implements AutoCloseable {
     public Measured run(Pace pace, long ns, long stretchNs, Consumer<Histogram> onStretch)
             throws IOException, InterruptedException {
         sender.tellEvery(stretchNs, onStretch);
-        return sender.run(pace, ns);
+        return run(pace, ns);
     }
 
     /** Commands sent, ever. */

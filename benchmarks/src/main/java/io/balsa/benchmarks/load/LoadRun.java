@@ -5,6 +5,7 @@ import io.balsa.benchmarks.load.LoadReport.PaceReport;
 import io.balsa.benchmarks.machine.AtExit;
 import io.balsa.benchmarks.machine.Directories;
 import io.balsa.benchmarks.peer.Cluster;
+import io.balsa.benchmarks.peer.ManyClients;
 import io.balsa.benchmarks.peer.Spec;
 import io.balsa.benchmarks.process.ProcessCluster;
 import java.io.IOException;
@@ -111,7 +112,10 @@ final class LoadRun {
     private LoadClient connect(Cluster cluster, Spec spec) throws Exception {
         return options.clients() == 1
                 ? LoadClient.connect(cluster, options.place(), options.payload())
-                : LoadClient.connectMany(cluster, spec, options.clients());
+                : new LoadClient(
+                        cluster,
+                        spec.payload(),
+                        replies -> ManyClients.connect(cluster, spec, options.clients(), replies));
     }
 
     private Measured measure(Cluster cluster, LoadClient client, Pace pace) throws IOException, InterruptedException {

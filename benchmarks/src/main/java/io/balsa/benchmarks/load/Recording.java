@@ -85,6 +85,12 @@ final class Recording implements Replies {
         }
     }
 
+    /** Frees the place of a failed command in the window, for a load that tolerates failures. */
+    void release() {
+        answered.incrementAndGet();
+        wakeSender();
+    }
+
     private boolean isBringer(Thread present) {
         Thread known = bringer.get();
         return known == present || known == null && bringer.compareAndSet(null, present);

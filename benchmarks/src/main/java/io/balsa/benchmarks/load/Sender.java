@@ -1,21 +1,18 @@
 package io.balsa.benchmarks.load;
 
-import com.sun.management.OperatingSystemMXBean;
-import io.balsa.benchmarks.peer.Cluster;
 import io.balsa.benchmarks.peer.Session;
-import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Sends commands at a pace through one session. While it has nothing to do it yields, or sleeps where threads of the peer's bring
- * the answers, in an open loop until shortly before a command is due: it shares the processors with what it measures. One thread.
+ * The load generator of all benchmarks: sends commands through one session, in a closed or an open loop. It shares the processors with
+ * what it measures, so it yields or sleeps while it has nothing to do. {@link LoadClient} measures it, and {@link SteadyLoad} runs it in
+ * the background. One thread.
  */
 public final class Sender {
     private static final long PATIENCE_NS = 30_000_000_000L;
@@ -26,29 +23,23 @@ public final class Sender {
     /** Of the time of an open loop: who is later than that at its end has not kept the rate. */
     private static final long HOPELESS_SHARE = 4;
 
-    /** From this window on, two clock reads and a histogram update for each command would be a large part of what is measured. */
-    private static final int SAMPLED_FROM_WINDOW = 128;
+    private static final long PARK_NS = 100_000;
 
-    private final OperatingSystemMXBean system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-    private final Cluster cluster;
     private final Session session;
     private final Recording recording;
     private final UnsafeBuffer command;
+    private final int payload;
     private long stretchNs = Long.MAX_VALUE;
     private Consumer<Histogram> onStretch = latencies -> {};
     private long sent;
     // Of the next command of a closed loop: refused at first, it was due all the same.
     private boolean wasRefused;
 
-    /** {@code cluster}: whose processor time counts, beside that of this process. */
-    Sender(Cluster cluster, Session session, Recording recording, int payload) {
-        if (payload < Long.BYTES) {
-            throw new IllegalArgumentException("a command holds its token: 8 bytes or more, not " + payload);
-        }
-        this.cluster = cluster;
+    Sender(Session session, Recording recording, int payload) {
         this.session = session;
         this.recording = recording;
-        this.command = new UnsafeBuffer(ByteBuffer.allocateDirect(payload));
+        this.payload = payload;
+        this.command = new UnsafeBuffer(ByteBuffer.allocateDirect(Math.max(payload, Long.BYTES)));
     }
 
     /** From now on the latencies of every stretch of that length are told while an open loop goes on. */
@@ -62,13 +53,8 @@ public final class Sender {
      *
      * @throws CommandsLostException when a command was lost or refused
      */
-    Measured run(Pace pace, long ns) throws IOException, InterruptedException {
-        long firstToken = sent;
+    void run(Pace pace, long ns) {
         wasRefused = false;
-        recording.measureFrom(firstToken, !pace.isOpen() && pace.window() >= SAMPLED_FROM_WINDOW);
-        OptionalLong allocatedBefore = cluster.allocatedBytes();
-        BusiestThread busiest = new BusiestThread();
-        long cpuBeforeNs = cpuNs();
         long beginNs = System.nanoTime();
         if (pace.isOpen()) {
             sendAllDue(pace, ns);
@@ -78,19 +64,28 @@ public final class Sender {
             }
         }
         awaitAll();
-        long endNs = System.nanoTime();
-        long cpuNs = cpuNs() - cpuBeforeNs;
-        OptionalLong busiestNs = cluster.cpuNs() == 0 ? busiest.usedNs() : OptionalLong.empty();
-        recording.measureTo(sent);
-        OptionalLong allocated = since(allocatedBefore, cluster.allocatedBytes());
-        return new Measured(
-                pace, sent - firstToken, endNs - beginNs, cpuNs, busiestNs, allocated, recording.latencies(), true);
     }
 
-    private static OptionalLong since(OptionalLong before, OptionalLong after) {
-        return before.isEmpty() || after.isEmpty()
-                ? OptionalLong.empty()
-                : OptionalLong.of(after.getAsLong() - before.getAsLong());
+    /** Sends until it is stopped, however late it is. An open loop parks between commands, to leave the processors to the nodes. */
+    void runUntil(BooleanSupplier isStopped, Pace pace, long beginNs) {
+        long firstToken = sent;
+        while (!isStopped.getAsBoolean()) {
+            if (!pace.isOpen()) {
+                sendWindow(pace.window());
+            } else if (!sendDue(pace, firstToken, beginNs, Long.MAX_VALUE, System.nanoTime() + REST_NS) & !take()) {
+                long leftNs = beginNs + pace.dueNs(sent - firstToken) - System.nanoTime();
+                LockSupport.parkNanos(session.bringsAnswers() ? Math.max(leftNs, PARK_NS) : PARK_NS);
+            }
+        }
+    }
+
+    /** Waits until fewer commands than {@code window} are in flight, and sends one that is not timed. */
+    public void sendOne(int window) {
+        awaitAnswers(sent - window + 1);
+        while (!send()) {
+            take();
+            session.rest();
+        }
     }
 
     private void sendWindow(int window) {
@@ -159,14 +154,9 @@ public final class Sender {
         return worked;
     }
 
-    /** Of all processors, by this process and all nodes. */
-    private long cpuNs() throws IOException, InterruptedException {
-        return system.getProcessCpuTime() + cluster.cpuNs();
-    }
-
     private boolean send() {
         command.putLong(0, sent, ByteOrder.LITTLE_ENDIAN);
-        if (!session.offer(command, command.capacity())) {
+        if (!session.offer(command, payload)) {
             return false;
         }
         sent++;
@@ -190,9 +180,18 @@ public final class Sender {
         }
     }
 
-    private void awaitAll() {
+    /** Waits until no command is in flight. */
+    public void awaitAll() {
+        awaitAnswers(sent);
+        recording.requireSound();
+    }
+
+    private void awaitAnswers(long count) {
+        if (recording.answered() >= count) {
+            return;
+        }
         long beginNs = System.nanoTime();
-        for (long answered = recording.answered(); answered < sent; answered = recording.answered()) {
+        for (long answered = recording.answered(); answered < count; answered = recording.answered()) {
             if (!take()) {
                 rest(answered);
             }

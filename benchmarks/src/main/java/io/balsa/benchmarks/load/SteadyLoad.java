@@ -2,87 +2,54 @@ package io.balsa.benchmarks.load;
 
 import io.balsa.benchmarks.peer.Replies;
 import io.balsa.benchmarks.peer.Session;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.collections.LongArrayList;
 import org.agrona.collections.LongLongConsumer;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A client that sends at a rate whatever happens to the nodes, on a thread of its own, and notes when each answer came. What
- * cannot be sent when it is due is sent as soon as it can be. It parks between commands, so as not to take a processor
- * from who elects.
- */
+/** Runs a {@link Sender} on a thread of its own whatever happens to the nodes, counts failures, and notes when each answer came. */
 public final class SteadyLoad implements Replies, AutoCloseable {
-    /** Makes the session, on the thread of the load. */
-    @FunctionalInterface
-    public interface Connector {
-        /** {@code replies}: of the load. */
-        Session connect(Replies replies) throws Exception;
-    }
-
-    private static final long PAUSE_NS = 100_000;
+    private static final long PAUSE_NS = 1_000_000;
     private static final long PATIENCE_NS = 120_000_000_000L;
 
     private final Pace pace;
-    private final Connector connector;
-    private final UnsafeBuffer command;
+    private final Recording recording = new Recording();
     private final LongArrayList answerNs = new LongArrayList();
-    private final Thread thread = new Thread(this::run, "benchmark-load");
+    private final Thread thread;
     private final LongLongConsumer onLatency;
     private volatile long firstDueNs;
     private long answered;
     private long lost;
-    private volatile long sent;
+    private volatile boolean drains;
     private volatile boolean ended;
     private volatile @Nullable Exception failure;
 
-    private SteadyLoad(long ratePerSec, int payload, Connector connector, LongLongConsumer onLatency) {
+    /** Starts. In an open loop, {@code onLatency} gets for one answer at a time how long after the first its command was due, and its latency. */
+    public SteadyLoad(Pace pace, int payload, Connector connector, LongLongConsumer onLatency) {
+        // Commands that a peer drops silently must not fill the window of an open loop.
+        this.pace = pace.isOpen() ? new Pace(Integer.MAX_VALUE, pace.ratePerSec(), 1) : pace;
         this.onLatency = onLatency;
-        this.pace = Pace.open(ratePerSec);
-        this.command = new UnsafeBuffer(ByteBuffer.allocateDirect(payload));
-        this.connector = connector;
+        this.thread = Thread.ofPlatform().name("benchmark-load").start(() -> run(connector, payload));
     }
 
-    /** Starts. {@code payload}: bytes of a command, 8 or more. */
+    /** Starts an open loop. {@code payload}: bytes of a command, 8 or more. */
     public static SteadyLoad start(long ratePerSec, int payload, Connector connector) {
-        return start(ratePerSec, payload, connector, (dueNs, latencyNs) -> {});
+        return new SteadyLoad(Pace.open(ratePerSec), payload, connector, (dueNs, latencyNs) -> {});
     }
 
-    /** The same. {@code onLatency} gets, for one answer at a time, how long after the first its command was due, and its latency. */
-    public static SteadyLoad start(long ratePerSec, int payload, Connector connector, LongLongConsumer onLatency) {
-        SteadyLoad load = new SteadyLoad(ratePerSec, payload, connector, onLatency);
-        load.thread.start();
-        return load;
-    }
-
-    private void run() {
+    private void run(Connector connector, int payload) {
         try (Session session = connector.connect(this)) {
-            long beganNs = System.nanoTime();
-            firstDueNs = beganNs;
-            while (!ended) {
-                while (beganNs + pace.dueNs(sent) - System.nanoTime() <= 0 && !ended && offer(session)) {
-                    session.poll();
-                }
-                session.poll();
-                LockSupport.parkNanos(PAUSE_NS);
+            Sender sender = new Sender(session, recording, payload);
+            firstDueNs = System.nanoTime();
+            sender.runUntil(() -> ended, pace, firstDueNs);
+            if (drains) {
+                sender.awaitAll();
             }
         } catch (Exception e) {
             failure = e;
         }
-    }
-
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
-    private boolean offer(Session session) {
-        command.putLong(0, sent, java.nio.ByteOrder.LITTLE_ENDIAN);
-        if (!session.offer(command, command.capacity())) {
-            return false;
-        }
-        sent++;
-        return true;
     }
 
     @Override
@@ -90,12 +57,16 @@ public final class SteadyLoad implements Replies, AutoCloseable {
         answered++;
         long nowNs = System.nanoTime();
         answerNs.addLong(nowNs);
-        onLatency.accept(pace.dueNs(token), nowNs - firstDueNs - pace.dueNs(token));
+        if (pace.isOpen()) {
+            onLatency.accept(pace.dueNs(token), nowNs - dueAtNs(token));
+        }
+        recording.onReply(token);
     }
 
     @Override
     public synchronized void onFailure(String why) {
         lost++;
+        recording.release();
     }
 
     @Override
@@ -108,9 +79,9 @@ public final class SteadyLoad implements Replies, AutoCloseable {
         return System.nanoTime() - firstDueNs;
     }
 
-    /** Commands that were sent. */
-    public long sent() {
-        return sent;
+    /** When a command of an open loop was due, by {@link System#nanoTime}. */
+    public long dueAtNs(long token) {
+        return firstDueNs + pace.dueNs(token);
     }
 
     /** Commands that were answered. */
@@ -152,8 +123,14 @@ public final class SteadyLoad implements Replies, AutoCloseable {
             if (System.nanoTime() - beganNs > PATIENCE_NS) {
                 throw new IllegalStateException("no answers came for two minutes");
             }
-            LockSupport.parkNanos(10 * PAUSE_NS);
+            LockSupport.parkNanos(PAUSE_NS);
         }
+    }
+
+    /** Stops sending, waits for the outcome of every command, and closes. */
+    public void drain() throws InterruptedException {
+        drains = true;
+        close();
     }
 
     private void requireAlive() {

@@ -10,7 +10,7 @@ public final class Undoing {
     /** Something that undoes. */
     @FunctionalInterface
     public interface Step {
-        void run() throws IOException;
+        void run() throws IOException, InterruptedException;
     }
 
     /** Runs a step, and keeps what it throws. */
@@ -19,6 +19,8 @@ public final class Undoing {
             step.run();
         } catch (IOException e) {
             keep(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             keep(new IOException(e));
         }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Where the nodes of one cluster are heard, and their client. Nodes count from 0.
@@ -27,6 +28,11 @@ public record Members(List<String> hosts, List<Integer> ports, String clientHost
                 FreePorts.udp(Spec.NODES * PORTS),
                 LOOPBACK,
                 drivers.toString());
+    }
+
+    /** The first address of each node. */
+    public List<String> addresses() {
+        return IntStream.range(0, Spec.NODES).mapToObj(node -> address(node, 0)).toList();
     }
 
     /** Of a node, with its port for that use: 0 to {@link #PORTS} - 1. */

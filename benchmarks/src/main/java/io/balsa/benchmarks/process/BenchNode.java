@@ -22,7 +22,7 @@ public final class BenchNode extends ChildProcess {
     private final int node;
     private BlockingQueue<String> answers = new LinkedBlockingQueue<>();
 
-    public BenchNode(int node, List<String> command, Path log) {
+    BenchNode(int node, List<String> command, Path log) {
         super("node " + node, command, log);
         this.node = node;
     }

@@ -1,8 +1,5 @@
 package io.balsa.benchmarks.process;
 
-import io.balsa.benchmarks.machine.AtExit;
-import io.balsa.benchmarks.machine.BenchProgram;
-import io.balsa.benchmarks.machine.Undoing;
 import io.balsa.benchmarks.peer.Cluster;
 import io.balsa.benchmarks.peer.DistributedPeer;
 import io.balsa.benchmarks.peer.Peer;
@@ -11,37 +8,27 @@ import io.balsa.benchmarks.peer.Replies;
 import io.balsa.benchmarks.peer.Session;
 import io.balsa.benchmarks.peer.Spec;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * Three nodes, each in a process of its own, with the client in this one. All end with this: by {@link #close}, by a hook
- * when the JVM is told to end, and by the end of their input when it is killed.
- */
+/** Three nodes of a peer, each in a process of a {@link Launcher}, with the client in this one. */
 public final class ProcessCluster implements Cluster {
     private static final JsonMapper JSON = JsonMapper.builder().build();
-    private static final String HEAP = "512m";
+    private static final int HEAP_MIB = 512;
     private static final long PATIENCE_NS = 120_000_000_000L;
     private static final long PAUSE_NS = 5_000_000;
 
     private final DistributedPeer peer;
     private final Spec spec;
-    private final Ground ground;
-    private final List<BenchNode> nodes = new ArrayList<>();
-    private final AtExit atExit = AtExit.add("end the nodes", this::end);
-    private boolean ended;
+    private final Launcher launcher;
 
     private ProcessCluster(DistributedPeer peer, Spec spec, Ground ground) {
         this.peer = peer;
         this.spec = spec;
-        this.ground = ground;
+        this.launcher = new Launcher(spec.directory(), ground);
     }
 
     /** @throws IllegalArgumentException when its nodes run in one process only */
@@ -54,23 +41,22 @@ public final class ProcessCluster implements Cluster {
 
     /** What the peer is told, and its processes. */
     public static String settings(DistributedPeer peer, Spec spec) {
-        return peer.settings(spec) + ", a process of " + HEAP + " heap for each node";
+        return peer.settings(spec) + ", a process of " + HEAP_MIB + "m heap for each node";
     }
 
-    /** Starts the processes and does not wait for them. {@code ground}: closed with this. */
-    public static ProcessCluster launch(DistributedPeer peer, Spec spec, Ground ground) throws IOException {
-        return launch(peer, spec, ground, Spec.NODES);
-    }
-
-    /** The same, but only the first so many run: who wants them starts the others. */
+    /** Starts the first {@code running} processes and does not wait for them. {@code ground}: closed with this. */
     public static ProcessCluster launch(DistributedPeer peer, Spec spec, Ground ground, int running)
             throws IOException {
         ProcessCluster cluster = new ProcessCluster(peer, spec, ground);
         try {
             for (int node = 0; node < Spec.NODES; node++) {
-                cluster.add(node);
+                NodeTask task = NodeTask.of(peer, spec, ground, node);
+                BenchNode added = cluster.launcher.add(node, "node", task, Launcher.heap(HEAP_MIB));
                 if (node < running) {
-                    cluster.startNode(node);
+                    added.start();
+                    if (cluster.launcher.isRemote(node)) {
+                        added.tell(JSON.writeValueAsString(RemoteTask.of(task)));
+                    }
                 }
             }
             return cluster;
@@ -82,7 +68,7 @@ public final class ProcessCluster implements Cluster {
 
     /** Starts the processes and waits until all nodes take part and one leads. */
     public static ProcessCluster start(DistributedPeer peer, Spec spec, Ground ground) throws Exception {
-        ProcessCluster cluster = launch(peer, spec, ground);
+        ProcessCluster cluster = launch(peer, spec, ground, Spec.NODES);
         try {
             cluster.settle();
             return cluster;
@@ -92,46 +78,19 @@ public final class ProcessCluster implements Cluster {
         }
     }
 
-    private boolean isRemote(int node) {
-        return !ground.remoteCommand(node).isEmpty();
-    }
-
-    private void startNode(int node) throws IOException {
-        nodes.get(node).start();
-        if (isRemote(node)) {
-            nodes.get(node).tell(JSON.writeValueAsString(RemoteTask.of(NodeTask.of(peer, spec, ground, node))));
-        }
-    }
-
-    private void add(int node) throws IOException {
-        nodes.add(new BenchNode(node, command(node), spec.directory().resolve("node-" + node + ".log")));
-    }
-
-    private List<String> command(int node) throws IOException {
-        if (isRemote(node)) {
-            return Stream.concat(ground.remoteCommand(node).stream(), Stream.of("node", NodeMain.FROM_INPUT))
-                    .toList();
-        }
-        Path task = spec.directory().resolve("task-" + node + ".json");
-        Files.write(task, JSON.writeValueAsBytes(NodeTask.of(peer, spec, ground, node)));
-        List<String> command = new ArrayList<>(ground.prefix(node));
-        command.addAll(BenchProgram.command(List.of("-Xms" + HEAP, "-Xmx" + HEAP), List.of("node", task.toString())));
-        return command;
-    }
-
     /** All, in order. */
     public List<BenchNode> nodes() {
-        return List.copyOf(nodes);
+        return launcher.nodes();
     }
 
     /** Where they stand. */
     public Ground ground() {
-        return ground;
+        return launcher.ground();
     }
 
     /** The node that leads; of several that believe so, who began last. Every node must answer. */
     public Optional<BenchNode> leader() throws IOException, InterruptedException {
-        return leader(nodes);
+        return leader(nodes());
     }
 
     /** The same among some, which must answer. */
@@ -176,7 +135,7 @@ public final class ProcessCluster implements Cluster {
 
     private int startEnded() throws IOException, InterruptedException {
         int started = 0;
-        for (BenchNode node : nodes) {
+        for (BenchNode node : nodes()) {
             if (node.facts().ended()) {
                 node.destroy();
                 node.awaitEnd();
@@ -225,7 +184,7 @@ public final class ProcessCluster implements Cluster {
     /** Of all nodes, in order. Every node must answer. */
     public List<NodeFacts> facts() throws IOException, InterruptedException {
         List<NodeFacts> all = new ArrayList<>();
-        for (BenchNode node : nodes) {
+        for (BenchNode node : nodes()) {
             all.add(node.facts());
         }
         return all;
@@ -236,7 +195,7 @@ public final class ProcessCluster implements Cluster {
         if (place != Place.REMOTE) {
             throw new IllegalArgumentException("a client of nodes in other processes is remote");
         }
-        return peer.connect(spec, ground.members(), replies);
+        return peer.connect(spec, ground().members(), replies);
     }
 
     @Override
@@ -252,7 +211,7 @@ public final class ProcessCluster implements Cluster {
     @Override
     public long cpuNs() throws IOException, InterruptedException {
         long sumNs = 0;
-        for (BenchNode node : nodes) {
+        for (BenchNode node : nodes()) {
             sumNs += node.cpuNs();
         }
         return sumNs;
@@ -261,7 +220,7 @@ public final class ProcessCluster implements Cluster {
     @Override
     public long compiledMs() throws IOException, InterruptedException {
         long sumMs = 0;
-        for (BenchNode node : nodes) {
+        for (BenchNode node : nodes()) {
             sumMs += Long.parseLong(node.ask(NodeMain.COMPILED));
         }
         return sumMs;
@@ -269,57 +228,13 @@ public final class ProcessCluster implements Cluster {
 
     @Override
     public void onWriteBack() throws IOException, InterruptedException {
-        for (BenchNode node : nodes) {
+        for (BenchNode node : nodes()) {
             node.ask(NodeMain.WRITE_BACK);
         }
     }
 
-    private void endRemoteNodes() {
-        try {
-            for (BenchNode node : nodes) {
-                if (isRemote(node.node())) {
-                    node.endInput();
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private synchronized void end() {
-        if (ended) {
-            return;
-        }
-        ended = true;
-        endRemoteNodes();
-        nodes.forEach(BenchNode::destroy);
-        Undoing undoing = new Undoing();
-        for (BenchNode node : nodes) {
-            // Who waits for a disk ends only once that goes on.
-            undoing.step(() -> ground.restore(node.node()));
-        }
-        for (BenchNode node : nodes) {
-            undoing.step(() -> awaitEnd(node));
-        }
-        undoing.step(ground::close);
-        try {
-            undoing.end();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static void awaitEnd(BenchNode node) throws IOException {
-        try {
-            node.awaitEnd();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
     @Override
-    public void close() {
-        end();
-        atExit.forget();
+    public void close() throws IOException {
+        launcher.close();
     }
 }

@@ -1,7 +1,6 @@
 package io.balsa.benchmarks.rows;
 
 import io.balsa.benchmarks.load.SteadyLoad;
-import io.balsa.benchmarks.peer.Place;
 import io.balsa.benchmarks.process.BenchNode;
 import io.balsa.benchmarks.process.NodeFacts;
 import io.balsa.benchmarks.process.ProcessCluster;
@@ -19,10 +18,7 @@ final class CatchUp implements Rows.Row {
             follower.destroy();
             follower.awaitEnd();
             run.fill(cluster);
-            try (SteadyLoad load = SteadyLoad.start(
-                    run.options().ratePerSec(),
-                    run.options().payload(),
-                    replies -> cluster.connect(Place.REMOTE, replies))) {
+            try (SteadyLoad load = run.startLoad(cluster)) {
                 load.awaitAnswers(run.options().ratePerSec());
                 follower.start();
                 NodeFacts began = follower.facts();

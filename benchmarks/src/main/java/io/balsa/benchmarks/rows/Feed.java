@@ -5,6 +5,7 @@ import io.balsa.api.CommandFeed;
 import io.balsa.benchmarks.load.LoadClient;
 import io.balsa.benchmarks.load.Measured;
 import io.balsa.benchmarks.load.Pace;
+import io.balsa.benchmarks.load.SteadyLoad;
 import io.balsa.benchmarks.peer.balsa.BalsaPeer;
 import io.balsa.benchmarks.process.ProcessCluster;
 import java.io.IOException;
@@ -13,11 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /** The feed, read by a remote client: how fast it replays the journal, how far it lags, and what a reader that stalls costs the writers. */
 final class Feed implements Rows.Row {
@@ -32,13 +29,10 @@ final class Feed implements Rows.Row {
         run.withCluster(cluster -> {
             try (RaftClient reader = connect(run, cluster)) {
                 replay(run, reader, run.fill(cluster));
-                try (RaftClient writer = connect(run, cluster)) {
-                    lag(run, reader, writer, run.options().warmupS());
-                    Histogram lags = lag(run, reader, writer, run.options().seconds());
-                    run.findings().keep("lag", lags);
-                    run.find("due to delivered, p50 us", lags.getValueAtPercentile(50) / 1e3);
-                    run.find("due to delivered, p99 us", lags.getValueAtPercentile(99) / 1e3);
-                }
+                Histogram lags = lag(run, cluster, reader);
+                run.findings().keep("lag", lags);
+                run.find("due to delivered, p50 us", lags.getValueAtPercentile(50) / 1e3);
+                run.find("due to delivered, p99 us", lags.getValueAtPercentile(99) / 1e3);
                 stall(run, cluster, reader);
             }
         });
@@ -65,41 +59,29 @@ final class Feed implements Rows.Row {
         run.findings().find("replay, MiB of commands/s", rates);
     }
 
-    /** Each command holds the time at which it was due, so the lag includes its commit. */
-    private static Histogram lag(RowRun run, RaftClient reader, RaftClient writer, int seconds) {
-        long commands = run.options().ratePerSec() * seconds;
+    /** The lag counts from the time at which a command was due, so it includes the commit. */
+    private static Histogram lag(RowRun run, ProcessCluster cluster, RaftClient reader) throws InterruptedException {
+        long rate = run.options().ratePerSec();
         Histogram lags = new Histogram(3);
         try (CommandFeed feed = reader.tail(CommandFeed.END)) {
             while (feed.position() == CommandFeed.END) {
                 feed.poll(command -> {}, POLL);
             }
-            var sending = CompletableFuture.runAsync(() -> send(run, writer, commands), Thread.ofPlatform()::start);
-            while (lags.getTotalCount() < commands) {
-                int count = feed.poll(
-                        command -> lags.recordValue(System.nanoTime()
-                                - command.buffer().getLong(command.offset(), ByteOrder.LITTLE_ENDIAN)),
-                        PATIENCE);
-                require(count > 0, "commands were refused or lost; give a lower --rate");
+            try (SteadyLoad load = run.startLoad(cluster)) {
+                while (lags.getTotalCount() < rate * run.options().seconds()) {
+                    int count = feed.poll(
+                            command -> {
+                                long token = command.buffer().getLong(command.offset(), ByteOrder.LITTLE_ENDIAN);
+                                if (token >= rate * run.options().warmupS()) {
+                                    lags.recordValue(System.nanoTime() - load.dueAtNs(token));
+                                }
+                            },
+                            PATIENCE);
+                    require(count > 0 && load.lost() == 0, "commands were refused or lost; give a lower --rate");
+                }
             }
-            sending.join();
         }
         return lags;
-    }
-
-    private static void send(RowRun run, RaftClient writer, long commands) {
-        UnsafeBuffer command = new UnsafeBuffer(new byte[run.options().payload()]);
-        AtomicLong refused = new AtomicLong();
-        long beganNs = System.nanoTime();
-        for (long sent = 0; sent < commands; sent++) {
-            long dueNs = beganNs + sent * RowRun.SECOND_NS / run.options().ratePerSec();
-            while (dueNs - System.nanoTime() > 0) {
-                LockSupport.parkNanos(dueNs - System.nanoTime());
-            }
-            command.putLong(0, dueNs, ByteOrder.LITTLE_ENDIAN);
-            var unused = writer.submit(command, 0, command.capacity())
-                    .thenAccept(outcome -> refused.addAndGet(outcome.isApplied() ? 0 : 1));
-            require(refused.get() == 0, "commands were refused; give a lower --rate");
-        }
     }
 
     /** Runs with and without the reader alternate. */

@@ -2,7 +2,6 @@ package io.balsa.benchmarks.rows;
 
 import io.balsa.benchmarks.load.LoadClient;
 import io.balsa.benchmarks.load.SteadyLoad;
-import io.balsa.benchmarks.peer.Place;
 import io.balsa.benchmarks.process.BenchNode;
 import io.balsa.benchmarks.process.ProcessCluster;
 import java.util.Random;
@@ -17,10 +16,7 @@ final class JoiningKilled implements Rows.Row {
             try (LoadClient client = run.connect(cluster)) {
                 received.makeNecessary(run, client);
             }
-            try (SteadyLoad load = SteadyLoad.start(
-                    run.options().ratePerSec(),
-                    run.options().payload(),
-                    replies -> cluster.connect(Place.REMOTE, replies))) {
+            try (SteadyLoad load = run.startLoad(cluster)) {
                 load.awaitAnswers(run.options().ratePerSec());
                 received.node().start();
                 killAll(run, received);

@@ -4,6 +4,7 @@ import io.balsa.benchmarks.command.Findings;
 import io.balsa.benchmarks.load.LoadClient;
 import io.balsa.benchmarks.load.Measured;
 import io.balsa.benchmarks.load.Pace;
+import io.balsa.benchmarks.load.SteadyLoad;
 import io.balsa.benchmarks.machine.Directories;
 import io.balsa.benchmarks.peer.Place;
 import io.balsa.benchmarks.peer.Spec;
@@ -14,6 +15,7 @@ import io.balsa.benchmarks.process.NodeFacts;
 import io.balsa.benchmarks.process.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Function;
 
 /** What a row works with: the options, clusters of processes, and where it says what it found. One thread. */
 final class RowRun {
@@ -91,12 +93,14 @@ final class RowRun {
 
     /** With nodes whose processes were only just started. */
     void launch(Use use) throws Exception {
+        launch(options::spec, Spec.NODES, use);
+    }
+
+    private void launch(Function<Path, Spec> spec, int running, Use use) throws Exception {
         Path directory = Directories.temporary("rows");
-        try {
-            Spec spec = options.spec(directory);
-            try (ProcessCluster cluster = ProcessCluster.launch(options.peer(), spec, Ground.plain(directory))) {
-                use.of(cluster);
-            }
+        try (ProcessCluster cluster =
+                ProcessCluster.launch(options.peer(), spec.apply(directory), Ground.plain(directory), running)) {
+            use.of(cluster);
         } finally {
             Directories.delete(directory);
         }
@@ -104,16 +108,8 @@ final class RowRun {
 
     /** Two of three nodes whose snapshots are as long as {@code --mb} says, and whose log was given back up to there. */
     void withLargeState(String settings, Use use) throws Exception {
-        Path directory = Directories.temporary("rows");
-        try {
-            Spec spec = options.spec(directory).withState((long) options.mebibytes() << 20, settings);
-            try (ProcessCluster cluster =
-                    ProcessCluster.launch(options.peer(), spec, Ground.plain(directory), Spec.NODES - 1)) {
-                use.of(cluster);
-            }
-        } finally {
-            Directories.delete(directory);
-        }
+        long bytes = (long) options.mebibytes() << 20;
+        launch(directory -> options.spec(directory).withState(bytes, settings), Spec.NODES - 1, use);
     }
 
     /** Three settled nodes with the default election timeout, unless {@code --set} has another, and a state of {@code --mb}. */
@@ -137,6 +133,11 @@ final class RowRun {
 
     LoadClient connect(ProcessCluster cluster) throws Exception {
         return LoadClient.connect(cluster, Place.REMOTE, options.payload());
+    }
+
+    SteadyLoad startLoad(ProcessCluster cluster) {
+        return SteadyLoad.start(
+                options.ratePerSec(), options.payload(), replies -> cluster.connect(Place.REMOTE, replies));
     }
 
     /** At {@code --rate}. */

@@ -38,8 +38,8 @@ public final class Timeline implements Rows.Row {
             NavigableMap<Long, Histogram> intervals = new TreeMap<>();
             long snapshotNs;
             long killNs;
-            try (SteadyLoad load = SteadyLoad.start(
-                    options.ratePerSec(),
+            try (SteadyLoad load = new SteadyLoad(
+                    run.pace(),
                     options.payload(),
                     replies -> cluster.connect(Place.REMOTE, replies),
                     (dueNs, latencyNs) -> intervals

@@ -22,20 +22,21 @@ import io.balsa.benchmarks.peer.Waiting;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.LoopConfig;
 import io.balsa.config.WarmUpConfig;
-import io.balsa.journal.ChronicleJournal;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.transport.aeron.AeronClientTransport;
 import io.balsa.transport.aeron.AeronConfig;
-import io.balsa.transport.aeron.AeronTransport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -43,7 +44,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Balsa's nodes, all in this process. */
-final class BalsaCluster implements Cluster {
+public final class BalsaCluster implements Cluster {
     private static final int SMALL_COMMAND = 1024;
     private static final int FEW_CALLS = 64;
     private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(2);
@@ -73,36 +74,41 @@ final class BalsaCluster implements Cluster {
         this.ports = ports;
     }
 
-    static BalsaCluster start(Spec spec, boolean isTyped, int size) throws Exception {
-        BalsaCluster cluster = new BalsaCluster(spec, isTyped, FreePorts.udp(size));
+    /** The configuration of a node for each loopback port, with its files under the directory. */
+    public interface Layout {
+        List<BalsaConfig> at(List<Integer> ports, Path directory) throws IOException;
+    }
+
+    static BalsaCluster start(Spec spec, boolean isTyped, int size) throws IOException {
+        ClusterSettings settings = new ClusterSettings(spec.durability(), spec.mode(), spec.settings());
+        return new BalsaCluster(spec, isTyped, FreePorts.udp(size))
+                .start(settings::all, tape -> isTyped ? new TypedTape(tape, spec) : new TapeMachine(tape, true));
+    }
+
+    /** Starts nodes with other configurations and state machines. Only clients follow the mode and settings of {@code spec}. */
+    public static BalsaCluster start(Spec spec, int size, Layout layout, Supplier<StateMachine> machine)
+            throws IOException {
+        return new BalsaCluster(spec, false, FreePorts.udp(size)).start(layout, _ -> machine.get());
+    }
+
+    private BalsaCluster start(Layout layout, Function<Tape, StateMachine> machine) throws IOException {
         try {
-            for (int id = 1; id <= size; id++) {
-                cluster.add(id);
+            for (BalsaConfig config : layout.at(ports, spec.directory())) {
+                tapes.add(new Tape());
+                nodes.add(BalsaNode.builder(config, machine.apply(tapes.getLast()))
+                        .start());
             }
-            Waiting.until(
-                    "a leader",
-                    () -> cluster.nodes.stream().map(RaftNode::status).allMatch(BalsaCluster::isReady));
-            cluster.threads = EngineThreads.all();
-            return cluster;
+            Waiting.until("a leader", () -> nodes.stream().map(RaftNode::status).allMatch(BalsaCluster::isReady));
+            threads = EngineThreads.all();
+            return this;
         } catch (RuntimeException e) {
-            cluster.close();
+            close();
             throw e;
         }
     }
 
     private static boolean isReady(NodeStatus status) {
         return status.leaderId() != 0 && status.commitIndex() > 0 && status.appliedIndex() == status.lastIndex();
-    }
-
-    private void add(int id) {
-        Tape tape = new Tape();
-        ClusterSettings settings = new ClusterSettings(spec.durability(), spec.mode(), spec.settings());
-        nodes.add(RaftNode.builder(settings.of(id, ports, spec.directory()))
-                .journal(ChronicleJournal::open)
-                .transport(AeronTransport::open)
-                .stateMachine(isTyped ? new TypedTape(tape, spec) : new TapeMachine(tape, true))
-                .start());
-        tapes.add(tape);
     }
 
     @Override
@@ -182,7 +188,7 @@ final class BalsaCluster implements Cluster {
         return LoopConfig.Profile.valueOf(spec.mode().toUpperCase(Locale.ROOT).replace('-', '_'));
     }
 
-    private RaftNode leader() {
+    public RaftNode leader() {
         return nodes.stream()
                 .filter(node -> node.status().role() == RoleName.LEADER)
                 .findFirst()

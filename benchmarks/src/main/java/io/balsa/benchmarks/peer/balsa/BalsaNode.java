@@ -17,7 +17,6 @@ import io.balsa.transport.aeron.AeronTransport;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 
 /** One node of Balsa whose others run elsewhere. Its id is one more than its number. */
 final class BalsaNode implements Node {
@@ -36,11 +35,8 @@ final class BalsaNode implements Node {
         Leadership leadership = new Leadership();
         String drivers = "\nbalsa.transport.driver.directory = \"" + members.drivers() + "\"";
         BalsaConfig config = new ClusterSettings(spec.durability(), spec.mode(), spec.settings() + drivers)
-                .at(node + 1, addresses(members), spec.directory());
-        RaftNode started = RaftNode.builder(config)
-                .journal(ChronicleJournal::open)
-                .transport(AeronTransport::open)
-                .stateMachine(machine.apply(tape))
+                .at(node + 1, members.addresses(), spec.directory());
+        RaftNode started = builder(config, machine.apply(tape))
                 .listener(new RaftListener() {
                     @Override
                     public void onRole(RoleName role, long term) {
@@ -51,11 +47,11 @@ final class BalsaNode implements Node {
         return new BalsaNode(started, tape, leadership);
     }
 
-    /** Of all nodes, the first first. */
-    static List<String> addresses(Members members) {
-        return IntStream.range(0, Spec.NODES)
-                .mapToObj(node -> members.address(node, 0))
-                .toList();
+    static RaftNode.Builder builder(BalsaConfig config, StateMachine machine) {
+        return RaftNode.builder(config)
+                .journal(ChronicleJournal::open)
+                .transport(AeronTransport::open)
+                .stateMachine(machine);
     }
 
     static Duration electionTimeout(Spec spec) {

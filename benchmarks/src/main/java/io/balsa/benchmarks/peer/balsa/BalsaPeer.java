@@ -63,12 +63,12 @@ public sealed class BalsaPeer implements DistributedPeer permits TypedPeer {
 
     @Override
     public Session connect(Spec spec, Members members, Replies replies) {
-        return BalsaCluster.remote(spec, BalsaNode.addresses(members), replies);
+        return BalsaCluster.remote(spec, members.addresses(), replies);
     }
 
     /** A client with a thread of its own, for what only this engine has. */
     public static RaftClient client(Spec spec, Members members) {
-        return BalsaCluster.client(spec, BalsaNode.addresses(members)).start();
+        return BalsaCluster.client(spec, members.addresses()).start();
     }
 
     @Override

@@ -47,6 +47,6 @@ public final class TypedPeer extends BalsaPeer {
 
     @Override
     public Session connect(Spec spec, Members members, Replies replies) {
-        return BalsaCluster.remoteTyped(spec, BalsaNode.addresses(members), replies);
+        return BalsaCluster.remoteTyped(spec, members.addresses(), replies);
     }
 }
