@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openjdk.jmh.profile.GCProfiler;
 import org.openjdk.jmh.results.RunResult;
@@ -57,6 +58,7 @@ class BenchmarksRunTest {
                         .anySatisfy(one -> assertThat(one).hasMessageContaining("at most 128")));
     }
 
+    @Tag("thorough")
     @Test
     void aRunOfAClusterPrintsWhatItMeasured() throws Exception {
         assertThat(printed("--warmup", "1", "--seconds", "1", "--window", "16"))

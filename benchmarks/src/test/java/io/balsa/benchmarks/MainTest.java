@@ -13,6 +13,7 @@ import io.balsa.benchmarks.rows.RowsCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -118,6 +119,7 @@ class MainTest {
         assertThat(err.toString()).startsWith("balsa: ").contains(message).hasLineCount(1);
     }
 
+    @Tag("thorough")
     @Test
     void floorsSayOnWhichMachineTheyWere() {
         assertThat(run(command("floor"), "--rough")).isZero();

@@ -66,7 +66,7 @@ public final class ClusterRun {
 
     private Histogram floor() throws IOException {
         try (AeronPair pair = AeronPair.open(options.settings(), options.payload())) {
-            return pair.measure(2 * SECOND_NS, SECOND_NS);
+            return pair.measure(Math.min(2, options.warmupS()) * SECOND_NS, SECOND_NS);
         }
     }
 

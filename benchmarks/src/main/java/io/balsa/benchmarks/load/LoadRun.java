@@ -181,7 +181,7 @@ final class LoadRun {
         Compilation compilation = new Compilation(cluster);
         boolean isBusy;
         do {
-            runAll(client, paces, SECOND_NS);
+            runAll(client, paces, options.warmupS() == 0 ? SETTLE_NS : SECOND_NS);
             isBusy = compilation.isBusy();
         } while (isBusy && System.nanoTime() - beganNs < MOST_WARMUPS * options.warmupS() * SECOND_NS);
         return !isBusy;

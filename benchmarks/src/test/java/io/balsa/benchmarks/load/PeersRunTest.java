@@ -32,6 +32,7 @@ class PeersRunTest {
                 .execute(arguments);
     }
 
+    @Tag("thorough")
     @Test
     void balsaAnswersEveryCommand() throws Exception {
         requireAnswers("balsa", "low-latency", "remote", "page-cache");
@@ -45,6 +46,7 @@ class PeersRunTest {
     }
 
     /** The run fails unless every node applied every command in the same order. The window is more than a tail holds. */
+    @Tag("thorough")
     @Test
     void theFloorAnswersEveryCommand() {
         int exit = load("--peer floor --warmup 0 --seconds 1 --payload 1000 --window 4096".split(" "));
@@ -54,6 +56,7 @@ class PeersRunTest {
         assertThat(out.toString()).contains("window-4096");
     }
 
+    @Tag("thorough")
     @Test
     void manyClientsOfBalsaAreAnswered() {
         manyClientsAreAnswered("balsa");
