@@ -43,10 +43,10 @@
     <module>visualizer</module>
     <module>redis</module>
     <module>server</module>
-    <module>system-tests</module>
     <module>examples</module>
     <module>benchmarks</module>
     <module>distribution</module>
+    <module>system-tests</module>
   </modules>
 
   <properties>

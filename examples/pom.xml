@@ -43,17 +43,11 @@
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.pcollections</groupId>
-      <artifactId>pcollections</artifactId>
-      <version>${pcollections.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-simulator</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Only for its helpers that find free ports and start processes. -->
+    <!-- Only for its helper that finds free ports. -->
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-server</artifactId>

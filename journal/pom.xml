@@ -16,7 +16,7 @@
 
   <properties>
     <balsa.module.name>io.balsa.journal</balsa.module.name>
-    <balsa.unchecked>ChannelWriterTest|KilledProcessTest|ManualThreads|MemoryStore|SaysWhySkipped</balsa.unchecked>
+    <balsa.unchecked>ChannelWriterTest|ManualThreads|MemoryStore</balsa.unchecked>
     <balsa.thorough.jvm>-XX:+UseSerialGC</balsa.thorough.jvm>
   </properties>
 
@@ -36,4 +36,21 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-fixtures</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

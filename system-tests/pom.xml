@@ -90,15 +90,33 @@
       <artifactId>palantir-java-format</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Only for the order: in a parallel build, clusters of these modules must not compete with those here for processors. -->
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-journal</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-transport-aeron</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-examples</artifactId>
       <version>${project.version}</version>
-      <type>pom</type>
       <scope>test</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency>
+      <groupId>org.pcollections</groupId>
+      <artifactId>pcollections</artifactId>
+      <version>${pcollections.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- Only for the order: a test unpacks the tarball. -->
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-distribution</artifactId>
@@ -108,4 +126,18 @@
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <distribution.version>${project.version}</distribution.version>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -16,7 +16,7 @@
 
   <properties>
     <balsa.module.name>io.balsa.transport.aeron</balsa.module.name>
-    <balsa.unchecked>AeronClientTransportTest|AllocationTest|AwaitTest|DriverSpaceTest|HostileDatagramsTest|LifetimeTest|MendingTest|ProcessesTest|SmallMemory</balsa.unchecked>
+    <balsa.unchecked>AeronClientTransportTest|AllocationTest|AwaitTest|HostileDatagramsTest|LifetimeTest|MendingTest</balsa.unchecked>
   </properties>
 
   <dependencies>
@@ -45,4 +45,21 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-fixtures</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

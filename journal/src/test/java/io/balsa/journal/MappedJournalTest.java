@@ -18,13 +18,11 @@ import java.util.Set;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Chronicle Queue's appender writes the journal through a mapping, and mappings are reused and released. */
-@ExtendWith(SaysWhySkipped.class)
 class MappedJournalTest {
     private static final Path MAPS = Path.of("/proc/self/maps");
     private static final String BIG = "z".repeat(50_000);

@@ -17,13 +17,11 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A journal that goes on for long does not use up the file descriptors of its process. */
-@ExtendWith(SaysWhySkipped.class)
 class OpenFilesTest {
     private static final File DESCRIPTORS = new File("/proc/self/fd");
 

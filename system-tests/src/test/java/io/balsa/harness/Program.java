@@ -126,6 +126,12 @@ public final class Program extends ChildProcess implements AutoCloseable {
         });
     }
 
+    /** Runs it to its end, whatever the exit code, and returns its output. */
+    public String run() {
+        started().awaitExit();
+        return output();
+    }
+
     /** Runs it to its end, which must have that exit code, and returns its output. */
     public String run(int exitCode) {
         return started().assertExit(exitCode);

@@ -8,6 +8,7 @@ import io.balsa.benchmarks.failover.FailoverCommand;
 import io.balsa.benchmarks.floor.FloorCommand;
 import io.balsa.benchmarks.load.LoadCommand;
 import io.balsa.benchmarks.rows.RowsCommand;
+import io.balsa.harness.Program;
 import io.balsa.server.cli.BalsaCommand;
 import io.balsa.simulator.cli.Simulate;
 import io.balsa.visualizer.Visualize;
@@ -68,15 +69,8 @@ final class CommandReference {
         addOfLauncher("format");
     }
 
-    private void addOfLauncher(String command) throws IOException, InterruptedException {
-        ProcessBuilder help = new ProcessBuilder(launcher.toString(), command, "--help").redirectErrorStream(true);
-        help.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        Process process = help.start();
-        String usage = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IOException("balsa " + command + " --help failed: " + usage);
-        }
-        add("balsa " + command, usage);
+    private void addOfLauncher(String command) {
+        add("balsa " + command, Program.of(launcher, command, "--help").run(0));
     }
 
     private void add(String name, CommandLine command) {

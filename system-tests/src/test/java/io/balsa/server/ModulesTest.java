@@ -18,16 +18,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Imports between modules run one way. */
 class ModulesTest {
     private static final ImportOption NO_TEST_JARS = location -> !location.contains("-tests.jar");
-    /** Maven puts this module's tests on the class path in a jar, where their directory does not show. */
-    private static final ImportOption NO_TEST_CLASSES =
-            location -> !location.matches(Pattern.compile(".*Test(\\$.*)?\\.class"));
+    /** {@code TestNodes} puts copies of all classes on the class path, including those of tests. */
+    private static final ImportOption NO_COPIES = location -> !location.contains("/node-classes/");
 
-    /** The benchmarks and the visualizer may use every module and library. */
+    /** The benchmarks, the examples and the visualizer may use every module and library. */
     private static final ImportOption NO_TOOLS =
-            location -> !location.contains("io/balsa/benchmarks/") && !location.contains("io/balsa/visualizer/");
+            location -> !location.matches(Pattern.compile(".*io/balsa/(benchmarks|examples|visualizer)/.*"));
 
     private static final JavaClasses ALL = new ClassFileImporter(
-                    List.of(new ImportOption.DoNotIncludeTests(), NO_TEST_JARS, NO_TEST_CLASSES, NO_TOOLS))
+                    List.of(new ImportOption.DoNotIncludeTests(), NO_TEST_JARS, NO_COPIES, NO_TOOLS))
             .importPackages("io.balsa");
 
     @ParameterizedTest

@@ -46,6 +46,7 @@ record Ban(Predicate<SourceFile> where, String name, String instead) {
             new Ban(Ban::isCore, "Logger", SILENT),
             new Ban(Ban::isLibrary, "System.out", CONSOLE),
             new Ban(Ban::isLibrary, "System.err", CONSOLE),
+            new Ban(Ban::needsHarness, "ProcessBuilder", "use io.balsa.harness.Program, in system-tests"),
             new Ban(
                     SourceFile::isTest,
                     "Thread.sleep",
@@ -53,6 +54,13 @@ record Ban(Predicate<SourceFile> where, String name, String instead) {
 
     private static boolean isCore(SourceFile source) {
         return !source.isTest() && source.packageName().startsWith("io.balsa.core");
+    }
+
+    /** The checks with TLC and with a browser stay in the modules that have those libraries. */
+    private static boolean needsHarness(SourceFile source) {
+        return source.isTest()
+                && !List.of("io.balsa.harness", "io.balsa.simulator.spec", "io.balsa.visualizer.web")
+                        .contains(source.packageName());
     }
 
     private static boolean isLibrary(SourceFile source) {

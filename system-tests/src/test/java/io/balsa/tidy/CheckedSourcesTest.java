@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** The build checks every source with Error Prone and NullAway, but for old tests that the poms of their modules name. */
 class CheckedSourcesTest {
     /** Only ever lowered: a new test is made clean, not excused. */
-    private static final int UNCHECKED_AT_MOST = 34;
+    private static final int UNCHECKED_AT_MOST = 29;
 
     private static final Pattern UNCHECKED = Pattern.compile("<balsa.unchecked>(.*)</balsa.unchecked>");
 

@@ -1,11 +1,9 @@
 package io.balsa.tidy;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.palantir.javaformat.java.FormatterException;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.balsa.harness.Program;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,22 +50,13 @@ class FormatTest {
     }
 
     /** Adds the lines that git prints. @return whether it could tell */
-    private static boolean git(Set<String> lines, String... words) throws InterruptedException, IOException {
-        List<String> command = new ArrayList<>(List.of("git", "-C", Repository.ROOT.toString()));
-        command.addAll(List.of(words));
-        Path output = Files.createTempFile("changed", ".txt");
-        try {
-            Process git = new ProcessBuilder(command)
-                    .redirectOutput(output.toFile())
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            boolean isGood = git.waitFor() == 0;
-            lines.addAll(Files.readAllLines(output, UTF_8));
-            return isGood;
-        } catch (IOException e) {
+    private static boolean git(Set<String> lines, String... words) {
+        if (Program.find("git").isEmpty()) {
             return false;
-        } finally {
-            Files.delete(output);
         }
+        Program git = Program.of("git", words).in(Repository.ROOT).started();
+        boolean isGood = git.awaitExit() == 0;
+        git.output().lines().forEach(lines::add);
+        return isGood;
     }
 }

@@ -14,6 +14,7 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A file system in an image file of its own, which can lose power: it is shut down without a flush, and so drops all data and metadata that
@@ -22,6 +23,9 @@ import java.util.List;
 public final class LoopDisk implements AutoCloseable {
     /** The types that have the shutdown ioctl and that the journal supports. */
     public static final List<String> FILE_SYSTEMS = List.of("ext4", "xfs");
+
+    /** A file system in memory. It has no image, and cannot lose power. */
+    public static final String TMPFS = "tmpfs";
 
     /** The image is sparse. */
     private static final long IMAGE_BYTES = 2L << 30;
@@ -40,25 +44,40 @@ public final class LoopDisk implements AutoCloseable {
 
     private final Path image;
     private final Path mountPoint;
+    private final String fileSystem;
     private final String mountOptions;
     private boolean isMounted;
     /** The root of the mounted image. Unlike a path, a descriptor cannot come to mean the file system below the mount point. */
     private int root = NO_DESCRIPTOR;
 
-    private LoopDisk(Path image, Path mountPoint, String fileSystem) {
-        this.mountOptions = fileSystem.equals("xfs") ? "loop,nouuid" : "loop";
+    private LoopDisk(Path image, Path mountPoint, String fileSystem, long bytes) {
+        this.fileSystem = fileSystem;
+        this.mountOptions = switch (fileSystem) {
+            case TMPFS -> "size=" + bytes;
+            case "xfs" -> "loop,nouuid";
+            default -> "loop";
+        };
         this.image = image;
         this.mountPoint = mountPoint;
     }
 
     /** Creates a directory and an image beside it, and mounts the image there. */
     public static LoopDisk create(Path mountPoint, String fileSystem) throws IOException {
-        Path image = Files.createFile(mountPoint.resolveSibling(mountPoint.getFileName() + ".img"));
-        try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
-            file.setLength(IMAGE_BYTES);
+        return create(mountPoint, IMAGE_BYTES, fileSystem);
+    }
+
+    /** @param format the type of the file system, followed by any options of its {@code mkfs} */
+    public static LoopDisk create(Path mountPoint, long bytes, String format) throws IOException {
+        Path image = mountPoint.resolveSibling(mountPoint.getFileName() + ".img");
+        if (!format.equals(TMPFS)) {
+            try (RandomAccessFile file =
+                    new RandomAccessFile(Files.createFile(image).toFile(), "rw")) {
+                file.setLength(bytes);
+            }
+            Stream<String> mkfs = Stream.of(("mkfs." + format).split(" "));
+            run(Stream.concat(mkfs, Stream.of("-q", image.toString())).toArray(String[]::new));
         }
-        run("mkfs." + fileSystem, "-q", image.toString());
-        LoopDisk disk = new LoopDisk(image, Files.createDirectory(mountPoint), fileSystem);
+        LoopDisk disk = new LoopDisk(image, Files.createDirectory(mountPoint), format.split(" ", 2)[0], bytes);
         disk.mount();
         return disk;
     }
@@ -99,13 +118,22 @@ public final class LoopDisk implements AutoCloseable {
 
     /** Unmounts the image, which also frees its loop device. */
     @Override
-    public synchronized void close() throws IOException {
+    public void close() throws IOException {
+        unmount("umount", mountPoint.toString());
+    }
+
+    /** Like {@link #close}, but files may still be open or mapped. The device is freed once they are closed. */
+    public void detach() throws IOException {
+        unmount("umount", "--lazy", mountPoint.toString());
+    }
+
+    private synchronized void unmount(String... command) throws IOException {
         if (root != NO_DESCRIPTOR) {
             call(close, root);
             root = NO_DESCRIPTOR;
         }
         if (isMounted) {
-            run("umount", mountPoint.toString());
+            run(command);
             isMounted = false;
         }
     }
@@ -118,7 +146,7 @@ public final class LoopDisk implements AutoCloseable {
 
     private void mount() throws IOException {
         Object deviceBelow = deviceOf(mountPoint);
-        run("mount", "-o", mountOptions, image.toString(), mountPoint.toString());
+        run("mount", "-t", fileSystem, "-o", mountOptions, image.toString(), mountPoint.toString());
         isMounted = true;
         try (Arena arena = Arena.ofConfined()) {
             root = call(open, arena.allocateFrom(mountPoint.toString()), O_CLOEXEC);

@@ -20,10 +20,6 @@ public final class NodeProcess extends ChildProcess {
     private final int port;
     private final ClientTls tls;
 
-    NodeProcess(int id, int port, List<String> command, Path log) {
-        this(id, port, command, log, ClientTls.OFF);
-    }
-
     NodeProcess(int id, int port, List<String> command, Path log, ClientTls tls) {
         super("node " + id, command, log);
         this.id = id;

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.BalsaConfig;
-import io.balsa.server.SaysWhySkipped;
 import io.balsa.server.client.RedisClient;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.node.RunningNode;
@@ -24,12 +23,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
 /** What monitoring gets of a node. */
-@ExtendWith(SaysWhySkipped.class)
 class AdminServerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Pattern FAMILY = Pattern.compile("(?m)^# TYPE (balsa_\\w+) ");

@@ -2,12 +2,9 @@ package io.balsa.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.server.SaysWhySkipped;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
-@ExtendWith(SaysWhySkipped.class)
 class HostAlertsTest {
     @Test
     void onlyGroupsThatStayBrokenRaiseAnAlert() throws Exception {

@@ -7,7 +7,7 @@ import io.balsa.api.CommandFeed;
 import io.balsa.api.Member;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
-import io.balsa.server.SaysWhySkipped;
+import io.balsa.harness.Program;
 import io.balsa.server.cli.Operator;
 import io.balsa.server.client.RedisClient;
 import io.balsa.server.cluster.LocalCluster;
@@ -24,13 +24,11 @@ import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Dashboard and alerts in a real Prometheus. */
-@ExtendWith(SaysWhySkipped.class)
 class MonitoringTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Path SERVER = Path.of(System.getProperty("repository.root"), "server");
@@ -56,7 +54,7 @@ class MonitoringTest {
     @Tag("thorough")
     @Test
     void everyPanelAndEveryAlertGetsDataFromARunningCluster() throws Exception {
-        Prometheus.assumeInstalled("prometheus");
+        Program.assumeInstalled("prometheus");
         try (LocalCluster cluster = LocalCluster.create("balsa-monitored", 3, "", TestNodes.FLAGS)) {
             cluster.startAll();
             List<String> targets = cluster.nodes().stream()

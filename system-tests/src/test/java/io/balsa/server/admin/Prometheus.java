@@ -1,9 +1,8 @@
 package io.balsa.server.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.harness.Program;
 import io.balsa.server.cluster.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -15,11 +14,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -29,33 +25,24 @@ final class Prometheus implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final HttpClient client = HttpClient.newHttpClient();
-    private final Process process;
+    private final Program process;
     private final String address;
 
     /** How a program ended, and what it printed. */
     record Answer(int exitCode, String output) {}
 
-    private Prometheus(Process process, String address) {
+    private Prometheus(Program process, String address) {
         this.process = process;
         this.address = address;
     }
 
     /** Runs promtool. @param input null for none */
-    static Answer tool(@Nullable File input, String... arguments) throws IOException, InterruptedException {
-        assumeInstalled("promtool");
-        List<String> command = new ArrayList<>(List.of("promtool"));
-        command.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        Process process = (input == null ? builder : builder.redirectInput(input)).start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
-        return new Answer(process.exitValue(), output);
-    }
-
-    static void assumeInstalled(String program) {
-        boolean isThere = Stream.of(System.getenv("PATH").split(":"))
-                .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
-        assumeTrue(isThere, program + " is not installed (Debian: prometheus)");
+    static Answer tool(@Nullable File input, String... arguments) {
+        Program tool = Program.optional("promtool", List.of(arguments));
+        if (input != null) {
+            tool.with(builder -> builder.redirectInput(input));
+        }
+        return new Answer(tool.started().awaitExit(), tool.output());
     }
 
     /**
@@ -66,7 +53,6 @@ final class Prometheus implements AutoCloseable {
      * @param targets host and port of each node
      */
     static Prometheus start(Path folder, Path rules, List<String> targets) throws IOException {
-        assumeInstalled("prometheus");
         Path config = Files.writeString(folder.resolve("prometheus.yml"), """
             global: { scrape_interval: 500ms, scrape_timeout: 500ms, evaluation_interval: 1s }
             rule_files: ["%s"]
@@ -74,14 +60,12 @@ final class Prometheus implements AutoCloseable {
             """.formatted(
                 rules, targets.stream().map(target -> '"' + target + '"').collect(Collectors.joining(", "))));
         String address = "127.0.0.1:" + FreePorts.tcp(1).getFirst();
-        Process process = new ProcessBuilder(
+        Program process = Program.optional(
                         "prometheus",
                         "--config.file=" + config,
                         "--storage.tsdb.path=" + folder.resolve("series"),
                         "--web.listen-address=" + address)
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("prometheus.log").toFile())
-                .start();
+                .started();
         return new Prometheus(process, address);
     }
 
@@ -115,7 +99,6 @@ final class Prometheus implements AutoCloseable {
     @Override
     public void close() {
         client.close();
-        process.destroy();
-        process.onExit().join();
+        process.close();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.balsa.harness.Program;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.LoopDisk;
 import io.balsa.server.cluster.TestNodes;
@@ -56,10 +57,9 @@ class PowerCutTest {
             Files.writeString(file, " and cached", StandardOpenOption.APPEND);
             disk.cutPower();
             assertThatIOException().isThrownBy(() -> Files.writeString(file, "late", StandardOpenOption.APPEND));
-            // As a container that starts meanwhile does, this keeps the old mount alive until its input ends.
-            Process namespace = new ProcessBuilder("unshare", "--mount", "sh", "-c", "echo; cat").start();
-            try (var _ = namespace.getOutputStream()) {
-                assertThat(namespace.getInputStream().read()).isEqualTo('\n');
+            // As a container that starts meanwhile does, this keeps the old mount alive while it runs.
+            try (Program namespace = Program.of("unshare", "--mount", "sh", "-c", "echo ready; exec cat")) {
+                namespace.started().awaitOutput("ready");
                 disk.restorePower();
             }
             assertThat(file).hasContent("synced");

@@ -3,10 +3,10 @@ package io.balsa.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.BalsaConfig;
+import io.balsa.harness.Program;
 import io.balsa.internal.security.Credentials;
 import io.balsa.transport.aeron.AeronConfig;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -61,7 +61,7 @@ class CertCommandTest {
     }
 
     @Test
-    void oneRunMakesEverythingAndPrintsLinesThatWork() throws IOException, CertificateException, InterruptedException {
+    void oneRunMakesEverythingAndPrintsLinesThatWork() throws IOException, CertificateException {
         String output = cert("--member", "1=*.db.example,10.0.0.1", "--client", "shop:write");
         Credentials.View member = memberOne(output);
         assertThat(member.problem()).isNull();
@@ -77,13 +77,7 @@ class CertCommandTest {
         assertThat(output).doesNotContain("PRIVATE KEY");
 
         String check = "openssl verify -x509_strict -purpose sslserver -verify_ip fd00::2 -CAfile ca.pem member-2.pem";
-        Process openssl = new ProcessBuilder(check.split(" ", -1))
-                .directory(certs.toFile())
-                .redirectErrorStream(true)
-                .start();
-        assertThat(new String(openssl.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                .isEqualTo("member-2.pem: OK\n");
-        assertThat(openssl.waitFor()).isZero();
+        assertThat(Program.of("sh", "-c", check).in(certs).run(0)).isEqualTo("member-2.pem: OK\n");
     }
 
     @Test

@@ -2,8 +2,8 @@ package io.balsa.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.harness.Program;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -46,10 +46,8 @@ class CompletionTest {
         String[] words = typed.split(" ");
         String press = "source %s; COMP_WORDS=(%s); COMP_CWORD=%d; _complete_balsa; echo -n \"${COMPREPLY[@]}\""
                 .formatted(script, typed, words.length - 1);
-        Process bash = new ProcessBuilder("bash", "-c", press)
-                .redirectError(ProcessBuilder.Redirect.DISCARD) // the script wants to be called by the shell itself
-                .start();
-        assertThat(new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+        // The script warns unless the shell itself calls it.
+        assertThat(Program.of("bash", "-c", "exec 2>/dev/null; " + press).run(0))
                 .isEqualTo(offered);
     }
 }

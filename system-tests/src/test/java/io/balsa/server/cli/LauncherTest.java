@@ -2,23 +2,19 @@ package io.balsa.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.harness.Program;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The script {@code balsa}, with a Maven that says how it was called and builds nothing. */
 class LauncherTest {
-    private static final int PATIENCE_S = 60;
     private static final Path LAUNCHER = Path.of(System.getProperty("repository.root"), "balsa");
 
     @TempDir
@@ -107,24 +103,13 @@ class LauncherTest {
     }
 
     /** @return what it printed */
-    private String run(int exitCode, String... arguments) throws IOException, InterruptedException {
+    private String run(int exitCode, String... arguments) {
         return run(LAUNCHER, exitCode, arguments);
     }
 
-    private String run(Path launcher, int exitCode, String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(launcher.toString()));
-        command.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        builder.environment().merge("PATH", folder.toString(), (path, first) -> first + File.pathSeparator + path);
-        Process process = builder.start();
-        try {
-            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(process.waitFor(PATIENCE_S, TimeUnit.SECONDS)).isTrue();
-            assertThat(process.exitValue()).as(output).isEqualTo(exitCode);
-            return output;
-        } finally {
-            process.destroyForcibly();
-        }
+    private String run(Path launcher, int exitCode, String... arguments) {
+        return Program.of(launcher, arguments)
+                .env("PATH", folder + File.pathSeparator + System.getenv("PATH"))
+                .run(exitCode);
     }
 }

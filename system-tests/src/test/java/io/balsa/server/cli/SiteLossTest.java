@@ -7,17 +7,17 @@ import io.balsa.RaftClient;
 import io.balsa.RaftHost;
 import io.balsa.RaftHostClient;
 import io.balsa.api.Outcome;
+import io.balsa.harness.CleanUp;
+import io.balsa.harness.Program;
 import io.balsa.server.client.RedisClient;
-import io.balsa.server.cluster.ChildProcess;
-import io.balsa.server.cluster.JavaCommand;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
+import io.balsa.server.cluster.TestNodes;
 import io.balsa.server.host.KvRequests;
 import io.balsa.server.survey.NodeInfo;
 import io.balsa.transport.aeron.AeronClientTransport;
 import java.io.IOException;
 import java.io.StringWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,7 +55,6 @@ class SiteLossTest {
 
     private final Queue<Write> acknowledged = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isLoading = new AtomicBoolean(true);
-    private final List<AutoCloseable> toClose = new ArrayList<>();
 
     @TempDir
     private Path folder;
@@ -63,32 +62,18 @@ class SiteLossTest {
     /** @param index at least that of its entry */
     private record Write(String group, String key, long index, Instant at) {}
 
-    private static final class BackupProcess extends ChildProcess {
-        BackupProcess(List<String> arguments, Path log) {
-            super("the backup", JavaCommand.of("io.balsa.server.Main", List.of(), arguments), log);
-        }
-
-        @Override
-        protected Process launch(ProcessBuilder builder, ProcessBuilder.Redirect toLog) throws IOException {
-            return builder.redirectErrorStream(true).redirectOutput(toLog).start();
-        }
-    }
-
     @AfterEach
-    void end() throws Exception {
+    void end() {
         isLoading.set(false);
-        for (AutoCloseable open : toClose.reversed()) {
-            open.close();
-        }
     }
 
     @Test
     void nodesComeBackWithEverythingThatTheBackupReported() throws Exception {
-        LocalCluster cluster = start(LocalCluster.create("site", 3, "", List.of()));
+        LocalCluster cluster = start(LocalCluster.create("site", 3, "", TestNodes.FLAGS));
         NodeProcess leader = cluster.awaitLeader(PATIENCE);
         NodeProcess called = cluster.node(leader.id() % 3 + 1);
         Thread load = load(key -> setOnNode(called, key));
-        BackupProcess backup = follow(cluster);
+        Program backup = follow(cluster);
         awaitNewWrites(backup);
         expect("snapshot", "--address", String.join(",", cluster.peerAddresses()));
         leader.kill();
@@ -121,12 +106,12 @@ class SiteLossTest {
 
     @Test
     void hostsComeBackWithEverythingThatTheBackupReported() throws Exception {
-        LocalCluster cluster = start(LocalCluster.ofHosts("site", 3, "", List.of()));
+        LocalCluster cluster = start(LocalCluster.ofHosts("site", 3, "", TestNodes.FLAGS));
         RaftHostClient hosts = connect(cluster);
         Map<String, RaftClient> groups = new ConcurrentHashMap<>();
         List.of("first", "deleted", "deleted-while-away", "reused").forEach(name -> create(hosts, name, groups));
         Thread load = load(key -> putInAnyGroup(groups, key));
-        BackupProcess backup = follow(cluster);
+        Program backup = follow(cluster);
         awaitNewWrites(backup);
         expect("snapshot", "--address", cluster.peerAddresses().getFirst());
         create(hosts, "later", groups);
@@ -173,7 +158,7 @@ class SiteLossTest {
     }
 
     private LocalCluster start(LocalCluster cluster) throws IOException {
-        toClose.add(cluster);
+        CleanUp.later(cluster);
         cluster.startAll();
         return cluster;
     }
@@ -183,7 +168,7 @@ class SiteLossTest {
                 .cluster(cluster.name())
                 .submitTimeout(PATIENCE)
                 .transport(AeronClientTransport::open));
-        toClose.add(client);
+        CleanUp.later(client);
         return client;
     }
 
@@ -233,28 +218,26 @@ class SiteLossTest {
         return folder.resolve("backup").toString();
     }
 
-    private BackupProcess follow(LocalCluster cluster) throws IOException {
-        List<String> arguments = new ArrayList<>(List.of("backup", "--follow", backup()));
-        arguments.addAll(List.of("--address", String.join(",", cluster.peerAddresses())));
-        arguments.addAll(List.of("--sync-interval=100ms", "--report-interval=100ms", "--snapshot-interval=500ms"));
-        BackupProcess process = new BackupProcess(arguments, folder.resolve("backup.log"));
-        toClose.add(process::kill);
-        process.start();
-        return process;
+    private Program follow(LocalCluster cluster) {
+        List<String> intervals =
+                List.of("--sync-interval=100ms", "--report-interval=100ms", "--snapshot-interval=500ms");
+        String addresses = String.join(",", cluster.peerAddresses());
+        return Program.balsa("backup", "--follow", backup(), "--address", addresses, intervals)
+                .started();
     }
 
-    private @Nullable MatchResult lastReport() throws IOException {
-        return REPORT.matcher(Files.readString(folder.resolve("backup.log")))
+    private @Nullable MatchResult lastReport(Program backup) {
+        return REPORT.matcher(backup.output())
                 .results()
                 .reduce((earlier, later) -> later)
                 .orElse(null);
     }
 
     /** Until the backup reports many writes that were acknowledged after this call began. */
-    private void awaitNewWrites(BackupProcess backup) {
+    private void awaitNewWrites(Program backup) {
         Instant began = Instant.now();
         Awaitility.await().atMost(PATIENCE).failFast(backup::hasDied).untilAsserted(() -> {
-            MatchResult report = lastReport();
+            MatchResult report = lastReport(backup);
             List<Write> promised = report == null ? List.of() : promisedBy(report);
             assertThat(promised.stream()
                             .filter(write -> write.at().isAfter(began))
@@ -273,7 +256,7 @@ class SiteLossTest {
     }
 
     /** @return the backup's last report */
-    private MatchResult loseTheSite(LocalCluster cluster, BackupProcess backup, Thread load) throws Exception {
+    private MatchResult loseTheSite(LocalCluster cluster, Program backup, Thread load) throws Exception {
         backup.destroy();
         cluster.nodes().forEach(NodeProcess::destroy);
         backup.kill();
@@ -284,7 +267,7 @@ class SiteLossTest {
         }
         isLoading.set(false);
         load.join();
-        return Objects.requireNonNull(lastReport());
+        return Objects.requireNonNull(lastReport(backup));
     }
 
     /** @return what {@code restore} printed for each member */

@@ -1,32 +1,28 @@
 package io.balsa.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.balsa.server.SaysWhySkipped;
+import io.balsa.harness.Program;
+import io.balsa.harness.TestDisk;
 import io.balsa.server.client.RedisClient;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
-import io.balsa.server.cluster.SmallDisk;
 import io.balsa.server.cluster.TestNodes;
 import io.balsa.server.survey.ClusterReport;
 import io.balsa.server.survey.MemberReport;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,7 +30,6 @@ import picocli.CommandLine;
 import tools.jackson.databind.json.JsonMapper;
 
 /** What an operator is told of a cluster of real processes while one thing after the other goes wrong. */
-@ExtendWith(SaysWhySkipped.class)
 class StatusCommandTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** Log is given back soon, and a member that needs a snapshot gets it slowly. */
@@ -112,21 +107,11 @@ class StatusCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"status", "top --count 1"})
     void fullDisksAreNamedWhenNoNodeAnswers(String command, @TempDir Path folder) throws Exception {
-        assumeTrue(SmallDisk.canMount(), "no disk can be mounted here");
-        Path data = Files.createDirectory(folder.resolve("data"));
+        Path data = TestDisk.inMemory(folder.resolve("data"), 1).path();
         Path file = Files.writeString(folder.resolve("node.conf"), alone("test"));
-        List<String> words = new ArrayList<>(List.of(command.split(" ")));
-        words.addAll(List.of("--config", file.toString()));
-        try (SmallDisk disk = SmallDisk.mount(data, 1)) {
-            Process process = new ProcessBuilder(disk.balsa(words))
-                    .redirectErrorStream(true)
-                    .start();
-            assertThat(process.getInputStream())
-                    .asString(StandardCharsets.UTF_8)
-                    .contains("node 1: nothing listens at ", "; only 1 MiB are left on the disk of " + data)
-                    .doesNotContain("name the files of others");
-            assertThat(process.waitFor()).isOne();
-        }
+        assertThat(Program.balsa(command.split(" "), "--config", file).run(1))
+                .contains("node 1: nothing listens at ", "; only 1 MiB are left on the disk of " + data)
+                .doesNotContain("name the files of others");
     }
 
     @Test

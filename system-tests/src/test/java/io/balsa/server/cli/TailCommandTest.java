@@ -6,9 +6,8 @@ import static io.balsa.server.cli.Operator.run;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.server.Main;
+import io.balsa.harness.Program;
 import io.balsa.server.client.RedisClient;
-import io.balsa.server.cluster.JavaCommand;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;
@@ -91,18 +90,9 @@ class TailCommandTest {
 
     /** In a process of its own, because {@code System.out} hides its errors from the writer around it. */
     private static void assertFailsWithoutOutput(String file, String cursor) throws Exception {
-        List<String> arguments = List.of("tail", "--no-follow", "--config", file, "--cursor", cursor);
-        Process tail = new ProcessBuilder(
-                        JavaCommand.of(Main.class.getName(), List.of("-XX:TieredStopAtLevel=1"), arguments))
-                .start();
-        try {
-            tail.getInputStream().close();
-            assertThat(tail.waitFor(PATIENCE)).isTrue();
-            assertThat(tail.exitValue()).isEqualTo(1);
-            assertThat(tail.getErrorStream()).asString(ISO_8859_1).contains("cannot write to standard output");
-        } finally {
-            tail.destroyForcibly().waitFor();
-        }
+        Program tail = Program.balsa("tail", "--no-follow", "--config", file, "--cursor", cursor);
+        tail.piped().started().process().getInputStream().close();
+        assertThat(tail.assertExit(1)).contains("cannot write to standard output");
     }
 
     @Test
@@ -151,10 +141,7 @@ class TailCommandTest {
             call(node, "SET", "k", "value<1>");
             String survived = lastCheckpoint(file);
             node.terminate(PATIENCE);
-            assertThat(new ProcessBuilder("cp", "-a", data.toString(), copy.toString())
-                            .start()
-                            .waitFor())
-                    .isZero();
+            Program.of("cp", "-a", data, copy).run(0);
             node.start();
             call(cluster.awaitLeader(PATIENCE), "SET", "k", "value<2>");
             String lost = lastCheckpoint(file);
@@ -247,21 +234,22 @@ class TailCommandTest {
             ExcerptTailer tailer = queue.createTailer();
             var writing = CompletableFuture.runAsync(
                     () -> write(cluster.node(1), acknowledged, isOver), Thread.ofPlatform()::start);
-            Process tail = startTail(cluster);
+            Program tail = Program.balsa("tail", "--config", file(cluster, 1), "--cursor", "q", "--queue", directory)
+                    .started();
             try {
                 for (int round = 0; round < 3; round++) {
                     awaitMore(cluster, tailer);
                     killLeader(cluster, tailer);
-                    tail.destroyForcibly().waitFor();
+                    tail.kill();
                     read(tailer);
-                    tail = startTail(cluster);
+                    tail.start();
                 }
                 isOver.set(true);
                 writing.join();
                 cluster.await("all commands", PATIENCE, () -> read(tailer) >= acknowledged.get());
             } finally {
                 isOver.set(true);
-                tail.destroyForcibly().waitFor();
+                tail.kill();
             }
             assertThat(seen)
                     .isEqualTo(
@@ -288,16 +276,6 @@ class TailCommandTest {
     private void awaitMore(LocalCluster cluster, ExcerptTailer tailer) throws IOException {
         int before = read(tailer);
         cluster.await("more commands in the queue", PATIENCE, () -> read(tailer) > before + 10 * PIPELINE);
-    }
-
-    private Process startTail(LocalCluster cluster) throws IOException {
-        List<String> arguments =
-                List.of("tail", "--config", file(cluster, 1), "--cursor", "q", "--queue", directory.toString());
-        return new ProcessBuilder(JavaCommand.of(Main.class.getName(), List.of("-XX:TieredStopAtLevel=1"), arguments))
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        cluster.folder().resolve("tail.log").toFile()))
-                .start();
     }
 
     private static void write(NodeProcess node, AtomicInteger acknowledged, AtomicBoolean isOver) {

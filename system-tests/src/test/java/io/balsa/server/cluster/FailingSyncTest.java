@@ -2,6 +2,7 @@ package io.balsa.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.harness.CleanUp;
 import io.balsa.server.client.ErrorReply;
 import io.balsa.server.client.RedisClient;
 import io.balsa.server.survey.NodeInfo;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,27 +25,20 @@ class FailingSyncTest {
 
     @Test
     void theNodeEndsWithOneAndKeepsWhatItAcknowledgedBeforeAndAcknowledgesNothingAfter() throws Exception {
-        int port = FreePorts.tcp(1).getFirst();
-        Path config = write(port);
-        NodeProcess failing = node(config, port, "-D" + FAULT + "=" + FAILING);
-        int acknowledged;
-        try {
-            acknowledged = writeUntilRefused(failing);
-            assertThat(failing.awaitExit(PATIENCE)).isEqualTo(1);
-        } finally {
-            failing.kill();
-        }
+        Path flags = Files.writeString(folder.resolve("flags"), "-D" + FAULT + "=" + FAILING);
+        LocalCluster cluster = CleanUp.later(LocalCluster.create("balsa-sync", 1, "", TestNodes.flags("@" + flags)));
+        NodeProcess node = cluster.node(1);
+        int acknowledged = writeUntilRefused(node);
+        assertThat(node.awaitExit(PATIENCE)).isEqualTo(1);
         // One command at a time: each needs a sync of its own that succeeded, and opening and vote took two.
         assertThat(acknowledged).isBetween(1, FAILING - 3);
-        String said = Files.readString(log());
-        assertThat(said).containsPattern("the node stopped: .*" + folder + ".*\\.cq4 failed \\(injected by -D" + FAULT);
+        String said = Files.readString(cluster.folder().resolve("node1.log"));
+        assertThat(said)
+                .containsPattern(
+                        "the node stopped: .*" + cluster.folder() + ".*\\.cq4 failed \\(injected by -D" + FAULT);
 
-        NodeProcess next = node(config, port, "-Xmx256m");
-        try {
-            holds(next, acknowledged);
-        } finally {
-            next.kill();
-        }
+        Files.writeString(flags, "");
+        holds(node, acknowledged);
     }
 
     /** @return how many were acknowledged before the first that was not */
@@ -89,26 +82,5 @@ class FailingSyncTest {
             return info != null && info.isLeader() && info.appliedIndex() == info.lastIndex();
         });
         return node.connect(PATIENCE);
-    }
-
-    private NodeProcess node(Path config, int port, String flag) {
-        List<String> command =
-                JavaCommand.of("io.balsa.server.Main", List.of(flag), List.of("node", "--config", config.toString()));
-        return new NodeProcess(1, port, command, log());
-    }
-
-    private Path log() {
-        return folder.resolve("log");
-    }
-
-    private Path write(int port) throws IOException {
-        return Files.writeString(folder.resolve("node.conf"), """
-            balsa.cluster { name = test, members = [{ id = 1, address = "127.0.0.1:%d" }] }
-            balsa.node.id = 1
-            balsa.journal.directory = "%s"
-            balsa.transport.driver.directory = "%s"
-            balsa.server.port = %d
-            """.formatted(
-                        FreePorts.udp(1).getFirst(), folder.resolve("data"), folder.resolve("driver"), port));
     }
 }

@@ -2,9 +2,10 @@ package io.balsa.server.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.balsa.server.SaysWhySkipped;
+import io.balsa.harness.CleanUp;
+import io.balsa.harness.Program;
+import io.balsa.harness.TestDisk;
 import io.balsa.server.client.RedisClient;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,46 +13,30 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node process whose own log fills an ext4 or XFS image. */
 @Tag("thorough")
 @SuppressWarnings("NullAway.Init") // each test calls start
-@ExtendWith(SaysWhySkipped.class)
 class FullFileSystemTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final String EXT4 = "mkfs.ext4 -q -N 512";
-    private static final String XFS = "mkfs.xfs -q";
+    private static final String EXT4 = "ext4 -N 512";
+    private static final String XFS = "xfs";
     private static final String VALUE = "v".repeat(20_000);
     private static final int MAX_WRITES = 8_000;
 
     private LocalCluster cluster;
-    private SmallDisk disk;
+    private TestDisk disk;
     private NodeProcess node;
-    private Path data;
-
-    @AfterEach
-    void stop() throws Exception {
-        try (LocalCluster _ = cluster;
-                SmallDisk _ = disk) {
-            if (node != null) {
-                node.kill();
-            }
-        }
-    }
 
     @ParameterizedTest
     @ValueSource(strings = {EXT4, XFS})
     void itSnapshotsPurgesAndResumes(String format) throws Exception {
         start(format, "");
-        leave25MiB();
+        disk.leaveFree(25 << 20);
 
         // Four times the free space.
         try (RedisClient client = node.connect(TIMEOUT)) {
@@ -70,7 +55,7 @@ class FullFileSystemTest {
     void aForgottenCursorIsNamed() throws Exception {
         start(XFS, "");
         balsa("tail", "--cursor", "old", "--no-follow");
-        leave25MiB();
+        disk.leaveFree(25 << 20);
         writeUntilRefused();
         assertThat(call("FLUSHALL")).isEqualTo("OK");
 
@@ -86,12 +71,7 @@ class FullFileSystemTest {
     @Test
     void aLackOfInodesIsNamed() throws Exception {
         start(EXT4, "balsa.journal { segment-size = 8MiB, max-record-length = 2MiB, prepare-limit = 8MiB }");
-        List<Path> files = new ArrayList<>();
-        assertThatIOException().isThrownBy(() -> {
-            while (files.size() < 10_000) {
-                files.add(Files.createFile(data.resolve(".ballast" + files.size())));
-            }
-        });
+        disk.useUpInodes();
         writeUntilRefused();
 
         cluster.await("the cause", TIMEOUT, () -> call("INFO", "raft").contains("disk_full_cause:inodes"));
@@ -99,19 +79,15 @@ class FullFileSystemTest {
         assertThat(metrics()).contains("balsa_disk_full_cause{cause=\"inodes\"} 1");
         assertThat(log()).contains("no free inodes").doesNotContain("MiB there");
 
-        for (Path file : files) {
-            Files.delete(file);
-        }
+        disk.free();
         awaitWrite();
     }
 
     private void start(String format, String settings) throws IOException {
-        cluster = LocalCluster.create("balsa-full", 1, settings, TestNodes.FLAGS);
-        Path folder = Files.createDirectories(cluster.folder().resolve("node1"));
-        disk = SmallDisk.mountImageOrSkip(folder, 400, format);
-        data = disk.inside(folder);
-        int port = cluster.node(1).address().getPort();
-        node = new NodeProcess(1, port, command("node"), cluster.folder().resolve("small.log"));
+        cluster = CleanUp.later(LocalCluster.create("balsa-full", 1, settings, TestNodes.FLAGS));
+        node = cluster.node(1);
+        Path data = cluster.directory(node);
+        disk = TestDisk.image(data, 400, format);
         node.start();
         cluster.await("the node", TIMEOUT, () -> node.info() != null);
         awaitWrite();
@@ -120,16 +96,6 @@ class FullFileSystemTest {
                 "the reserves",
                 TIMEOUT,
                 () -> data.resolve("reserve-snapshot").toFile().length() >= bytes);
-    }
-
-    private void leave25MiB() throws Exception {
-        long bytes = data.toFile().getUsableSpace() - (25 << 20);
-        assertThat(run(List.of(
-                        "fallocate",
-                        "-l",
-                        Long.toString(bytes),
-                        data.resolve(".ballast").toString())))
-                .isEmpty();
     }
 
     private void writeUntilRefused() throws IOException {
@@ -155,7 +121,7 @@ class FullFileSystemTest {
     }
 
     private String log() throws IOException {
-        return Files.readString(cluster.folder().resolve("small.log"));
+        return Files.readString(cluster.folder().resolve("node1.log"));
     }
 
     private String metrics() throws IOException {
@@ -164,22 +130,8 @@ class FullFileSystemTest {
         }
     }
 
-    private String balsa(String... words) throws IOException {
-        return run(command(words));
-    }
-
-    private List<String> command(String... words) {
-        List<String> all = new ArrayList<>(List.of(words));
-        all.addAll(List.of("--config", cluster.folder().resolve("node1.conf").toString()));
-        return disk.balsa(all);
-    }
-
-    private static String run(List<String> command) throws IOException {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        try {
-            return new String(process.getInputStream().readAllBytes(), UTF_8);
-        } finally {
-            process.destroyForcibly();
-        }
+    private String balsa(String... words) {
+        return Program.balsa(words, "--config", cluster.folder().resolve("node1.conf"))
+                .run();
     }
 }

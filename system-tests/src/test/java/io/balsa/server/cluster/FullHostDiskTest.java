@@ -8,7 +8,9 @@ import io.balsa.RaftClient;
 import io.balsa.RaftHostClient;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
-import io.balsa.server.SaysWhySkipped;
+import io.balsa.harness.CleanUp;
+import io.balsa.harness.Program;
+import io.balsa.harness.TestDisk;
 import io.balsa.server.host.KvRequests;
 import io.balsa.transport.aeron.AeronClientTransport;
 import java.io.IOException;
@@ -17,19 +19,15 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A host process with default settings whose own log fills an ext4 image of 400 MiB. */
 @Tag("thorough")
 @SuppressWarnings("NullAway.Init")
-@ExtendWith(SaysWhySkipped.class)
 class FullHostDiskTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final byte[] VALUE = "v".repeat(200_000).getBytes(UTF_8);
@@ -39,15 +37,13 @@ class FullHostDiskTest {
     @TempDir
     Path directory;
 
-    private SmallDisk disk;
-    private Process host;
+    private Program host;
     private RaftHostClient client;
     private int adminPort;
 
     @BeforeEach
     void start() throws IOException {
-        Path folder = Files.createDirectory(directory.resolve("disk"));
-        disk = SmallDisk.mountImageOrSkip(folder, 400, "mkfs.ext4 -q");
+        Path folder = TestDisk.image(directory.resolve("disk"), 400, "ext4").path();
         String address = "127.0.0.1:" + FreePorts.udp(1).getFirst();
         adminPort = FreePorts.tcp(1).getFirst();
         Files.writeString(directory.resolve("host.conf"), """
@@ -56,24 +52,13 @@ class FullHostDiskTest {
             balsa.journal.directory = "%s"
             balsa.admin { enabled = true, port = %d }
             """.formatted(address, folder.resolve("data"), adminPort));
-        host = command("host")
-                .redirectOutput(directory.resolve("host.log").toFile())
-                .start();
+        host = Program.balsa("host", "--config", directory.resolve("host.conf")).started();
         client = RaftHostClient.start(RaftClient.builder(List.of(address))
                 .cluster("hosts")
                 .submitTimeout(TIMEOUT)
                 .transport(AeronClientTransport::open));
+        CleanUp.later(client);
         write(create("idle"), 0);
-    }
-
-    @AfterEach
-    void stop() throws InterruptedException {
-        try (SmallDisk _ = disk;
-                RaftHostClient _ = client) {
-            if (host != null) {
-                host.destroyForcibly().waitFor();
-            }
-        }
     }
 
     @Test
@@ -84,7 +69,7 @@ class FullHostDiskTest {
             write(groups.get(i % groups.size()), i);
         }
 
-        assertThat(Files.readString(directory.resolve("host.log"))).contains("is full");
+        assertThat(host.output()).contains("is full");
         RaftClient idle = client.group("idle").join();
         assertThat(KvRequests.value(idle.query(KvRequests.get("k0")).join())).isEqualTo(VALUE);
     }
@@ -137,18 +122,7 @@ class FullHostDiskTest {
         }
     }
 
-    private String balsa(String... words) throws IOException {
-        Process process = command(words).start();
-        try {
-            return new String(process.getInputStream().readAllBytes(), UTF_8);
-        } finally {
-            process.destroyForcibly();
-        }
-    }
-
-    private ProcessBuilder command(String... words) {
-        List<String> all = new ArrayList<>(List.of(words));
-        all.addAll(List.of("--config", directory.resolve("host.conf").toString()));
-        return new ProcessBuilder(disk.balsa(all)).redirectErrorStream(true);
+    private String balsa(String... words) {
+        return Program.balsa(words, "--config", directory.resolve("host.conf")).run();
     }
 }

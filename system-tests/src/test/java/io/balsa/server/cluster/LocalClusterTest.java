@@ -2,13 +2,12 @@ package io.balsa.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.BufferedReader;
+import io.balsa.harness.Program;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -28,21 +27,14 @@ class LocalClusterTest {
 
     @Test
     void theEndOfTheProcessEndsTheClusterAndSaysSo() throws Exception {
-        Process process = new ProcessBuilder(JavaCommand.of(Standing.class.getName(), List.of("-Xmx64m"), List.of()))
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        try (BufferedReader output = process.inputReader()) {
-            Path folder = Path.of(output.readLine());
-            assertThat(folder).exists();
-            // Not Process.destroy, which closes the output as well.
-            process.toHandle().destroy();
-            assertThat(output.readLine()).isEqualTo("cluster ended, journals deleted");
-            assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
-            assertThat(process.exitValue()).isEqualTo(SIGTERM);
-            assertThat(folder).doesNotExist();
-        } finally {
-            process.destroyForcibly();
-        }
+        Program standing = Program.java(Standing.class).piped().started();
+        Path folder = Path.of(standing.readLine());
+        assertThat(folder).exists();
+        // Not Process.destroy, which closes the output as well.
+        standing.process().toHandle().destroy();
+        assertThat(standing.readLine()).isEqualTo("cluster ended, journals deleted");
+        standing.assertExit(SIGTERM);
+        assertThat(folder).doesNotExist();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.balsa.server.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.harness.Program;
 import io.balsa.journal.chronicle.DirectoryLock;
 import io.balsa.server.cli.BalsaCommand;
 import io.balsa.server.cli.UserError;
@@ -15,10 +16,8 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -227,25 +226,9 @@ class NodeCommandTest {
 
     @Test
     void missingFlagsOfTheJvmAreNamed() throws Exception {
-        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-        Process process = new ProcessBuilder(
-                        java.toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "io.balsa.server.Main",
-                        "node",
-                        "--config",
-                        write(valid()).toString())
-                .redirectErrorStream(true)
-                .start();
-        try {
-            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-            assertThat(process.exitValue()).isEqualTo(2);
-            assertThat(output).contains("--add-opens=java.base/").doesNotContain("\tat ");
-        } finally {
-            process.destroyForcibly();
-        }
+        String output = Program.plainJava("io.balsa.server.Main", "node", "--config", write(valid()))
+                .run(2);
+        assertThat(output).contains("--add-opens=java.base/").doesNotContain("\tat ");
     }
 
     @Test

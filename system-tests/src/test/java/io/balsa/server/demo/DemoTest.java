@@ -2,10 +2,9 @@ package io.balsa.server.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
-import static org.awaitility.Awaitility.await;
 
+import io.balsa.harness.Program;
 import io.balsa.server.client.RedisClient;
-import io.balsa.server.cluster.JavaCommand;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.TestNodes;
 import java.io.ByteArrayOutputStream;
@@ -16,10 +15,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class DemoTest {
     private static final int COMMANDS = 40_000;
@@ -73,26 +70,13 @@ class DemoTest {
     /** As a terminal does, this signals the nodes too. SIGTERM stands in for SIGINT, which a background job ignores. */
     @Tag("thorough")
     @Test
-    void aSignalDuringTheLoadEndsTheDemoWithItsSummary(@TempDir Path folder) throws Exception {
-        Path output = folder.resolve("output");
-        List<String> command = JavaCommand.of(
-                "io.balsa.server.Main",
-                List.of(),
-                List.of("demo", "--commands", "10000000", "--durability", "page-cache"));
-        Process demo = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            await().atMost(Duration.ofMinutes(3))
-                    .until(() -> Files.readString(output).contains("acknowledged"));
-            demo.children().forEach(ProcessHandle::destroy);
-        } finally {
-            demo.destroy();
-            demo.waitFor();
-        }
-        assertThat(output)
-                .content()
+    void aSignalDuringTheLoadEndsTheDemoWithItsSummary() {
+        Program demo = Program.balsa("demo", "--commands", 10_000_000, "--durability", "page-cache");
+        demo.started().awaitOutput("acknowledged");
+        demo.process().children().forEach(ProcessHandle::destroy);
+        demo.process().destroy();
+        demo.awaitExit();
+        assertThat(demo.output())
                 .containsSubsequence("throughput ", "latency ", "result     interrupted")
                 .endsWith("cluster ended, journals deleted\n")
                 .doesNotContain("unexpectedly");

@@ -8,16 +8,12 @@ import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.config.BalsaConfig;
 import io.balsa.journal.ChronicleJournal;
-import io.balsa.server.cluster.ChildProcess;
-import io.balsa.server.cluster.JavaCommand;
 import io.balsa.transport.aeron.AeronTransport;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
 import org.agrona.DirectBuffer;
 
 /** A node in its own process, whose state machine stops it unless the commands are 1, 2, 3 and so on. It ignores commands of zeros. */
-final class SequenceNode extends ChildProcess {
+final class SequenceNode {
     private static final class Sequence implements StateMachine {
         private final int nodeId;
         private long last;
@@ -39,15 +35,6 @@ final class SequenceNode extends ChildProcess {
         public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
             result.putBytes(("node " + nodeId + " is at " + last).getBytes(UTF_8));
         }
-    }
-
-    SequenceNode(int id, String config, Path log) {
-        super("node " + id, JavaCommand.of(SequenceNode.class.getName(), List.of("-Xmx1g"), List.of(config)), log);
-    }
-
-    @Override
-    protected Process launch(ProcessBuilder builder, ProcessBuilder.Redirect toLog) throws IOException {
-        return builder.redirectErrorStream(true).redirectOutput(toLog).start();
     }
 
     public static void main(String[] args) throws IOException {

@@ -11,6 +11,7 @@ import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.api.ReplicatedStateMachine;
+import io.balsa.harness.Program;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.transport.aeron.AeronClientTransport;
 import java.io.IOException;
@@ -47,14 +48,14 @@ class StreamProcessesTest {
     @TempDir
     private Path directory;
 
-    private final List<SequenceNode> nodes = new ArrayList<>();
+    private final List<Program> nodes = new ArrayList<>();
     private final List<LossyRelay> relays = new ArrayList<>();
     private final List<String> addresses = new ArrayList<>();
     private final AtomicLong busyReplies = new AtomicLong();
 
     @AfterEach
     void stopCluster() throws InterruptedException {
-        for (SequenceNode node : nodes) {
+        for (Program node : nodes) {
             node.kill();
         }
         relays.forEach(LossyRelay::close);
@@ -172,8 +173,8 @@ class StreamProcessesTest {
                 balsa.raft { election-timeout = 3s, max-uncommitted-bytes = 64KiB }
                 balsa.limits.max-command-length = 4KiB
                 """.formatted(members, id, directory.resolve("node-" + id));
-            nodes.add(new SequenceNode(id, config, directory.resolve("node-" + id + ".log")));
-            nodes.getLast().start();
+            nodes.add(
+                    Program.java(List.of("-Xmx1g"), SequenceNode.class, config).started());
         }
     }
 
@@ -208,8 +209,8 @@ class StreamProcessesTest {
         private void acquire(int commands) throws InterruptedException {
             room.acquire(commands);
             if (failure != null) {
-                throw new AssertionError(failure + "\n"
-                        + nodes.stream().map(SequenceNode::logTail).toList());
+                throw new AssertionError(
+                        failure + "\n" + nodes.stream().map(Program::logTail).toList());
             }
         }
 

@@ -7,11 +7,9 @@ import io.balsa.RaftClient;
 import io.balsa.RaftHostClient;
 import io.balsa.RaftNode;
 import io.balsa.config.BalsaConfig;
-import io.balsa.server.Main;
+import io.balsa.harness.Program;
 import io.balsa.server.cluster.FreePorts;
-import io.balsa.server.cluster.JavaCommand;
 import io.balsa.transport.aeron.AeronClientTransport;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,8 +53,9 @@ class HostProcessTest {
     }
 
     private void readsItBackFromAProcess(Path file, String address) throws Exception {
-        Path log = directory.resolve("host.log");
-        Process process = launch(file, log);
+        Program host = Program.balsa("host", "--config", file)
+                .env("BALSA_LOG_LEVEL", "INFO")
+                .started();
         try (RaftHostClient client = RaftHostClient.start(RaftClient.builder(List.of(address))
                 .cluster("hosts")
                 .submitTimeout(PATIENCE)
@@ -67,24 +66,12 @@ class HostProcessTest {
             assertThat(KvRequests.value(group.query(KvRequests.get("")).join())).isEmpty();
             assertThat(KvRequests.value(group.query(KvRequests.get("gone")).join()))
                     .isNull();
-            Awaitility.await()
-                    .atMost(PATIENCE)
-                    .until(() -> Files.readString(log).contains("metrics on"));
-            process.destroy();
-            assertThat(process.waitFor()).isEqualTo(143);
-            assertThat(Files.readString(log))
+            host.awaitOutput("metrics on");
+            host.process().destroy();
+            assertThat(host.assertExit(143))
                     .contains("host 1 of hosts is closed")
                     .doesNotContain("ERROR");
-        } finally {
-            process.destroyForcibly().waitFor();
         }
-    }
-
-    private static Process launch(Path file, Path log) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(
-                JavaCommand.of(Main.class.getName(), List.of(), List.of("host", "--config", file.toString())));
-        builder.environment().put("BALSA_LOG_LEVEL", "INFO");
-        return builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     }
 
     private static void fill(RaftNode group) {

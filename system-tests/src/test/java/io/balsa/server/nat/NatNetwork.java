@@ -1,10 +1,8 @@
 package io.balsa.server.nat;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.balsa.harness.Program;
 import io.balsa.server.cluster.JavaCommand;
-import java.io.IOException;
-import java.util.ArrayList;
+import io.balsa.server.cluster.TestNodes;
 import java.util.List;
 import java.util.UUID;
 
@@ -41,49 +39,36 @@ final class NatNetwork implements AutoCloseable {
         """;
 
     private final String name = "balsa-" + UUID.randomUUID();
-    private final List<Process> processes = new ArrayList<>();
 
-    static boolean isPossible() throws IOException, InterruptedException {
-        return new ProcessBuilder("sh", "-c", "unshare -n sh -c 'ip link && nft list ruleset && conntrack -F'")
-                        .start()
-                        .waitFor()
+    static boolean isPossible() {
+        return Program.of("sh", "-c", "unshare -n sh -c 'ip link && nft list ruleset && conntrack -F'")
+                        .started()
+                        .awaitExit()
                 == 0;
     }
 
-    void build() throws IOException {
+    void build() {
         run(BUILD);
     }
 
-    void flushConnections() throws IOException {
+    void flushConnections() {
         run("ip netns exec $0-router conntrack -F");
     }
 
     /** Starts a program in the namespace "inside" or "outside". */
-    Process start(String space, Class<?> main, List<String> arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of("ip", "netns", "exec", name + "-" + space));
-        command.addAll(JavaCommand.of(main.getName(), List.of("-Xmx512m"), arguments));
-        processes.add(new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start());
-        return processes.getLast();
+    Program start(String space, Class<?> main, List<String> arguments) {
+        List<String> java = JavaCommand.of(main.getName(), TestNodes.flags("-Xmx512m"), arguments);
+        return Program.of("ip", "netns", "exec", name + "-" + space, java)
+                .piped()
+                .started();
     }
 
-    private void run(String script) throws IOException {
-        output(new ProcessBuilder("sh", "-ec", script, name)
-                .redirectErrorStream(true)
-                .start());
-    }
-
-    /** Waits for a process that must succeed. */
-    static String output(Process process) throws IOException {
-        String output = process.inputReader().readAllAsString();
-        assertThat(process.onExit().join().exitValue()).as(output).isZero();
-        return output;
+    private void run(String script) {
+        Program.of("sh", "-ec", script, name).run(0);
     }
 
     @Override
-    public void close() throws IOException {
-        processes.forEach(process -> process.destroyForcibly().onExit().join());
+    public void close() {
         run("for space in inside router outside; do ip netns del $0-$space; done");
     }
 }

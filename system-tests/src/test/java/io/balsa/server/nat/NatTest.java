@@ -5,19 +5,17 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.api.Identity;
+import io.balsa.harness.Program;
 import io.balsa.internal.security.CertificateName;
 import io.balsa.server.Main;
 import io.balsa.server.cert.CertificateFiles;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -41,13 +39,13 @@ class NatTest {
         assumeTrue(NatNetwork.isPossible(), "needs root, ip, nft and conntrack");
         try (NatNetwork network = new NatNetwork()) {
             network.build();
-            List<Process> members = new ArrayList<>();
+            List<Program> members = new ArrayList<>();
             for (int id = 1; id <= 3; id++) {
                 members.add(network.start("outside", NatProgram.class, List.of("member", kind, memberFile(id, tls))));
             }
-            members.forEach(member -> assertThat(answer(member)).isEqualTo("started"));
-            Process client = network.start("inside", NatProgram.class, List.of("client", kind, file(CLIENT, tls, "")));
-            assertThat(answer(client)).isEqualTo("started");
+            members.forEach(member -> assertThat(member.readLine()).isEqualTo("started"));
+            Program client = network.start("inside", NatProgram.class, List.of("client", kind, file(CLIENT, tls, "")));
+            assertThat(client.readLine()).isEqualTo("started");
             assertThat(ask(client)).asInt().isEqualTo(NatProgram.COMMANDS);
 
             network.flushConnections();
@@ -57,8 +55,9 @@ class NatTest {
                     + (tls.equals("off")
                             ? ""
                             : " " + certificates().options(CLIENT).strip());
-            assertThat(NatNetwork.output(network.start("inside", Main.class, List.of(list.split(" ", -1)))))
-                    .contains(NatNetwork.MEMBERS);
+            Program command = network.start("inside", Main.class, List.of(list.split(" ", -1)));
+            command.assertExit(0);
+            assertThat(command.process().inputReader().readAllAsString()).contains(NatNetwork.MEMBERS);
 
             await().atMost(Duration.ofMinutes(1))
                     .until(
@@ -67,8 +66,7 @@ class NatTest {
                                     .findAny(),
                             Optional::isPresent)
                     .orElseThrow()
-                    .destroyForcibly()
-                    .waitFor();
+                    .kill();
             assertThat(ask(client)).asInt().isEqualTo(3 * NatProgram.COMMANDS);
         }
     }
@@ -100,15 +98,8 @@ class NatTest {
         return new CertificateFiles(directory, directory);
     }
 
-    private static String ask(Process process) {
-        new PrintWriter(process.outputWriter(), true).println();
-        return answer(process);
-    }
-
-    private static String answer(Process process) {
-        return CompletableFuture.supplyAsync(
-                        () -> process.inputReader().lines().findFirst().orElse("it has ended"))
-                .orTimeout(2, TimeUnit.MINUTES)
-                .join();
+    private static String ask(Program program) {
+        program.writeLine("");
+        return program.readLine();
     }
 }

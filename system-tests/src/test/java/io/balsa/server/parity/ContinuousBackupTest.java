@@ -4,15 +4,13 @@ import static io.balsa.server.parity.EmbeddedCluster.TIMEOUT;
 import static io.balsa.server.parity.EmbeddedCluster.eventually;
 import static io.balsa.server.parity.Tally.ADD;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.api.Identity.Role;
 import io.balsa.api.NodeStatus;
+import io.balsa.harness.TestDisk;
 import io.balsa.internal.security.TestCertificates;
 import io.balsa.journal.backup.Manifest;
 import io.balsa.server.cli.Operator;
-import io.balsa.server.cluster.SmallDisk;
 import io.balsa.server.parity.EmbeddedCluster.Kind;
 import io.balsa.server.parity.EmbeddedCluster.Replica;
 import java.io.IOException;
@@ -229,10 +227,8 @@ class ContinuousBackupTest {
     @ParameterizedTest
     @ValueSource(strings = {"while copying", "before the end", "after the end"})
     void onAFullDiskItFreesSpaceFirstAndGoesOn(String snapshots) throws IOException {
-        assumeTrue(SmallDisk.canMount(), "no disk can be mounted here");
-        try (SmallDisk disk = SmallDisk.mount(Files.createDirectory(backup), 6);
-                EmbeddedCluster cluster = start(1, "")) {
-            backup = disk.inside(backup);
+        TestDisk disk = TestDisk.inMemory(backup, 6);
+        try (EmbeddedCluster cluster = start(1, "")) {
             try (RunningBackup running =
                     follow(cluster, snapshots.equals("while copying") ? " --snapshot-interval 20ms" : "")) {
                 running.awaitComplete();
@@ -244,14 +240,14 @@ class ContinuousBackupTest {
                     add(cluster, 1);
                     running.awaitComplete();
                 }
-                fillTheDisk();
+                disk.fill();
                 addLong(cluster, 1);
                 assertThat(running.awaitExit()).as("%s", running).isOne();
             }
             assertThat(ranges().getFirst().base())
                     .as("without a limit nothing is dropped")
                     .isZero();
-            fillTheDisk();
+            disk.fill();
             if (snapshots.equals("after the end")) {
                 cluster.takeSnapshots(1);
             }
@@ -267,10 +263,8 @@ class ContinuousBackupTest {
     /** Retention then frees no whole file, so there is no room for the manifest that would drop the old points. */
     @Test
     void onAFullDiskItSplitsTheSegmentThatReachesBeyondItsSnapshot() throws IOException {
-        assumeTrue(SmallDisk.canMount(), "no disk can be mounted here");
-        try (SmallDisk disk = SmallDisk.mount(Files.createDirectory(backup), 6);
-                EmbeddedCluster cluster = start(1, "")) {
-            backup = disk.inside(backup);
+        TestDisk disk = TestDisk.inMemory(backup, 6);
+        try (EmbeddedCluster cluster = start(1, "")) {
             addLong(cluster, 40);
             try (RunningBackup running = follow(cluster, "")) {
                 running.awaitComplete();
@@ -281,7 +275,7 @@ class ContinuousBackupTest {
                 running.awaitComplete();
                 eventually(() -> assertThat(backup).isDirectoryRecursivelyContaining("glob:**.snapshot"));
             }
-            fillTheDisk();
+            disk.fill();
 
             try (RunningBackup running = follow(cluster, " --max-size 2MiB --retain 1s")) {
                 add(cluster, 1);
@@ -295,11 +289,6 @@ class ContinuousBackupTest {
         for (int i = 0; i < count; i++) {
             cluster.leader().node().submitAndWait(new byte[100_000], TIMEOUT).asLong();
         }
-    }
-
-    private void fillTheDisk() throws IOException {
-        Path ballast = Files.createTempFile(backup, "ballast", "");
-        assertThatThrownBy(() -> Files.write(ballast, new byte[6 << 20])).isInstanceOf(IOException.class);
     }
 
     @Test

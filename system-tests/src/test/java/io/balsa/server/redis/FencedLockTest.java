@@ -2,7 +2,7 @@ package io.balsa.server.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.server.SaysWhySkipped;
+import io.balsa.harness.Program;
 import io.balsa.server.cluster.JumpingClock;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
@@ -21,7 +21,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
@@ -29,7 +28,6 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
 
 /** Many clients share one lock while leaders are killed, and the clocks of all nodes jump. */
-@ExtendWith(SaysWhySkipped.class)
 @Tag("thorough")
 class FencedLockTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -71,12 +69,12 @@ class FencedLockTest {
     void norWhenHalfOfTheClientsUseNodeRedis() throws Exception {
         NodeClientsTest.assumeInstalled("redis");
         start(CLIENTS / 2);
-        Process process = startNodeRedis(CLIENTS / 2);
+        Program clients = startNodeRedis(CLIENTS / 2);
         try {
             survive();
             assertThat(number.holders()).anyMatch(holder -> holder.startsWith("node-redis"));
         } finally {
-            process.destroyForcibly().waitFor();
+            clients.kill();
         }
     }
 
@@ -146,14 +144,15 @@ class FencedLockTest {
         }
     }
 
-    private Process startNodeRedis(int clients) throws IOException {
+    private Program startNodeRedis(int clients) {
         List<String> arguments = new ArrayList<>(List.of("lock.js"));
         for (int client = 0; client < clients; client++) {
             arguments.add(Integer.toString(port(client)));
         }
-        Process process = NodeClientsTest.node(ProcessBuilder.Redirect.INHERIT, arguments.toArray(String[]::new));
+        Program program = NodeClientsTest.node(arguments);
+        Process process = program.process();
         threads.add(Thread.ofVirtual().start(() -> answer(process)));
-        return process;
+        return program;
     }
 
     /** As {@code lock.js} asks. */

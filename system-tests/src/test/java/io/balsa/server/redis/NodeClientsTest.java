@@ -3,29 +3,22 @@ package io.balsa.server.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.harness.Program;
 import io.balsa.redis.Served;
-import io.balsa.server.SaysWhySkipped;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The client libraries of Node.js with their defaults; they are there after {@code npm ci} in {@code src/test/node}. */
-@ExtendWith(SaysWhySkipped.class)
 class NodeClientsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Path FOLDER = Path.of("src/test/node");
@@ -35,16 +28,11 @@ class NodeClientsTest {
     void goesOnWhenItsNodeComesBack(String library) throws Exception {
         assumeInstalled(library);
         try (Served served = Served.onPort(FreePorts.tcp(1).getFirst())) {
-            Process process = node(Redirect.INHERIT, "client.js", library, Integer.toString(served.port()));
-            try (BufferedReader output = process.inputReader()) {
-                assertThat(output.readLine()).isEqualTo("connected OK v 1 OK");
-                served.restart();
-                assertThat(output.readLine()).isEqualTo("back");
-                assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-                assertThat(process.exitValue()).isZero();
-            } finally {
-                process.destroyForcibly();
-            }
+            Program client = node("client.js", library, Integer.toString(served.port()));
+            assertThat(client.readLine()).isEqualTo("connected OK v 1 OK");
+            served.restart();
+            assertThat(client.readLine()).isEqualTo("back");
+            client.assertExit(0);
         }
     }
 
@@ -58,16 +46,12 @@ class NodeClientsTest {
             cluster.startAll();
             NodeProcess leader = cluster.awaitLeader(PATIENCE);
             String port = Integer.toString(leader.address().getPort());
-            Process process = node(Redirect.INHERIT, "cluster.js", library, port);
-            try (BufferedReader output = process.inputReader()) {
-                assertThat(output.readLine()).isEqualTo("counting");
-                assertThat(leader.terminate(PATIENCE)).isTrue();
-                cluster.await("another leader", PATIENCE, () -> cluster.leader() != null);
-                process.getOutputStream().close();
-                assertThat(output.readLine()).isEqualTo("no error");
-            } finally {
-                process.destroyForcibly();
-            }
+            Program client = node("cluster.js", library, port);
+            assertThat(client.readLine()).isEqualTo("counting");
+            assertThat(leader.terminate(PATIENCE)).isTrue();
+            cluster.await("another leader", PATIENCE, () -> cluster.leader() != null);
+            client.process().getOutputStream().close();
+            assertThat(client.readLine()).isEqualTo("no error");
         }
     }
 
@@ -79,34 +63,18 @@ class NodeClientsTest {
         try (LocalCluster cluster = LocalCluster.create("balsa-express", 1, "", TestNodes.FLAGS)) {
             cluster.startAll();
             int port = cluster.awaitLeader(PATIENCE).address().getPort();
-            Process process = node(Redirect.INHERIT, "sessions.js", Integer.toString(port));
-            try (BufferedReader output = process.inputReader()) {
-                assertThat(output.lines().toList())
-                        .containsExactly("stored first second", "left a first", "destroyed 0");
-            } finally {
-                process.destroyForcibly();
-            }
+            Program client = node("sessions.js", Integer.toString(port));
+            assertThat(client.process().inputReader().lines().toList())
+                    .containsExactly("stored first second", "left a first", "destroyed 0");
         }
     }
 
-    static void assumeInstalled(String library) throws InterruptedException {
-        boolean isInstalled;
-        try {
-            isInstalled = node(Redirect.DISCARD, "-e", "require.resolve('" + library + "')")
-                            .waitFor()
-                    == 0;
-        } catch (IOException e) {
-            isInstalled = false;
-        }
-        assumeTrue(isInstalled, library + " is not installed: npm ci in server/" + FOLDER + " brings it");
+    static void assumeInstalled(String library) {
+        boolean isInstalled = node("-e", "require.resolve('" + library + "')").awaitExit() == 0;
+        assumeTrue(isInstalled, library + " is not installed: npm ci in system-tests/" + FOLDER + " brings it");
     }
 
-    static Process node(Redirect errors, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of("node"));
-        command.addAll(List.of(arguments));
-        return new ProcessBuilder(command)
-                .directory(FOLDER.toFile())
-                .redirectError(errors)
-                .start();
+    static Program node(Object... arguments) {
+        return Program.optional("node", arguments).in(FOLDER).piped().started();
     }
 }

@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.harness.Program;
 import io.balsa.redis.Conversation;
 import io.balsa.redis.Served;
-import io.balsa.server.SaysWhySkipped;
 import io.balsa.server.cluster.FreePorts;
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,13 +18,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** For every command that both know, a real Redis and this server must agree on its categories and on what it needs of its keys. */
-@ExtendWith(SaysWhySkipped.class)
 class PermissionsAgainstRedisTest {
     /** The user may read the key 1 and write the key 2. A key that is a number can also be the count of the keys that follow. */
     private static final String RULES = "on nopass allcommands allchannels %R~1 %W~2 ~3";
@@ -39,15 +34,9 @@ class PermissionsAgainstRedisTest {
 
     @Test
     void categoriesAndKeyPermissionsAreEqual() throws Exception {
-        assumeTrue(
-                Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "redis-server"))),
-                "redis-server is not installed");
         int port = FreePorts.tcp(1).getFirst();
-        Process process = new ProcessBuilder("redis-server", "--bind", "127.0.0.1", "--port", "" + port, "--save", "")
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("redis.log").toFile())
+        Program.optional("redis-server", "--bind", "127.0.0.1", "--port", port, "--save", "")
+                .in(directory)
                 .start();
         try (Served served = new Served();
                 Conversation redis = await().atMost(Duration.ofSeconds(60))
@@ -73,8 +62,6 @@ class PermissionsAgainstRedisTest {
             actual.keySet().retainAll(expected.keySet());
             assertThat(actual).hasSizeGreaterThan(3000).containsValues(true, false);
             assertThat(actual.entrySet()).allMatch(expected.entrySet()::contains);
-        } finally {
-            process.destroyForcibly().waitFor();
         }
     }
 

@@ -2,23 +2,17 @@ package io.balsa.server.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.harness.Program;
 import io.balsa.redis.Served;
-import io.balsa.server.SaysWhySkipped;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;
-import java.io.File;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import redis.clients.jedis.AbstractTransaction;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
@@ -33,7 +27,6 @@ import redis.clients.jedis.params.SetParams;
 import redis.clients.jedis.resps.ScanResult;
 
 /** Clients that others wrote, unmodified. */
-@ExtendWith(SaysWhySkipped.class)
 class RealClientsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final DefaultJedisClientConfig PLAIN =
@@ -98,7 +91,6 @@ class RealClientsTest {
 
     @Test
     void redisCliWorks() throws Exception {
-        assumeInstalled("redis-cli");
         try (Served served = new Served()) {
             String port = Integer.toString(served.port());
             assertThat(run("redis-cli", "-p", port, "set", "k", "v")).isEqualTo("OK\n");
@@ -110,7 +102,6 @@ class RealClientsTest {
 
     @Test
     void redisBenchmarkWorks() throws Exception {
-        assumeInstalled("redis-benchmark");
         try (Served served = new Served()) {
             String port = Integer.toString(served.port());
             String output =
@@ -123,8 +114,6 @@ class RealClientsTest {
     @Tag("thorough")
     @Test
     void theToolsOfRedisWorkOnTheFollowersOfARealCluster() throws Exception {
-        assumeInstalled("redis-cli");
-        assumeInstalled("redis-benchmark");
         // A change of leader on a busy machine would be told as an error, rightly.
         String calm = "balsa.raft.election-timeout = 3s";
         try (LocalCluster cluster = LocalCluster.create("balsa-tools-test", 3, calm, TestNodes.FLAGS)) {
@@ -194,21 +183,7 @@ class RealClientsTest {
         assertThat(jedis.ttl("lock")).isEqualTo(-1);
     }
 
-    private static void assumeInstalled(String tool) {
-        boolean found = List.of(System.getenv("PATH").split(File.pathSeparator)).stream()
-                .anyMatch(folder -> new File(folder, tool).canExecute());
-        assumeTrue(found, tool + " is not installed");
-    }
-
-    private static String run(String... command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        try {
-            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-            assertThat(process.exitValue()).as(output).isZero();
-            return output;
-        } finally {
-            process.destroyForcibly();
-        }
+    private static String run(String tool, Object... arguments) {
+        return Program.optional(tool, arguments).run(0);
     }
 }

@@ -2,7 +2,6 @@ package io.balsa.server.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.server.SaysWhySkipped;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.redisson.Redisson;
 import org.redisson.api.RFencedLock;
 import org.redisson.api.RedissonClient;
@@ -25,7 +23,6 @@ import org.redisson.client.RedisException;
 import org.redisson.config.Config;
 
 /** Clients of Redisson share one lock while leaders are killed. */
-@ExtendWith(SaysWhySkipped.class)
 @Tag("thorough")
 class RedissonLocksTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);

@@ -3,23 +3,20 @@ package io.balsa.server.redis;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.harness.Program;
 import io.balsa.redis.Served;
 import io.balsa.redis.resp.ReplyWriter;
 import io.balsa.server.cluster.FreePorts;
 import java.io.BufferedInputStream;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,12 +39,12 @@ class ScriptsAgainstRedisTest {
 
     @Test
     void repliesAreEqual() throws Exception {
-        assumeTrue(
-                Stream.of(Objects.requireNonNullElse(System.getenv("PATH"), "").split(File.pathSeparator))
-                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "redis-server"))),
-                "redis-server is not installed");
         int port = FreePorts.tcp(1).getFirst();
-        Process process = startRedis(port);
+        // Redis compares strings by its locale.
+        Program.optional("redis-server", "--bind", "127.0.0.1", "--port", port, "--save", "")
+                .in(directory)
+                .env("LC_ALL", "C")
+                .start();
         try (Served served = new Served();
                 Client redis = await().atMost(Duration.ofSeconds(60))
                         .ignoreExceptions()
@@ -56,20 +53,7 @@ class ScriptsAgainstRedisTest {
             List<String> lines = lines(redis.send("info", "server").contains("redis_version:7.0."));
             assertThat(lines).hasSizeGreaterThan(500);
             assertThat(String.join("\n", differences(lines, redis, balsa))).isEmpty();
-        } finally {
-            process.destroyForcibly().waitFor();
         }
-    }
-
-    private Process startRedis(int port) throws IOException {
-        ProcessBuilder redis =
-                new ProcessBuilder("redis-server", "--bind", "127.0.0.1", "--port", "" + port, "--save", "");
-        // Redis compares strings by its locale.
-        redis.environment().put("LC_ALL", "C");
-        return redis.directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("redis.log").toFile())
-                .start();
     }
 
     private static List<String> lines(boolean isRedis70) throws IOException {

@@ -1,19 +1,17 @@
 package io.balsa.server.redis;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.api.Identity.Role;
 import io.balsa.config.BalsaConfig;
+import io.balsa.harness.Program;
 import io.balsa.internal.security.TestCertificates;
 import io.balsa.internal.security.TestCertificates.Issued;
 import io.balsa.redis.Conversation;
 import io.balsa.redis.Trust;
-import io.balsa.server.SaysWhySkipped;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.node.RunningNode;
 import io.lettuce.core.ClientOptions;
@@ -21,7 +19,6 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.SslOptions;
 import io.lettuce.core.api.StatefulRedisConnection;
-import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -33,7 +30,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
@@ -42,7 +38,6 @@ import redis.clients.jedis.RedisProtocol;
 import redis.clients.jedis.exceptions.JedisAccessControlException;
 
 /** Real clients against a real cluster of three nodes that requires TLS. */
-@ExtendWith(SaysWhySkipped.class)
 class SecureRedisTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String PASSWORD = "correct-horse";
@@ -103,10 +98,6 @@ class SecureRedisTest {
 
     @Test
     void redisCliConnectsWithAPasswordOrACertificate() throws Exception {
-        assumeTrue(
-                Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                        .anyMatch(directory -> Files.isExecutable(Path.of(directory, "redis-cli"))),
-                "redis-cli is not installed");
         String tls = "--tls --cacert " + operator.authorities();
         String user = tls + " --user app --pass " + PASSWORD;
         assertThat(redisCli(user + " set app:cli v")).isEqualTo("OK");
@@ -118,16 +109,10 @@ class SecureRedisTest {
         assertThat(redisCli("get app:cli")).startsWith("ERR plain text refused");
     }
 
-    private static String redisCli(String arguments) throws Exception {
-        String command = "redis-cli --no-auth-warning -p " + port(2) + " " + arguments;
-        Process process =
-                new ProcessBuilder(command.split(" ")).redirectErrorStream(true).start();
-        try {
-            assertThat(process.waitFor(PATIENCE)).isTrue();
-            return new String(process.getInputStream().readAllBytes(), UTF_8).strip();
-        } finally {
-            process.destroyForcibly();
-        }
+    private static String redisCli(String arguments) {
+        return Program.optional("redis-cli", "--no-auth-warning", "-p", port(2), arguments.split(" "))
+                .run()
+                .strip();
     }
 
     @Test
