@@ -7,6 +7,10 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level %logger{24} - %msg%n</pattern>
     </encoder>
   </appender>
+  <appender name="jdk" class="io.balsa.transport.aeron.JdkLogAppender"/>
+  <logger name="io.balsa.transport.aeron">
+    <appender-ref ref="jdk"/>
+  </logger>
   <logger name="io.balsa" level="${BALSA_LOG_LEVEL:-WARN}"/>
   <logger name="redis.clients" level="OFF"/>
   <logger name="io.lettuce" level="ERROR"/>

@@ -11,14 +11,18 @@ import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.api.ReplicatedStateMachine;
+import io.balsa.harness.CleanUp;
 import io.balsa.harness.Program;
 import io.balsa.server.cluster.FreePorts;
+import io.balsa.server.cluster.UdpRelay;
 import io.balsa.transport.aeron.AeronClientTransport;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,7 +30,6 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,17 +52,9 @@ class StreamProcessesTest {
     private Path directory;
 
     private final List<Program> nodes = new ArrayList<>();
-    private final List<LossyRelay> relays = new ArrayList<>();
+    private final List<AtomicLong> dropped = new ArrayList<>();
     private final List<String> addresses = new ArrayList<>();
     private final AtomicLong busyReplies = new AtomicLong();
-
-    @AfterEach
-    void stopCluster() throws InterruptedException {
-        for (Program node : nodes) {
-            node.kill();
-        }
-        relays.forEach(LossyRelay::close);
-    }
 
     @Test
     void everyReplicaSeesAMillionCommandsInOrderWithoutAGap() throws Exception {
@@ -83,7 +78,7 @@ class StreamProcessesTest {
             assertThat(pipeline.applied.get()).isEqualTo(COMMANDS);
             assertThat(pipeline.stream.isBroken()).isFalse();
             assertEveryReplicaIsAt(COMMANDS, pipeline.lastIndex);
-            assertThat(relays).allMatch(relay -> relay.dropped() > 0, "dropped datagrams");
+            assertThat(dropped).allMatch(count -> count.get() > 0, "dropped datagrams");
         }
     }
 
@@ -157,13 +152,30 @@ class StreamProcessesTest {
                 .transport(AeronClientTransport::open);
     }
 
+    private UdpRelay.Filter dropOneInAHundred() {
+        SplittableRandom random = new SplittableRandom(1);
+        AtomicLong count = new AtomicLong();
+        dropped.add(count);
+        return (datagram, route) -> {
+            if (random.nextInt(100) == 0) {
+                count.incrementAndGet();
+            } else {
+                route.send(datagram);
+            }
+        };
+    }
+
     private void startCluster() throws IOException {
         List<String> members = new ArrayList<>();
+        UdpRelay relay = CleanUp.later(new UdpRelay());
         for (int port : FreePorts.udp(3)) {
-            relays.add(new LossyRelay(port));
-            addresses.add(LossyRelay.HOST + ":" + port);
+            UdpRelay.Filter lossy = dropOneInAHundred();
+            // A second loopback address, which Linux has without configuration.
+            relay.add(new InetSocketAddress("127.0.0.2", port), port, _ -> lossy);
+            addresses.add("127.0.0.2:" + port);
             members.add("{ id = %d, address = \"%s\" }".formatted(addresses.size(), addresses.getLast()));
         }
+        relay.start();
         for (int id = 1; id <= members.size(); id++) {
             String config = """
                 balsa.cluster { name = stream, members = %s }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Real datagrams through a {@link Relay} that delays and drops them. */
+/** Real datagrams through a {@link SlowLink} that delays and drops them. */
 @Timeout(60)
 class CongestedLinkTest {
     private static final int LONG = 500_000;
@@ -51,7 +51,7 @@ class CongestedLinkTest {
     @ParameterizedTest
     @EnumSource(names = {"EMBEDDED", "DEDICATED"})
     void aLongFrameIsNotSentAgainAndAgain(DriverMode mode) throws IOException {
-        try (Pair pair = new Pair(config(mode, ""), Relay.Path.CONGESTED)) {
+        try (Pair pair = new Pair(config(mode, ""), SlowLink.Path.CONGESTED)) {
             pair.transfer(List.of(random(LONG)));
             assertThat(pair.relay.droppedDatagrams()).isPositive();
             assertThat(pair.relay.offeredBytes()).isLessThan(4L * LONG);
@@ -66,7 +66,7 @@ class CongestedLinkTest {
                         .aeronDirectoryName(directory.toString())
                         .dirDeleteOnStart(true)
                         .threadingMode(ThreadingMode.SHARED));
-                Pair pair = new Pair(config(DriverMode.EXTERNAL, directory.toString()), Relay.Path.DISTANT)) {
+                Pair pair = new Pair(config(DriverMode.EXTERNAL, directory.toString()), SlowLink.Path.DISTANT)) {
             pair.relay.lose(number -> number == 3);
             pair.transfer(List.of(random(50_000)));
             assertThat(pair.relay.smallestWindow()).isLessThan(64 * 1024);
@@ -76,7 +76,7 @@ class CongestedLinkTest {
     @Test
     void aLinkWithoutLossKeepsItsWholeWindowAndItsDatagramsFitAWireGuardTunnel() throws IOException {
         AeronConfig config = config(DriverMode.EMBEDDED, "");
-        try (Pair pair = new Pair(config, Relay.Path.DISTANT)) {
+        try (Pair pair = new Pair(config, SlowLink.Path.DISTANT)) {
             // No more than fits the smallest socket buffers.
             pair.transfer(List.of(random(50_000)));
             assertThat(pair.relay.naks()).isZero();
@@ -93,7 +93,7 @@ class CongestedLinkTest {
     void aSenderRetransmitsOnceInARoundTripToAReceiverWithoutCongestionControl() throws IOException {
         AeronConfig config =
                 AeronConfig.of("balsa.transport { udp.congestion-control = false, links.liveness-timeout = 30s }");
-        try (Pair pair = new Pair(config, new Relay.Path(Long.MAX_VALUE, 100_000_000, LONG))) {
+        try (Pair pair = new Pair(config, new SlowLink.Path(Long.MAX_VALUE, 100_000_000, LONG))) {
             // The sender learns the round trip at the first loss.
             pair.relay.lose(number -> number == 0);
             pair.transfer(List.of(random(1_000)));
@@ -111,7 +111,7 @@ class CongestedLinkTest {
 
     @Test
     void framesSurviveScatteredLossInOrder() throws IOException {
-        try (Pair pair = new Pair(config(DriverMode.EMBEDDED, ""), new Relay.Path(Long.MAX_VALUE, 500_000, LONG))) {
+        try (Pair pair = new Pair(config(DriverMode.EMBEDDED, ""), new SlowLink.Path(Long.MAX_VALUE, 500_000, LONG))) {
             Random random = new Random(1);
             pair.relay.lose(_ -> random.nextInt(20) == 0);
             pair.transfer(random.ints(100, 1, 5_000)
@@ -124,7 +124,7 @@ class CongestedLinkTest {
     @Test
     @Tag("thorough")
     void underLoadLittleIsSentTwice() throws IOException {
-        try (Pair pair = new Pair(config(DriverMode.EMBEDDED, ""), Relay.Path.CONGESTED)) {
+        try (Pair pair = new Pair(config(DriverMode.EMBEDDED, ""), SlowLink.Path.CONGESTED)) {
             List<byte[]> frames = new Random(1)
                     .ints(700, 9_000, 11_000)
                     .mapToObj(CongestedLinkTest::random)
@@ -136,7 +136,7 @@ class CongestedLinkTest {
 
     @Test
     void aClientsLinkIsControlledAndReportsProgressBothWays() throws IOException {
-        try (Pair pair = new Pair(config(DriverMode.EMBEDDED, ""), Relay.Path.CONGESTED)) {
+        try (Pair pair = new Pair(config(DriverMode.EMBEDDED, ""), SlowLink.Path.CONGESTED)) {
             ClientTransport client = pair.fixture.openClient();
             client.connect(pair.relay.address());
             byte[] frame = random(LONG / 2);
@@ -158,7 +158,7 @@ class CongestedLinkTest {
     /** Member 1 reaches member 2 through a relay. Keeps what arrives anywhere. */
     private static final class Pair implements AutoCloseable, TransportHandler, ClientTransport.FrameHandler {
         final AeronFixture fixture;
-        final Relay relay;
+        final SlowLink relay;
         final Transport one;
         final Transport two;
         final List<byte[]> frames = new ArrayList<>();
@@ -167,11 +167,12 @@ class CongestedLinkTest {
         int clientProgress;
         int nodeProgress;
 
-        Pair(AeronConfig config, Relay.Path path) {
+        Pair(AeronConfig config, SlowLink.Path path) throws IOException {
             fixture = new AeronFixture(config);
             one = fixture.open(1);
             two = fixture.open(2);
-            relay = new Relay(Channels.port(fixture.membership().voters().get(1).address()), path);
+            relay = new SlowLink(
+                    Channels.port(fixture.membership().voters().get(1).address()), path);
         }
 
         boolean turn() {

@@ -5,15 +5,10 @@ import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import io.balsa.server.cluster.UdpRelay;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
-import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.channels.DatagramChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,7 +18,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A relay on the loopback interface in front of every member of a test, and of every client that uses it. It looks for texts in the datagrams
@@ -39,26 +33,23 @@ final class Wiretap implements AutoCloseable {
 
     private final List<String> watched;
     private final Set<String> seen = ConcurrentHashMap.newKeySet();
-    private final List<Port> ports = new ArrayList<>();
+    private final UdpRelay relay = new UdpRelay();
     /** A client's port and the relay's port in front of it, both ways. Session ids hold the port for replies. */
     private final Map<Integer, Integer> swaps = new HashMap<>();
 
-    private final ByteBuffer buffer = ByteBuffer.allocate(1 << 16).order(ByteOrder.LITTLE_ENDIAN);
     private Function<byte[], List<byte[]>> filter = List::of;
     private Predicate<byte[]> isDropped = datagram -> false;
     private boolean removesMarks;
+    private int unsolicited;
 
-    Wiretap(Membership real, String... watched) {
+    Wiretap(Membership real, String... watched) throws IOException {
         this.watched = List.of(watched);
-        membership = Membership.of(real.all().stream()
-                .map(member -> new Member(
-                        member.id(), "127.0.0.1:" + relayTo(Channels.port(member.address())), member.priority()))
-                .toList());
-    }
-
-    private int relayTo(int port) {
-        ports.add(new Port(port));
-        return ports.getLast().front.socket().getLocalPort();
+        List<Member> members = new ArrayList<>();
+        for (Member member : real.all()) {
+            int port = relay.add(Channels.port(member.address()), _ -> this::pass);
+            members.add(new Member(member.id(), "127.0.0.1:" + port, member.priority()));
+        }
+        membership = Membership.of(members);
     }
 
     String address(int id) {
@@ -93,41 +84,21 @@ final class Wiretap implements AutoCloseable {
 
     /** How many sockets of nodes have sent to the port that a client named, instead of to the source of the client's datagrams. */
     int unsolicited() {
-        return ports.stream()
-                .skip(membership.all().size())
-                .mapToInt(port -> port.backs.size())
-                .sum();
+        return unsolicited;
     }
 
     /** Gives each sender a new source port, as a NAT does that has lost its table. */
     void changeMappings() throws IOException {
-        for (Port port : ports) {
-            for (DatagramChannel back : port.backs.values()) {
-                back.close();
-            }
-            port.backs.clear();
-        }
+        relay.forgetSenders(0);
     }
 
     void turn() {
-        try {
-            for (int i = 0; i < ports.size(); i++) {
-                ports.get(i).turn();
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        relay.turn();
     }
 
-    private @Nullable SocketAddress receive(DatagramChannel channel) throws IOException {
-        SocketAddress from = channel.receive(buffer.clear());
-        buffer.flip();
-        return from;
-    }
-
-    private void pass(DatagramChannel by, SocketAddress to) throws IOException {
+    private void pass(ByteBuffer buffer, UdpRelay.Route route) throws IOException {
         int type = buffer.getShort(HeaderFlyweight.TYPE_FIELD_OFFSET);
-        swapPort(type);
+        swapPort(buffer, type);
         if (removesMarks && type == HeaderFlyweight.HDR_TYPE_SETUP) {
             new SetupFlyweight(buffer).ttl(0);
         }
@@ -140,11 +111,11 @@ final class Wiretap implements AutoCloseable {
         }
         boolean hasData = type == HeaderFlyweight.HDR_TYPE_DATA && datagram.length > DATA_HEADER_LENGTH;
         for (byte[] sent : hasData ? filter.apply(datagram) : List.of(datagram)) {
-            by.send(ByteBuffer.wrap(sent), to);
+            route.send(ByteBuffer.wrap(sent));
         }
     }
 
-    private void swapPort(int type) {
+    private void swapPort(ByteBuffer buffer, int type) throws IOException {
         boolean isFromSender = type == HeaderFlyweight.HDR_TYPE_DATA
                 || type == HeaderFlyweight.HDR_TYPE_PAD
                 || type == HeaderFlyweight.HDR_TYPE_SETUP;
@@ -157,51 +128,18 @@ final class Wiretap implements AutoCloseable {
             return;
         }
         if (type == HeaderFlyweight.HDR_TYPE_SETUP && stream != Channels.REPLY_STREAM && !swaps.containsKey(port)) {
-            int front = relayTo(port);
+            int front = relay.add(port, _ -> {
+                unsolicited++;
+                return this::pass;
+            });
             swaps.put(port, front);
             swaps.put(front, port);
         }
         buffer.putShort(sessionAt + Short.BYTES, swaps.getOrDefault(port, port).shortValue());
     }
 
-    private static DatagramChannel open() {
-        try {
-            DatagramChannel channel = DatagramChannel.open();
-            channel.setOption(StandardSocketOptions.SO_RCVBUF, 4 << 20).configureBlocking(false);
-            return channel.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     @Override
-    public void close() throws IOException {
-        for (Port port : ports) {
-            port.front.close();
-            for (DatagramChannel back : port.backs.values()) {
-                back.close();
-            }
-        }
-    }
-
-    private final class Port {
-        final DatagramChannel front = open();
-        final Map<SocketAddress, DatagramChannel> backs = new HashMap<>();
-        private final InetSocketAddress target;
-
-        Port(int target) {
-            this.target = new InetSocketAddress(InetAddress.getLoopbackAddress(), target);
-        }
-
-        void turn() throws IOException {
-            for (SocketAddress from = receive(front); from != null; from = receive(front)) {
-                pass(backs.computeIfAbsent(from, _ -> open()), target);
-            }
-            for (Map.Entry<SocketAddress, DatagramChannel> back : backs.entrySet()) {
-                while (receive(back.getValue()) != null) {
-                    pass(front, back.getKey());
-                }
-            }
-        }
+    public void close() {
+        relay.close();
     }
 }

@@ -36,7 +36,7 @@ class AlteredDatagramsTest {
     private Client client;
 
     @BeforeEach
-    void open() {
+    void open() throws IOException {
         network = new TlsNetwork(directory, "");
         wiretap = new Wiretap(network.membership, TlsNetwork.SECRET);
         network.alsoTurn(wiretap::turn);

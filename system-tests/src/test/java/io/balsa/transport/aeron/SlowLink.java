@@ -2,37 +2,26 @@ package io.balsa.transport.aeron;
 
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
+import io.balsa.server.cluster.UdpRelay;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
-import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.channels.DatagramChannel;
 import java.util.ArrayDeque;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.function.LongPredicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A slow, lossy path on the loopback interface to one UDP port. Datagrams to that port pass a bounded queue at a limited rate. Both directions are
  * delayed. It has no thread: the test calls {@link #turn}.
  */
-final class Relay implements AutoCloseable {
-    private static final int SOCKET_BUFFER = 4 << 20;
+final class SlowLink implements AutoCloseable {
     /** Of UDP and IPv4. */
     private static final int HEADERS = 28;
 
-    private final InetSocketAddress target;
+    private final UdpRelay relay = new UdpRelay();
     private final Path path;
-    private final DatagramChannel front;
-    private final Map<SocketAddress, DatagramChannel> backs = new HashMap<>();
+    private final int port;
     private final ArrayDeque<Datagram> forward = new ArrayDeque<>();
     private final ArrayDeque<Datagram> backward = new ArrayDeque<>();
-    private final ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 16).order(ByteOrder.LITTLE_ENDIAN);
     /** Stands still while the process is paused, as the driver's does. Otherwise a pause would shorten the round trip that the driver sees. */
     private final TurnClock clock = new TurnClock();
 
@@ -53,26 +42,15 @@ final class Relay implements AutoCloseable {
         static final Path DISTANT = new Path(Long.MAX_VALUE, 10_000_000, Integer.MAX_VALUE);
     }
 
-    private record Datagram(long dueNs, ByteBuffer bytes, DatagramChannel from, SocketAddress to) {}
+    private record Datagram(long dueNs, ByteBuffer bytes, UdpRelay.Route route) {}
 
-    Relay(int targetPort, Path path) {
-        this.target = new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort);
+    SlowLink(int targetPort, Path path) throws IOException {
         this.path = path;
-        this.front = open();
-    }
-
-    private static DatagramChannel open() {
-        try {
-            DatagramChannel channel = DatagramChannel.open();
-            channel.setOption(StandardSocketOptions.SO_RCVBUF, SOCKET_BUFFER).configureBlocking(false);
-            return channel.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        this.port = relay.add(targetPort, _ -> this::onDatagram);
     }
 
     String address() {
-        return "127.0.0.1:" + front.socket().getLocalPort();
+        return "127.0.0.1:" + port;
     }
 
     /** Also drops the datagrams with data whose numbers, counted from 0, pass the test. */
@@ -83,14 +61,7 @@ final class Relay implements AutoCloseable {
     void turn() {
         try {
             long nowNs = clock.advance();
-            for (SocketAddress from = receive(front); from != null; from = receive(front)) {
-                onForward(backs.computeIfAbsent(from, _ -> open()), nowNs);
-            }
-            for (Map.Entry<SocketAddress, DatagramChannel> back : backs.entrySet()) {
-                while (receive(back.getValue()) != null) {
-                    onBackward(back.getKey(), nowNs);
-                }
-            }
+            relay.turn();
             sendDue(forward, nowNs);
             sendDue(backward, nowNs);
         } catch (IOException e) {
@@ -98,15 +69,17 @@ final class Relay implements AutoCloseable {
         }
     }
 
-    private @Nullable SocketAddress receive(DatagramChannel channel) throws IOException {
-        SocketAddress from = channel.receive(buffer.clear());
-        buffer.flip();
-        return from;
+    private void onDatagram(ByteBuffer buffer, UdpRelay.Route route) {
+        if (route.isReply()) {
+            onBackward(buffer, route, clock.nanoTime());
+        } else {
+            onForward(buffer, route, clock.nanoTime());
+        }
     }
 
-    private void onForward(DatagramChannel back, long nowNs) {
+    private void onForward(ByteBuffer buffer, UdpRelay.Route route, long nowNs) {
         int length = buffer.remaining();
-        boolean isData = type() == HeaderFlyweight.HDR_TYPE_DATA && length > DataHeaderFlyweight.HEADER_LENGTH;
+        boolean isData = type(buffer) == HeaderFlyweight.HDR_TYPE_DATA && length > DataHeaderFlyweight.HEADER_LENGTH;
         offeredBytes += isData ? length : 0;
         longestDatagram = Math.max(longestDatagram, length);
         double queued = Math.max(0, freeAtNs - nowNs) / 1e9 * path.bytesPerSecond();
@@ -115,31 +88,31 @@ final class Relay implements AutoCloseable {
             return;
         }
         freeAtNs = Math.max(freeAtNs, nowNs) + (length + HEADERS) * 1_000_000_000L / path.bytesPerSecond();
-        forward.add(new Datagram(freeAtNs + path.delayNs(), copy(), back, target));
+        forward.add(new Datagram(freeAtNs + path.delayNs(), copy(buffer), route));
     }
 
-    private void onBackward(SocketAddress to, long nowNs) {
+    private void onBackward(ByteBuffer buffer, UdpRelay.Route route, long nowNs) {
         int windowOffset = 24;
-        if (type() == HeaderFlyweight.HDR_TYPE_NAK) {
+        if (type(buffer) == HeaderFlyweight.HDR_TYPE_NAK) {
             naks++;
-        } else if (type() == HeaderFlyweight.HDR_TYPE_SM && buffer.getInt(windowOffset) > 0) {
+        } else if (type(buffer) == HeaderFlyweight.HDR_TYPE_SM && buffer.getInt(windowOffset) > 0) {
             smallestWindow = Math.min(smallestWindow, buffer.getInt(windowOffset));
         }
-        backward.add(new Datagram(nowNs + path.delayNs(), copy(), front, to));
+        backward.add(new Datagram(nowNs + path.delayNs(), copy(buffer), route));
     }
 
-    private int type() {
+    private static int type(ByteBuffer buffer) {
         return buffer.getShort(HeaderFlyweight.TYPE_FIELD_OFFSET);
     }
 
-    private ByteBuffer copy() {
+    private static ByteBuffer copy(ByteBuffer buffer) {
         return ByteBuffer.allocate(buffer.remaining()).put(buffer).flip();
     }
 
     private static void sendDue(ArrayDeque<Datagram> queue, long nowNs) throws IOException {
         while (!queue.isEmpty() && queue.getFirst().dueNs() - nowNs <= 0) {
             Datagram next = queue.removeFirst();
-            next.from().send(next.bytes(), next.to());
+            next.route().send(next.bytes());
         }
     }
 
@@ -171,10 +144,7 @@ final class Relay implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
-        front.close();
-        for (DatagramChannel back : backs.values()) {
-            back.close();
-        }
+    public void close() {
+        relay.close();
     }
 }

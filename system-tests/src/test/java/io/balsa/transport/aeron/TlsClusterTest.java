@@ -170,7 +170,7 @@ class TlsClusterTest {
     /** Without TLS the relay sees all three texts, which shows that it would. */
     @ParameterizedTest
     @ValueSource(strings = {"off", "require"})
-    void aRelayReadsCommandsResultsAndSnapshotsOnlyWithoutTls(String mode) {
+    void aRelayReadsCommandsResultsAndSnapshotsOnlyWithoutTls(String mode) throws IOException {
         Wiretap wiretap = new Wiretap(real, COMMAND, RESULT, SNAPSHOT);
         opened.push(wiretap);
         repeat(wiretap::turn);
