@@ -93,6 +93,7 @@
     <jmh.version>1.37</jmh.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>3.2.4</jackson.version>
+    <guava.version>33.5.0-jre</guava.version>
     <pcollections.version>5.0.0</pcollections.version>
     <slf4j.version>2.0.20</slf4j.version>
     <!-- 2.0.20 of the bridge was never published; it works with any 2.0.x of the API. -->

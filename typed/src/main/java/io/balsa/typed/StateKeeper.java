@@ -2,6 +2,7 @@ package io.balsa.typed;
 
 import io.balsa.api.StateInspector;
 import io.balsa.api.StateSnapshot;
+import io.balsa.typed.internal.state.FrozenCopy;
 import io.balsa.typed.internal.state.IterationOrder;
 import io.balsa.typed.internal.state.Part;
 import io.balsa.typed.internal.state.ReadBack;
@@ -132,6 +133,11 @@ final class StateKeeper<S> implements StateInspector {
         if (Sharing.isImmutable(part, live)) {
             return new Verified(out -> writeFrozen(live, readBack, out), false, check);
         }
+        S frozen = FrozenCopy.of(part, live);
+        if (frozen != null) {
+            readBack.expectCopyOf(live);
+            return new Verified(out -> writeTables(frozen, readBack, out), false, check);
+        }
         if (copy != null) {
             String shared = Sharing.findShared(part, live, copy);
             if (shared == null) {
@@ -176,9 +182,20 @@ final class StateKeeper<S> implements StateInspector {
         codec.write(frozen, out);
     }
 
+    /** On the thread that writes the snapshot. The copy was built as a restore would build it, so a difference is the state's fault. */
+    private void writeTables(S frozen, ReadBack readBack, OutputStream out) throws IOException {
+        readBack.expect(frozen);
+        if (!readBack.isFaithful()) {
+            throw new IOException(
+                    "the snapshot would not restore the state. Look for a record whose constructor changes"
+                            + " a component, and for an element that was changed while it was in a set");
+        }
+        codec.write(frozen, out);
+    }
+
     /** A node goes on without copies, because without snapshots its log would fill the disk. */
     private void refuseCopy(String problem) {
-        String message = problem + ". Copy every mutable part, or use persistent collections";
+        String message = problem + ". Copy every mutable part, or keep the large parts in a Table";
         if (isUnderTest) {
             throw new AssertionError(message);
         }

@@ -110,7 +110,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
 
     /**
      * A copy of the state that later commands do not change, so that another thread can encode the snapshot. A copy that shares a
-     * mutable part with the state is refused. An immutable state, such as one of persistent collections, needs no copy.
+     * mutable part with the state is refused. A state that keeps its large parts in a {@link Table} needs no copy.
      *
      * @return null (the default) to encode a mutable state on the event loop, which suits a state of up to a few megabytes
      */

@@ -137,7 +137,8 @@ final class StateHasher {
             onReturned(beganNs, endedNs);
         }
         if (onLoop.ns > limitNs) {
-            String advice = inspector == null ? "Update the hash in apply" : "Keep the state in persistent collections";
+            String advice =
+                    inspector == null ? "Update the hash in apply" : "Keep the large parts of the state in a Table";
             disable(
                     "takes " + onLoop.ns / 1_000_000 + " ms. " + advice
                             + ", or set balsa.divergence.state-hash-percent = 0",

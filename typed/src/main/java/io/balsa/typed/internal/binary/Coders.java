@@ -36,6 +36,9 @@ final class Coders {
         if (Scalar.of(raw) instanceof Scalar scalar) {
             return ScalarCoder.of(scalar);
         }
+        if (Container.of(raw) == Container.TABLE) {
+            return new TableCoder(of(type.arguments().getFirst()), of(type.content()));
+        }
         if (Container.of(raw) instanceof Container container) {
             Coder plain = ofContainer(container, type);
             Container linked = container.kind().isMap() ? Container.LINKED_MAP : Container.LINKED_SET;

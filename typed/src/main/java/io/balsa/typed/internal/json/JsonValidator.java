@@ -53,8 +53,8 @@ public final class JsonValidator {
         }
         switch (parser.currentToken()) {
             case START_ARRAY -> {
-                while (next() != JsonToken.END_ARRAY) {
-                    validate(shape instanceof Shape.Generic generic ? generic.item(0) : null);
+                for (int i = 0; next() != JsonToken.END_ARRAY; i++) {
+                    validate(shape instanceof Shape.Generic generic ? generic.item(i) : null);
                 }
             }
             case START_OBJECT -> validateObject(shape);

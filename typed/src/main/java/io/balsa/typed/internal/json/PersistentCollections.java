@@ -20,7 +20,7 @@ import tools.jackson.databind.type.MapType;
 import tools.jackson.databind.type.TypeFactory;
 import tools.jackson.databind.util.StdConverter;
 
-/** Reads a persistent collection as its counterpart in the JDK, and converts it. */
+/** Reads a persistent collection as its counterpart in the JDK, and converts it. Also selects the reader of {@link TableArrays}. */
 public final class PersistentCollections extends SimpleDeserializers {
     private static final long serialVersionUID = 1;
 
@@ -46,6 +46,9 @@ public final class PersistentCollections extends SimpleDeserializers {
             KeyDeserializer keys,
             TypeDeserializer valueTypes,
             ValueDeserializer<?> values) {
+        if (TableArrays.isArray(type)) {
+            return new TableArrays.Reader(type);
+        }
         return converting(
                 type, factory -> factory.constructMapType(TreeMap.class, type.getKeyType(), type.getContentType()));
     }

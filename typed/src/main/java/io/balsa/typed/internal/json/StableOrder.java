@@ -46,7 +46,7 @@ public final class StableOrder extends ValueSerializerModifier {
     @Override
     public ValueSerializer<?> modifyMapSerializer(
             SerializationConfig config, MapType type, BeanDescription.Supplier bean, ValueSerializer<?> plain) {
-        return new Sorting(plain);
+        return TableArrays.isArray(type) ? new TableArrays.Writer(type) : new Sorting(plain);
     }
 
     private final class Sorting extends DelegatingSerializer {

@@ -1,6 +1,9 @@
 package io.balsa.typed.internal.model;
 
 import io.balsa.typed.internal.schema.Shape.Kind;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,7 +33,11 @@ public enum Container {
     SORTED_MAP(Kind.SORTED_MAP),
     PERSISTENT_LIST(Kind.LIST),
     PERSISTENT_SET(Kind.SORTED_SET),
-    PERSISTENT_MAP(Kind.SORTED_MAP);
+    PERSISTENT_MAP(Kind.SORTED_MAP),
+    TABLE(Kind.SORTED_MAP);
+
+    /** By name, because the package of the API depends on this one. */
+    private static final String TABLE_CLASS = "io.balsa.typed.Table";
 
     private final Kind kind;
 
@@ -52,6 +59,7 @@ public enum Container {
             case "org.pcollections.PVector", "org.pcollections.TreePVector" -> PERSISTENT_LIST;
             case "org.pcollections.PSortedSet", "org.pcollections.TreePSet" -> PERSISTENT_SET;
             case "org.pcollections.PSortedMap", "org.pcollections.TreePMap" -> PERSISTENT_MAP;
+            case TABLE_CLASS -> TABLE;
             default -> null;
         };
     }
@@ -63,6 +71,10 @@ public enum Container {
             case SortedMap<?, ?> map -> map.comparator();
             default -> null;
         };
+        if (comparator instanceof KeyComparator) {
+            // Copied from a table. Its order is the natural one, except for records.
+            return value instanceof SortedSet<?> set && !set.isEmpty() && set.first() instanceof Record;
+        }
         return comparator != null && !comparator.equals(Comparator.naturalOrder());
     }
 
@@ -90,6 +102,9 @@ public enum Container {
     }
 
     public Map<@Nullable Object, @Nullable Object> newMap() {
+        if (this == TABLE) {
+            return TableFactory.create();
+        }
         return kind.isSorted() ? new TreeMap<>() : new LinkedHashMap<>();
     }
 
@@ -100,6 +115,28 @@ public enum Container {
 
     Object empty() {
         return finish(kind.isMap() ? newMap() : newCollection());
+    }
+
+    private static final class TableFactory {
+        private static final MethodHandle CONSTRUCTOR = findConstructor();
+
+        private static MethodHandle findConstructor() {
+            try {
+                return MethodHandles.lookup()
+                        .findConstructor(Class.forName(TABLE_CLASS), MethodType.methodType(void.class));
+            } catch (ReflectiveOperationException e) {
+                throw new LinkageError(TABLE_CLASS, e);
+            }
+        }
+
+        @SuppressWarnings("unchecked")
+        static Map<@Nullable Object, @Nullable Object> create() {
+            try {
+                return (Map<@Nullable Object, @Nullable Object>) CONSTRUCTOR.invoke();
+            } catch (Throwable e) {
+                throw Records.unchecked(e);
+            }
+        }
     }
 
     /** Loaded only if an application declares a type of PCollections. */

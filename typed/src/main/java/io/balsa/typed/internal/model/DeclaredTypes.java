@@ -47,6 +47,9 @@ public final class DeclaredTypes {
                     .forEach(variant -> add(variant, path + "/" + variant.raw().getSimpleName()));
         } else if (raw.isArray() || raw == Optional.class) {
             add(type.content(), path + "[]");
+        } else if (Container.of(raw) == Container.TABLE) {
+            TableTypes.check(type, path);
+            type.arguments().forEach(argument -> add(argument, path + "[]"));
         } else if (Container.of(raw) != null || Set.class.isAssignableFrom(raw) || Map.class.isAssignableFrom(raw)) {
             addCollection(type, path);
         } else {
@@ -86,7 +89,8 @@ public final class DeclaredTypes {
             throw refused(
                     "the key of " + path,
                     first,
-                    "use a String, an enum, a Short, Integer, Long or BigInteger, a UUID, an Instant or a LocalDate");
+                    "use a String, an enum, a Short, Integer, Long or BigInteger, a UUID, an Instant or a LocalDate; a"
+                            + " Table also takes records and BigDecimal");
         }
         if (container.kind().isSorted() && !Comparable.class.isAssignableFrom(first)) {
             throw refused(path + "[]", first, "the elements of a sorted set must implement Comparable");
@@ -94,11 +98,11 @@ public final class DeclaredTypes {
         type.arguments().forEach(argument -> add(argument, path + "[]"));
     }
 
-    private static boolean isKey(Class<?> type) {
+    static boolean isKey(Class<?> type) {
         return type.isEnum() || (Scalar.of(type) instanceof Scalar scalar && scalar.isKey());
     }
 
-    private static IllegalArgumentException refused(String path, Class<?> type, String advice) {
+    static IllegalArgumentException refused(String path, Class<?> type, String advice) {
         return new IllegalArgumentException(path + " has the unsupported type " + type.getName() + ": " + advice);
     }
 }

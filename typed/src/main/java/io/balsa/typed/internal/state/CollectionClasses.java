@@ -67,7 +67,7 @@ final class CollectionClasses {
 
     /** Null if the value behaves like the collection that a codec creates for its declared type. */
     static @Nullable String describeIfUnusual(Part part, Object value) {
-        if (part.container == null) {
+        if (part.container == null || part.isTable()) {
             return null;
         }
         String name = value.getClass().getName();

@@ -3,14 +3,13 @@ package io.balsa.typed.internal.state;
 import io.balsa.typed.internal.model.Container;
 import io.balsa.typed.internal.model.DeclaredType;
 import io.balsa.typed.internal.model.DefaultValue;
+import io.balsa.typed.internal.model.Records;
 import io.balsa.typed.internal.model.StoredNames;
 import io.balsa.typed.internal.schema.Scalar;
+import io.balsa.typed.internal.table.RowType;
 import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
-import java.lang.reflect.Field;
-import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -33,9 +32,10 @@ public final class Part {
         protected Part computeValue(Class<?> type) {
             Part root = create(DeclaredType.of(type), type.getSimpleName(), new HashMap<>());
             for (Part part : root.reachable()) {
-                part.hasImmutableItems = part.children.stream()
-                        .flatMap(child -> child.reachable().stream())
-                        .noneMatch(Part::mayBeMutable);
+                part.hasImmutableItems = part.isTable()
+                        || part.children.stream()
+                                .flatMap(child -> child.reachable().stream())
+                                .noneMatch(Part::mayBeMutable);
                 part.isImmutable = part.hasImmutableItems && !part.mayBeMutable();
             }
             return root;
@@ -109,7 +109,7 @@ public final class Part {
                 for (DeclaredType.Component component : type.components()) {
                     part.names.add(component.name());
                     part.slots.add(new Slot(
-                            getterOf(component.source()),
+                            Records.getterOf(component.source()).asType(MethodType.genericMethodType(1)),
                             component.defaultValue(),
                             StoredNames.isIgnored(component.source())));
                     part.children.add(create(
@@ -128,21 +128,6 @@ public final class Part {
             default -> type.arguments().forEach(argument -> part.children.add(create(argument, path + "[]", records)));
         }
         return part;
-    }
-
-    /** Reads the field where possible, because an accessor may return a copy or a view. */
-    private static MethodHandle getterOf(RecordComponent component) {
-        try {
-            Field field = component.getDeclaringRecord().getDeclaredField(component.getName());
-            MethodHandle getter = field.trySetAccessible()
-                    ? MethodHandles.lookup().unreflectGetter(field)
-                    : MethodHandles.publicLookup().unreflect(component.getAccessor());
-            return getter.asType(MethodType.genericMethodType(1));
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalArgumentException(
-                    component.getDeclaringRecord().getName() + " is not accessible: open its package to io.balsa.typed",
-                    e);
-        }
     }
 
     /** This part and all below it, in an order that depends only on the types. */
@@ -165,8 +150,17 @@ public final class Part {
                     .append(part.names)
                     .append(part.slots.stream().map(Slot::isIgnored).toList())
                     .append(part.children.stream().map(parts::indexOf).toList());
+            if (part.isTable()) {
+                text.append(part.reachable().stream()
+                        .map(each -> RowType.seedOf(each.type.raw()))
+                        .toList());
+            }
         }
         return text.toString();
+    }
+
+    boolean isTable() {
+        return container == Container.TABLE;
     }
 
     /** Whether the value itself may change, whatever its items are. */

@@ -1,6 +1,7 @@
 package io.balsa.typed.internal.state;
 
 import io.balsa.typed.internal.model.DefaultValue;
+import io.balsa.typed.internal.table.Tables;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
@@ -10,6 +11,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,6 +112,9 @@ public final class ReadBack {
     }
 
     private boolean readItems(PartReader reader, Part part, long place) {
+        if (part.isTable()) {
+            return readRows(reader, part, place);
+        }
         BitSet present = new BitSet();
         boolean isRead = reader.readItems(part, position -> {
             present.set(position);
@@ -129,6 +134,31 @@ public final class ReadBack {
                 restored.add(part.child(i), absent == null ? null : absent.create(), StateHash.placeOf(place, i));
             }
         }
+        return true;
+    }
+
+    private boolean readRows(PartReader reader, Part table, long place) {
+        var rows = new IntConsumer() {
+            @Nullable
+            Object key;
+
+            long hashes;
+
+            @Override
+            public void accept(int position) {
+                Object item = reader.read(table.child(position));
+                if (position % 2 == 0) {
+                    key = item;
+                } else {
+                    hashes += Tables.hashOfRow(key, item);
+                }
+            }
+        };
+        if (!reader.readItems(table, rows)) {
+            return false;
+        }
+        restored.addPresence(table, place);
+        restored.addRows(rows.hashes, place);
         return true;
     }
 

@@ -1,23 +1,23 @@
 package io.balsa.typed.internal.state;
 
+import static io.balsa.typed.internal.model.ScalarHash.mix;
+
 import io.balsa.api.StateInspector;
-import java.math.BigDecimal;
-import java.math.BigInteger;
-import java.time.Instant;
+import io.balsa.typed.internal.model.ScalarHash;
+import io.balsa.typed.internal.table.Tables;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.BooleanSupplier;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The hash of a state: the sum of one term for each value in it. A term depends on the value's <i>place</i>, a hash of the positions on the
- * path from the root. So the hash depends on iteration order, but its terms can be added in any order and by different threads.
+ * path from the root. So the hash depends on iteration order, but its terms can be added in any order and by different threads. A
+ * table maintains the hash of its rows, and adds one term.
  */
 public final class StateHash implements StateInspector.PendingHash {
     static final long ROOT = 1;
@@ -25,7 +25,6 @@ public final class StateHash implements StateInspector.PendingHash {
     /** Part of the format. Raise it with any change to the hash function. */
     private static final int VERSION = 1;
 
-    private static final long ODD = 0x9E3779B97F4A7C15L;
     /** A rough heap size of a value, with its share of a collection. */
     private static final int VALUE_BYTES = 32;
     /** So much is hashed faster than it is handed to another thread. */
@@ -59,7 +58,7 @@ public final class StateHash implements StateInspector.PendingHash {
 
     /** As {@link StateInspector#hashFormat}; never 0. */
     public static long formatOf(Part root) {
-        return mix(VERSION, ofText(root.layout())) | 1;
+        return mix(VERSION, ScalarHash.ofText(root.layout())) | 1;
     }
 
     /** As {@link StateInspector#beginHash}. */
@@ -148,12 +147,31 @@ public final class StateHash implements StateInspector.PendingHash {
                     add(part.child(i), part.component(value, i), placeOf(place, i));
                 }
             }
+        } else if (part.isTable()) {
+            addRows(Tables.hashOf(value), place);
+            bytes += VALUE_BYTES + (largeBytes == Long.MAX_VALUE ? 0 : bytesOfRows(part, (Map<?, ?>) value));
         } else {
             addContainer(part, value, place);
         }
         if (bytes - before > largeBytes) {
             large.put(place, new Large(part, value));
         }
+    }
+
+    /** The term of a table's rows, given the sum of their hashes. */
+    void addRows(long rowHashes, long place) {
+        sum += mix(place, rowHashes);
+    }
+
+    /** Stops once the table is known to be large. */
+    private long bytesOfRows(Part part, Map<?, ?> table) {
+        long least = 2L * VALUE_BYTES * table.size();
+        StateHash rows = new StateHash(null, Long.MAX_VALUE);
+        Iterator<?> items = part.items(table);
+        for (int i = 0; items.hasNext() && Math.max(least, rows.bytes) <= largeBytes; i++) {
+            rows.add(part.child(i), items.next(), ROOT);
+        }
+        return Math.max(least, rows.bytes);
     }
 
     private void addContainer(Part part, Object value, long place) {
@@ -196,48 +214,7 @@ public final class StateHash implements StateInspector.PendingHash {
             deferred.add(() -> addLeaf(value, place));
         } else {
             bytes += VALUE_BYTES + (long) (value instanceof byte[] array ? array.length : length);
-            sum += mix(~place, ofLeaf(value));
+            sum += mix(~place, ScalarHash.of(value));
         }
-    }
-
-    /** Uses no {@code hashCode}, which may differ between JDKs. The format covers the order of an enum's constants. */
-    @SuppressWarnings("EnumOrdinal")
-    private static long ofLeaf(Object value) {
-        return switch (value) {
-            case Long number -> number;
-            case String text -> ofText(text);
-            case Integer _, Short _, Byte _ -> ((Number) value).longValue();
-            case Enum<?> constant -> constant.ordinal();
-            case Boolean flag -> flag ? 1 : 0;
-            case Double _, Float _ -> Double.doubleToLongBits(((Number) value).doubleValue());
-            case byte[] array -> ofBytes(array);
-            case BigInteger number -> ofBytes(number.toByteArray());
-            case BigDecimal number -> mix(ofLeaf(number.unscaledValue()), number.scale());
-            case UUID id -> mix(mix(0, id.getMostSignificantBits()), id.getLeastSignificantBits());
-            case Instant time -> mix(time.getEpochSecond(), time.getNano());
-            default -> ofText(value.toString()); // a character, or a date or duration in ISO 8601
-        };
-    }
-
-    private static long ofText(String text) {
-        long hash = text.length();
-        for (int i = 0; i < text.length(); i++) {
-            hash = Long.rotateLeft(hash * ODD, 29) + text.charAt(i);
-        }
-        return hash;
-    }
-
-    private static long ofBytes(byte[] array) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(array);
-        return ((long) array.length << Integer.SIZE) | checksum.getValue();
-    }
-
-    /** A step of SplitMix64. */
-    private static long mix(long seed, long value) {
-        long mixed = seed + (value + 1) * ODD;
-        mixed = (mixed ^ (mixed >>> 30)) * 0xBF58476D1CE4E5B9L;
-        mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;
-        return mixed ^ (mixed >>> 31);
     }
 }

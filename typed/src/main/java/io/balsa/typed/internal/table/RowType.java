@@ -1,0 +1,100 @@
+package io.balsa.typed.internal.table;
+
+import static io.balsa.typed.internal.model.ScalarHash.mix;
+
+import io.balsa.typed.internal.model.Records;
+import io.balsa.typed.internal.model.ScalarHash;
+import io.balsa.typed.internal.model.StoredNames;
+import io.balsa.typed.internal.schema.Scalar;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.RecordComponent;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hashes keys and values by their runtime classes, because a table does not know its declared types. Values that a codec stores alike have
+ * the same hash. A change of this function needs a new {@link #VERSION}.
+ */
+public final class RowType {
+    private static final int VERSION = 1;
+    private static final long ABSENT = 0xA0761D6478BD642FL;
+    private static final MethodHandle HASH = Records.method(MethodHandles.lookup(), "hashOf", long.class, Object.class);
+    private static final ClassValue<RowType> TYPES = new ClassValue<>() {
+        @Override
+        protected RowType computeValue(Class<?> type) {
+            return new RowType(type);
+        }
+    };
+
+    private final long seed;
+    private final boolean isScalar;
+    /** {@code (Object)long} for each stored component. */
+    private final MethodHandle[] components;
+
+    private RowType(Class<?> type) {
+        seed = seedOf(type);
+        isScalar = Scalar.of(type) != null;
+        components = Arrays.stream(type.isRecord() ? type.getRecordComponents() : new RecordComponent[0])
+                .filter(component -> !StoredNames.isIgnored(component))
+                .map(Records::getterOf)
+                .map(getter -> getter.type().returnType().isPrimitive()
+                        ? Packing.toCell(getter)
+                        : MethodHandles.filterReturnValue(
+                                getter.asType(getter.type().generic()), HASH))
+                .toArray(MethodHandle[]::new);
+    }
+
+    /** Distinguishes the types that a sealed interface permits. Part of the hash format. */
+    public static long seedOf(Class<?> type) {
+        boolean isVariant = (type.isRecord() || type.isEnum())
+                && Arrays.stream(type.getInterfaces()).anyMatch(Class::isSealed);
+        return mix(VERSION, isVariant ? ScalarHash.ofText(StoredNames.of(type)) : 0);
+    }
+
+    /** Not linear in either argument, so that swapping the values of two rows changes their sum. */
+    static long hashOfRow(long keyHash, long valueHash) {
+        return mix(mix(0, keyHash), valueHash);
+    }
+
+    @SuppressWarnings("EnumOrdinal") // the hash format covers the order of the constants
+    static long hashOf(@Nullable Object value) {
+        return switch (value) {
+            case null -> ABSENT;
+            case Long number -> number;
+            case String text -> ScalarHash.ofText(text);
+            case Record _ -> TYPES.get(value.getClass()).hashOfRecord(value);
+            case Enum<?> constant -> mix(TYPES.get(constant.getDeclaringClass()).seed, constant.ordinal());
+            case Character character -> character;
+            // JSON reads a null Optional as an empty one.
+            case Optional<?> optional -> optional.isEmpty() ? ABSENT : mix(1, hashOf(optional.get()));
+            case Collection<?> elements -> hashOfAll(elements);
+            case Map<?, ?> map -> hashOfRow(hashOfAll(map.keySet()), hashOfAll(map.values()));
+            // Only an application's own codec supports other classes, and it does not use this hash.
+            default -> TYPES.get(value.getClass()).isScalar ? ScalarHash.of(value) : 0;
+        };
+    }
+
+    private static long hashOfAll(Collection<?> elements) {
+        long hash = elements.size();
+        for (Object element : elements) {
+            hash = mix(hash, hashOf(element));
+        }
+        return hash;
+    }
+
+    private long hashOfRecord(Object record) {
+        try {
+            long hash = seed;
+            for (MethodHandle component : components) {
+                hash = mix(hash, (long) component.invokeExact(record));
+            }
+            return hash;
+        } catch (Throwable e) {
+            throw Records.unchecked(e);
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.balsa.typed.internal.table;
+
+import io.balsa.typed.internal.model.Container;
+import org.jspecify.annotations.Nullable;
+
+/** What snapshots and state hashes need of a table, beyond its public methods. */
+public final class Tables {
+    private Tables() {}
+
+    /** The sum of {@link #hashOfRow} over all rows, in constant time. */
+    public static long hashOf(Object table) {
+        return treeOf(table).hash;
+    }
+
+    public static long hashOfRow(@Nullable Object key, @Nullable Object value) {
+        return RowType.hashOfRow(RowType.hashOf(key), RowType.hashOf(value));
+    }
+
+    /** A copy that another thread may read while the table changes, in constant time. */
+    public static Object copyOf(Object table) {
+        Object copy = Container.TABLE.newMap();
+        treeOf(copy).share(treeOf(table));
+        return copy;
+    }
+
+    static Tree treeOf(Object table) {
+        return ((TableView<?, ?>) table).tree;
+    }
+}
