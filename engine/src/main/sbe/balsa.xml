@@ -70,6 +70,7 @@
             <validValue name="CURSOR" description="Changes a named cursor of the feed; payload is the template `CursorEntry`">12</validValue>
             <validValue name="SCHEMA" sinceVersion="10" description="A part of the schema of a typed state machine. Payload: one byte of flags (1 first part, 2 last part), then ASCII text">14</validValue>
             <validValue name="RESTORED" sinceVersion="12" description="Follows the log that a restore has kept, and evicts every session. No payload">15</validValue>
+            <validValue name="UPGRADE" sinceVersion="14" description="Payload: an int32. Above 0, the state machine's version in force from here on; -1 holds upgrades, and -2 releases them">16</validValue>
         </enum>
         <enum name="RequestKind" encodingType="uint8">
             <validValue name="SUBMIT" description="Through the log">1</validValue>
@@ -113,6 +114,7 @@
             <validValue name="CHANGE_OF_LEARNERS" description="A CHANGE with LEARN or PROMOTE, which earlier releases would take for PUT">5</validValue>
             <validValue name="RESET_TIME" description="Sets the cluster time back; `target` is 1 to keep deadlines at their dates, else 0">6</validValue>
             <validValue name="CURSOR" sinceVersion="8" description="The payload is the template `CursorEntry`, and the answer is as io.balsa.internal.wire.CursorRequest describes">8</validValue>
+            <validValue name="HOLD_UPGRADE" sinceVersion="14" description="`target` is 1 to hold upgrades of the state machine, and 0 to release them">7</validValue>
         </enum>
         <enum name="CursorChange" encodingType="uint8">
             <validValue name="OPEN" description="Creates the cursor, or sets it. Index 0: a new one begins at 1, and another stays; -1: after this entry">1</validValue>
@@ -430,6 +432,14 @@
 
     <sbe:message name="ClockNotice" id="27" sinceVersion="5" description="From the leader to members that report their clocks, while any clock is skewed">
         <field name="timeMs" id="1" type="int64" description="The clock that the leader writes to the log, since the epoch"/>
+    </sbe:message>
+
+    <sbe:message name="CodeReport" id="82" sinceVersion="14" description="What the sender's state machine can apply; exchanged while that differs from what is in force">
+        <field name="schemaHash" id="1" type="int64" description="0 without a schema"/>
+        <field name="highestVersion" id="2" type="int32"/>
+        <field name="outdated" id="3" type="BooleanType" description="The sender has reached an entry that it cannot apply"/>
+        <field name="reply" id="4" type="BooleanType" description="Whether this answers a report; any other is answered"/>
+        <data name="schemaText" id="5" type="varDataEncoding" description="Empty if it does not fit a frame"/>
     </sbe:message>
 
     <sbe:message name="CheckReport" id="58" sinceVersion="9" description="From each member to the others: what its state machine has produced">

@@ -1,5 +1,6 @@
 package io.balsa.api;
 
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,15 @@ public interface Effects {
     }
 
     /**
+     * The {@linkplain StateMachine#highestVersion version} in force at the entry that is being applied, which is the same on every replica
+     * and in every replay. It begins at 0 and never falls. Queries and {@link StateMachine#snapshot} may ask too, but not
+     * {@link StateMachine#restore}.
+     */
+    default int versionInForce() {
+        return 0;
+    }
+
+    /**
      * Asks the engine to store the schema with the data, and to check it against stored ones. Call it from {@link StateMachine#attach}.
      *
      * @return whether it does
@@ -62,4 +72,21 @@ public interface Effects {
     default @Nullable String schemaInForce() {
         return null;
     }
+
+    /**
+     * Says what keeps a newer schema from coming into force; empty if this node knows of none. It differs between replicas.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default String upgradeObstacle() {
+        return "";
+    }
+
+    /**
+     * Sets a check that changes nothing, and throws {@link IllegalStateException} for a logged command that other replicas may apply under
+     * the schema in force, and this one cannot.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default void checkCommandsWith(Consumer<Command> check) {}
 }

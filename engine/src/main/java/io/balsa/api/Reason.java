@@ -43,7 +43,7 @@ public enum Reason {
     PLAIN_TEXT_REFUSED(18),
     /** Another process has resumed this client's session. This client submits no more commands; close it. */
     FENCED(19),
-    /** The node's state machine has diverged from the majority's, and answers no queries until it is repaired. Ask another node. */
+    /** The node's state machine has diverged from the majority's, or its code is too old for the log, so it answers no queries. Ask another node. */
     DIVERGED(20),
     /**
      * The cluster is read-only, because no majority of its members has room on its disk. Submit again once there is room. Commands for which

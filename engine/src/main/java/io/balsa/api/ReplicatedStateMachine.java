@@ -396,4 +396,19 @@ public interface ReplicatedStateMachine {
     default CompletableFuture<ClusterOutcome> resetClusterTime(boolean keepDeadlines, Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " does not reset the cluster time");
     }
+
+    /**
+     * Keeps a newer schema or {@linkplain StateMachine#highestVersion version} from coming into force, so that upgraded members can still be
+     * rolled back. The hold is replicated, and lasts until {@link #releaseUpgrade}. It needs the role {@code operate}.
+     *
+     * @param timeout after it the outcome is unknown. Repeating the request is safe
+     */
+    default CompletableFuture<ClusterOutcome> holdUpgrade(Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not hold upgrades");
+    }
+
+    /** Ends {@link #holdUpgrade}. The newer schema and version come into force as soon as the members have them. */
+    default CompletableFuture<ClusterOutcome> releaseUpgrade(Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not hold upgrades");
+    }
 }

@@ -152,6 +152,29 @@ public interface StateMachine {
     }
 
     /**
+     * The highest version of behaviour that this code implements. To change a rule, raise this number, keep the earlier rule, and choose
+     * between them by {@link Effects#versionInForce}. The leader puts a version in force when a majority has it and no running member lacks
+     * it. From then on, a node with a lower number refuses to start. Until then, write snapshots that the earlier release can read.
+     * Called once, when the node starts.
+     *
+     * @return not negative; 0 unless overridden
+     */
+    default int highestVersion() {
+        return 0;
+    }
+
+    /**
+     * Called at the entry that raises {@link Effects#versionInForce}, on every replica and in every replay. The rules of {@link #apply}
+     * apply here too, and {@link Effects} may be used.
+     *
+     * @param from the version that was in force; 0 in a new cluster
+     * @param to the version that is now in force, which can be more than one higher
+     * @param index of that entry
+     * @param clusterTimeMs of that entry
+     */
+    default void onVersionRaised(int from, int to, long index, long clusterTimeMs) {}
+
+    /**
      * Captures the current state for a snapshot. With a snapshot, a restarting node replays only the later entries, and the log before it
      * can be compacted. The event loop waits for this method, so it must return quickly however large the state is: return a view that
      * later commands do not change, such as the root of a persistent map.

@@ -58,4 +58,33 @@ public interface StateMachineSchema {
      * @hidden Internal, not part of the API.
      */
     record DecodedState(Runnable install, Consumer<String> checkWriter) {}
+
+    /** How this schema relates to another one. */
+    default Change changeFrom(String stored) {
+        return Change.EXTENDS;
+    }
+
+    /** Whether this schema has evolved safely from another one. */
+    default boolean isSuccessorOf(String other) {
+        return false;
+    }
+
+    /** A stored schema without the commands that a successor has removed, so that members with either can apply all that fits it. */
+    default String withoutRemoved(String stored, String successor) {
+        return stored;
+    }
+
+    /**
+     * Decides when a leader may put its schema in force.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    enum Change {
+        /** Members with the other schema may not be able to read this one, so it waits for them. */
+        EXTENDS,
+        /** They can read all of it, as after a rollback. */
+        NARROWS,
+        /** A breaking change: this code can apply no command under the other schema. */
+        REPLACES
+    }
 }

@@ -278,6 +278,16 @@ public final class Members {
         state.onFenced(isFenced);
     }
 
+    /** As {@link #onFenced}, for members whose state machine is too old for the log (Rule 73). */
+    public void onOutdated(IntPredicate isOutdated) {
+        state.onOutdated(isOutdated);
+    }
+
+    /** Whether another member has not been heard for some election timeouts. */
+    public boolean isSilent(int id) {
+        return state.isSilent.test(id);
+    }
+
     /** A frame of another node passed the check of histories, and told that one. */
     public void onHistory(int id, long history) {
         state.bootstrap.onHistory(id, history);

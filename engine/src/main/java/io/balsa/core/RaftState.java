@@ -93,8 +93,9 @@ final class RaftState {
 
     private int priority;
     private int stepsBelowHighestPriority;
-    private IntPredicate isSilent = id -> false;
+    IntPredicate isSilent = id -> false;
     private IntPredicate fenced = id -> false;
+    private IntPredicate outdated = _ -> false;
     private List<Member> learners = List.of();
     private Membership membership;
 
@@ -310,13 +311,18 @@ final class RaftState {
 
     void onFenced(IntPredicate members) {
         fenced = members;
-        isFenced = members.test(nodeId);
+        isFenced = isFenced(nodeId);
         stepsBelowHighestPriority = stepsBelowHighestPriority();
     }
 
-    /** Whether a member is known to be fenced. */
+    void onOutdated(IntPredicate members) {
+        outdated = members;
+        onFenced(fenced);
+    }
+
+    /** Whether a member is known to be fenced or outdated, and so should not lead. */
     boolean isFenced(int id) {
-        return fenced.test(id);
+        return fenced.test(id) || outdated.test(id);
     }
 
     /** A configuration was appended or came back by truncation, or learners came or went. */

@@ -1,5 +1,6 @@
 package io.balsa.simulator;
 
+import io.balsa.api.Command;
 import io.balsa.api.Effects;
 import io.balsa.api.StateMachineSchema;
 import java.util.ArrayDeque;
@@ -29,6 +30,11 @@ final class EchoedEffects {
     /** For the instance that is called first. */
     Effects first() {
         return new WithSchema() {
+            @Override
+            public void checkCommandsWith(Consumer<Command> check) {
+                real.checkCommandsWith(check);
+            }
+
             @Override
             public void schedule(long timer, long atMs) {
                 ofFirst = fold(ofFirst, timer, atMs);
@@ -107,6 +113,16 @@ final class EchoedEffects {
                 onSchema.accept(schema.text());
             }
             return isStored;
+        }
+
+        @Override
+        public int versionInForce() {
+            return real.versionInForce();
+        }
+
+        @Override
+        public String upgradeObstacle() {
+            return real.upgradeObstacle();
         }
 
         @Override

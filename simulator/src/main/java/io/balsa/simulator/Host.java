@@ -50,6 +50,8 @@ abstract class Host implements Caller {
     /** That the state machine of its last start declared; empty for none. */
     String schema = "";
 
+    int highestVersion;
+
     @Nullable
     RuntimeException failure;
 

@@ -187,6 +187,16 @@ public final class Node {
         return host.admitting().ask(cluster -> cluster.readmit(nodeId, timeout));
     }
 
+    /** As {@link io.balsa.RaftNode#holdUpgrade}. */
+    public ClusterCall holdUpgrade(Duration timeout) {
+        return host.ask(cluster -> cluster.holdUpgrade(true, timeout));
+    }
+
+    /** As {@link io.balsa.RaftNode#releaseUpgrade}. */
+    public ClusterCall releaseUpgrade(Duration timeout) {
+        return host.ask(cluster -> cluster.holdUpgrade(false, timeout));
+    }
+
     /** As {@link io.balsa.RaftNode#resetClusterTime}. */
     public ClusterCall resetClusterTime(boolean keepDeadlines, Duration timeout) {
         simulation.note("node %d is asked to reset the cluster time", id);
@@ -252,6 +262,17 @@ public final class Node {
      */
     public String declaredSchema() {
         return host.schema;
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public boolean isOutdated() {
+        NodeLoop loop = loop();
+        return loop != null && loop.service().isOutdated();
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public int declaredVersion() {
+        return host.highestVersion;
     }
 
     /** Its current options, or those of its last run. */

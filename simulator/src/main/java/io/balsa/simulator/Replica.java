@@ -114,6 +114,7 @@ final class Replica implements StateMachine {
         echoed = new EchoedEffects(simulation, effects, transcript, text -> node.host().schema = text);
         first.attach(echoed.first());
         second.attach(echoed.second());
+        node.host().highestVersion = first.highestVersion();
     }
 
     @Override
@@ -148,7 +149,7 @@ final class Replica implements StateMachine {
         simulation.observers().onSessionEvent(node, session, null, index);
         simulation.observers().onEvent(node, SimEvent.opened(session, owner, index, clusterTimeMs));
         transcript.onSessionOpened(session, owner, index, clusterTimeMs);
-        onSessionEvent(index, machine -> machine.onSessionOpened(session, owner, index, clusterTimeMs));
+        onEvent("session event", index, machine -> machine.onSessionOpened(session, owner, index, clusterTimeMs));
     }
 
     @Override
@@ -156,16 +157,26 @@ final class Replica implements StateMachine {
         simulation.observers().onSessionEvent(node, session, reason, index);
         simulation.observers().onEvent(node, SimEvent.ended(session, reason, index, clusterTimeMs));
         transcript.onSessionEnded(session, reason, index, clusterTimeMs);
-        onSessionEvent(index, machine -> machine.onSessionEnded(session, reason, index, clusterTimeMs));
+        onEvent("session event", index, machine -> machine.onSessionEnded(session, reason, index, clusterTimeMs));
     }
 
-    private void onSessionEvent(long index, Consumer<StateMachine> event) {
-        requireState("a session event");
+    @Override
+    public int highestVersion() {
+        return first.highestVersion();
+    }
+
+    @Override
+    public void onVersionRaised(int from, int to, long index, long clusterTimeMs) {
+        onEvent("change of version", index, machine -> machine.onVersionRaised(from, to, index, clusterTimeMs));
+    }
+
+    private void onEvent(String kind, long index, Consumer<StateMachine> event) {
+        requireState("a " + kind);
         long before = hashOf(first);
         event.accept(first);
         event.accept(second);
         long hash = hashOf(first);
-        require(hashOf(second) == hash, "two states after the session event at", index);
+        require(hashOf(second) == hash, "two states after the " + kind + " at", index);
         requireSameEffects(index);
         if (hash != before) {
             appliedStateHash = hash;
@@ -329,6 +340,7 @@ final class Replica implements StateMachine {
             StateMachine fresh = create();
             // In a test of an upgrade, the maker may already return the next release.
             if (fresh.getClass() == first.getClass()
+                    && fresh.highestVersion() == first.highestVersion()
                     && fresh.codeVersion() == first.codeVersion()
                     && formatOf(fresh) == format) {
                 second = fresh;

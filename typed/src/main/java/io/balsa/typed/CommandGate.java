@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a logged command is applied or rejected. The schema in force at its place in the log decides, not the types of this
- * replica, so every replica and every replay comes to the same result. A replica that cannot follow that decision stops. Loop thread.
+ * replica, so every replica and every replay comes to the same result. A replica that cannot follow that decision applies nothing more. Loop thread.
  */
 final class CommandGate<C> {
     private static final System.Logger LOG = System.getLogger("io.balsa.typed");
@@ -44,6 +44,9 @@ final class CommandGate<C> {
 
     void attach(Effects effects) {
         engine = own != null && effects.declareSchema(own) ? effects : null;
+        if (engine != null) {
+            engine.checkCommandsWith(this::decode);
+        }
     }
 
     /**
@@ -82,7 +85,8 @@ final class CommandGate<C> {
 
     /** Why {@link #decode} last returned null. The text may differ between replicas. */
     String rejection() {
-        return rejection;
+        String obstacle = engine == null ? "" : engine.upgradeObstacle();
+        return obstacle.isEmpty() ? rejection : obstacle + ", and " + rejection;
     }
 
     private boolean reject(String cause) {

@@ -13,6 +13,7 @@ import io.balsa.simulator.Simulation;
 import io.balsa.simulator.SimulationOptions;
 import io.balsa.typed.Bank.First;
 import io.balsa.typed.Bank.Second;
+import io.balsa.typed.annotation.Alias;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -122,12 +123,13 @@ class StoredSchemaTest {
     }
 
     @Test
-    void anOlderNodeStopsAtTheFirstCommandThatItLacks() {
+    void anOlderNodeAppliesNothingFromTheFirstCommandThatItLacks() {
         begin(1, first);
         submit(first, new First.Deposit(100));
         stopAll();
         start(simulation.node(1), second);
         start(simulation.node(2), second);
+        simulation.advance(Duration.ofSeconds(10));
         submit(second, new Second.Credit(1, 100));
         Node older = simulation.node(3);
         start(older, first);
@@ -138,13 +140,120 @@ class StoredSchemaTest {
         start(older, first);
         settle();
 
-        client.propose(second.encodeCommand(new Second.Bonus()));
+        var bonus = (TypedOutcome.Applied<Long>) submit(second, new Second.Bonus());
+        settle();
 
+        assertThat(older.isUp()).isTrue();
+        assertThat(older.appliedIndex()).isEqualTo(bonus.index() - 1);
+        older.crash();
+        start(older, first);
         assertThatThrownBy(this::settle).hasMessageContainingAll("fits the schema in the log", "Bonus");
         assertThat(older.isUp()).isFalse();
         start(older, second);
         settle();
         assertThat(balance()).isEqualTo(207);
+    }
+
+    @Test
+    void anEarlyCommandIsRefusedAndNamesTheMembersThatAreBehind() {
+        Second large = new Second.Credit(1, 1L << 40);
+        begin(1, first);
+        upgrade(1);
+        for (int leader : List.of(1, 2)) {
+            lead(leader);
+            assertThatThrownBy(submit(second, large)::result).hasMessageContaining("members 2, 3 are not upgraded");
+        }
+        upgrade(2);
+        assertThatThrownBy(submit(second, large)::result).hasMessageContaining("member 3 is not upgraded");
+        assertThat(submit(second, new Second.Credit(1, 5)).result()).isEqualTo(5);
+
+        upgrade(3);
+
+        assertThat(submit(second, large).result()).isEqualTo(5 + (1L << 40));
+    }
+
+    @Test
+    void aRemovedCommandIsRefusedAsSoonAsOneMemberLacksIt() {
+        begin(1, first);
+        lead(2);
+        upgrade(1);
+
+        assertThat(submit(first, new First.Pay(BigDecimal.TEN))).isInstanceOf(TypedOutcome.Rejected.class);
+        settle();
+        assertThat(simulation.node(1).appliedIndex())
+                .isEqualTo(simulation.node(2).appliedIndex());
+
+        restartAll(first);
+        assertThat(submit(first, new First.Pay(BigDecimal.TEN)).result()).isEqualTo(10);
+    }
+
+    @Test
+    void aHeldSchemaWaitsForItsRelease() {
+        begin(1, first);
+        settle();
+        simulation.leader().holdUpgrade(Duration.ofSeconds(1));
+        snapshotAll();
+        restartAll(second);
+        assertThatThrownBy(submit(second, new Second.Bonus())::result).hasMessageContaining("the upgrade is held");
+
+        simulation.leader().releaseUpgrade(Duration.ofSeconds(1));
+        settle();
+
+        assertThat(submit(second, new Second.Bonus()).result()).isEqualTo(7);
+    }
+
+    @Test
+    void aClusterThatBeginsWithMixedReleasesHasTheOlderSchema() {
+        int newerLeaders = 0;
+        for (int seed = 0; seed < 4; seed++) {
+            begin(seed, second);
+            simulation.node(3).crash();
+            start(simulation.node(3), first);
+            newerLeaders += simulation.leader().id() == 3 ? 0 : 1;
+            settle();
+
+            assertThatThrownBy(submit(second, new Second.Bonus())::result)
+                    .hasMessageContaining("member 3 is not upgraded");
+            simulation.close();
+        }
+        assertThat(newerLeaders).isPositive();
+    }
+
+    record Narrow(int amount) implements Bank.Change {
+        @Override
+        public long delta() {
+            return amount;
+        }
+    }
+
+    record Wide(@Alias("amount") long delta) implements Bank.Change {}
+
+    @Test
+    void aLeaderThatWasRolledBackRestoresItsSchema() {
+        var narrow = Bank.protocol(Narrow.class, isBinary);
+        var wide = Bank.protocol(Wide.class, isBinary);
+        begin(1, narrow);
+        restartAll(wide);
+        simulation.node(1).crash();
+        start(simulation.node(1), narrow);
+        lead(1);
+
+        assertThatThrownBy(submit(wide, new Wide(1L << 40))::result).hasMessageContaining("member 1 is not upgraded");
+        assertThat(submit(wide, new Wide(1)).result()).isEqualTo(1);
+    }
+
+    private void upgrade(int id) {
+        settle();
+        simulation.node(id).crash();
+        start(simulation.node(id), second);
+        settle();
+    }
+
+    private void lead(int id) {
+        settle();
+        simulation.leader().transferLeadership(id, Duration.ofSeconds(1));
+        settle();
+        assertThat(simulation.leader().id()).isEqualTo(id);
     }
 
     @Test

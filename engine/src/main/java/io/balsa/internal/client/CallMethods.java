@@ -259,6 +259,16 @@ public class CallMethods implements ReplicatedStateMachine {
         return cluster.resetTime(keepDeadlines, timeout);
     }
 
+    @Override
+    public CompletableFuture<ClusterOutcome> holdUpgrade(Duration timeout) {
+        return cluster.holdUpgrade(true, timeout);
+    }
+
+    @Override
+    public CompletableFuture<ClusterOutcome> releaseUpgrade(Duration timeout) {
+        return cluster.holdUpgrade(false, timeout);
+    }
+
     private void requireSession() {
         if (kind == PLAIN) {
             throw new UnsupportedOperationException("a view without a session does not reserve ids");

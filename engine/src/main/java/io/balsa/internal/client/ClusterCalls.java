@@ -51,7 +51,16 @@ public final class ClusterCalls {
 
     /** Has the leader set the cluster time back to the clock of the majority. */
     public CompletableFuture<ClusterOutcome> resetTime(boolean keepDeadlines, Duration timeout) {
-        return call(MembershipChange.from(0), ClusterRequestKind.RESET_TIME, keepDeadlines ? 1 : 0, timeout)
+        return callIfKnown(ClusterRequestKind.RESET_TIME, keepDeadlines, timeout);
+    }
+
+    /** Has the leader set or end the hold on upgrades. */
+    public CompletableFuture<ClusterOutcome> holdUpgrade(boolean isHeld, Duration timeout) {
+        return callIfKnown(ClusterRequestKind.HOLD_UPGRADE, isHeld, timeout);
+    }
+
+    private CompletableFuture<ClusterOutcome> callIfKnown(ClusterRequestKind kind, boolean flag, Duration timeout) {
+        return call(MembershipChange.from(0), kind, flag ? 1 : 0, timeout)
                 // So a leader answers a request that it does not know, and it changes nothing then.
                 .thenApply(outcome -> outcome.equals(new ClusterOutcome.Unknown(Reason.FAILED))
                         ? new ClusterOutcome.Refused(ClusterRefusal.EARLIER_RELEASE)

@@ -106,6 +106,20 @@ final class ObservedMachine implements StateMachine {
                 () -> machine.onSessionEnded(session, reason, atIndex, clusterTimeMs));
     }
 
+    @Override
+    public int highestVersion() {
+        return machine.highestVersion();
+    }
+
+    @Override
+    public void onVersionRaised(int from, int to, long atIndex, long clusterTimeMs) {
+        deliver(
+                "the change to version " + to,
+                atIndex,
+                () -> {},
+                () -> machine.onVersionRaised(from, to, atIndex, clusterTimeMs));
+    }
+
     private void deliver(String event, long atIndex, Runnable toObserver, Runnable toMachine) {
         index = atIndex;
         report(toObserver);
@@ -182,6 +196,11 @@ final class ObservedMachine implements StateMachine {
         @Override
         public boolean declareSchema(StateMachineSchema schema) {
             return effects.declareSchema(schema);
+        }
+
+        @Override
+        public int versionInForce() {
+            return effects.versionInForce();
         }
 
         @Override

@@ -25,7 +25,7 @@ final class ClusterRequestReader {
         }
         request.wrap(payload, offset, ClusterRequestDecoder.BLOCK_LENGTH, ClusterRequestDecoder.SCHEMA_VERSION);
         int kind = request.kindRaw();
-        boolean isKnown = kind >= ClusterRequestKind.MEMBERS.value() && kind <= ClusterRequestKind.RESET_TIME.value();
+        boolean isKnown = kind >= ClusterRequestKind.MEMBERS.value() && kind <= ClusterRequestKind.HOLD_UPGRADE.value();
         if (!isKnown || !isWhole(payload, offset + ClusterRequestDecoder.BLOCK_LENGTH, offset + length)) {
             return null;
         }

@@ -12,6 +12,7 @@ import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.membership.ChangeState;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.statemachine.ResultBuffer;
+import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.Features;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -39,6 +40,10 @@ public final class ClusterRequests implements LoopPart {
     private final Answers answers;
     private final MemberVersions versions;
     private final TimeResets resets;
+    private final Service service;
+
+    /** Made on demand, because a host has very many loops. */
+    private @Nullable Upgrades upgrades;
 
     /** The change and the transfer that are under way. */
     private @Nullable TrackedRequest changer;
@@ -48,12 +53,26 @@ public final class ClusterRequests implements LoopPart {
 
     private record Key(long process, long correlationId) {}
 
-    public ClusterRequests(LoopContext context, Answers answers, MemberVersions versions, ClockMonitor clocks) {
+    public ClusterRequests(
+            LoopContext context, Answers answers, MemberVersions versions, ClockMonitor clocks, Service service) {
+        this.service = service;
         this.versions = versions;
         this.context = context;
         this.answers = answers;
-        this.resets = new TimeResets(
-                context, answers, versions, clocks, (to, why) -> answer(to, why == null ? 0 : why.code()));
+        this.resets = new TimeResets(context, answers, versions, clocks, this::reply);
+    }
+
+    public Upgrades upgrades() {
+        upgrades = upgrades == null ? new Upgrades(context, service, versions, answers) : upgrades;
+        return upgrades;
+    }
+
+    boolean hasUpgrades() {
+        return upgrades != null || Upgrades.areNeededBy(service);
+    }
+
+    private void reply(TrackedRequest to, @Nullable ClusterRefusal why) {
+        answer(to, why == null ? 0 : why.code());
     }
 
     /** Takes a request of this process. */
@@ -95,6 +114,8 @@ public final class ClusterRequests implements LoopPart {
             readmit(from, request.target());
         } else if (request.kind() == ClusterRequestKind.RESET_TIME) {
             resets.take(from, request.target() == 1);
+        } else if (request.kind() == ClusterRequestKind.HOLD_UPGRADE) {
+            upgrades().hold(from, request.target() == 1, this::reply);
         } else {
             done(from);
         }
@@ -157,6 +178,9 @@ public final class ClusterRequests implements LoopPart {
     /** Once a turn: tells how it ended. */
     public void poll() {
         resets.poll();
+        if (hasUpgrades()) {
+            upgrades().afterApplying();
+        }
         if (changer != null) {
             lookAtChange(changer, context.raft().members().changeState());
         }
@@ -207,7 +231,7 @@ public final class ClusterRequests implements LoopPart {
     /** Whether nobody waits for the end of anything here. */
     @Override
     public boolean isIdle() {
-        return changer == null && mover == null && resets.isQuiet();
+        return changer == null && mover == null && resets.isQuiet() && (upgrades == null || upgrades.isQuiet());
     }
 
     @Override

@@ -55,7 +55,6 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
     private final SessionRequests sessions;
     private final StageTimes stages;
     private final CallerIds callerIds;
-    private final SchemaEntries schemas;
     private final CursorRequests cursors;
     private final SpaceGate space;
 
@@ -91,7 +90,6 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         this.sessions = new SessionRequests(context, service, versions);
         this.stages = stages;
         this.callerIds = new CallerIds(context, service, versions);
-        this.schemas = new SchemaEntries(context, service, versions);
         this.cursors = new CursorRequests(context, service, versions, answers);
         this.space = new SpaceGate(context, service);
     }
@@ -198,7 +196,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         long sequence = request.sequence();
         int count = isBatch(kind) ? CommandBatch.count(payload, offset) : 1;
         if (!raft.takesCommands()
-                || schemas.beforeRequest() == Raft.NOT_LEADER
+                || upgradeIfDue() == Raft.NOT_LEADER
                 || (isBatch(kind) && raft.maxBatchLength() == 0)) {
             // The sender asks who leads, and hears the limit with the answer.
             answers.notAppended(from, Reason.NOT_LEADER);
@@ -291,7 +289,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
 
     /** Returns as {@link Raft#append} does. */
     private long append(EntryType type, long session, long sequence, DirectBuffer payload, int offset, int length) {
-        long refusal = schemas.beforeRequest();
+        long refusal = upgradeIfDue();
         if (refusal < 0) {
             return refusal;
         }
@@ -399,6 +397,9 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
     public void releaseBuffers() {
         pending.releaseBuffers();
         sessions.releaseBuffers();
+        if (cluster.hasUpgrades()) {
+            upgrades().releaseBuffers();
+        }
         if (!seenFrom.isEmpty()) {
             seenFrom.forEachInt((member, seen) -> seen.shrink(service::hasReleased));
         }
@@ -406,12 +407,23 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
 
     @Override
     public boolean isIdle() {
-        return pending.size() == 0;
+        return pending.size() == 0 && (!cluster.hasUpgrades() || upgrades().isIdle());
     }
 
-    /** Appends the schema of a typed state machine, and the version of an older member, if they are due. */
+    public Upgrades upgrades() {
+        return cluster.upgrades();
+    }
+
+    /** Returns as {@link SchemaEntries#beforeRequest} does. */
+    private long upgradeIfDue() {
+        return cluster.hasUpgrades() ? upgrades().entries.beforeRequest() : 0;
+    }
+
+    /** Appends the version and schema of the state machine, and the wire version of an older member, if they are due. */
     public void proposeSchema() {
-        schemas.poll();
+        if (cluster.hasUpgrades()) {
+            upgrades().poll();
+        }
         sessions.recordOlderMember();
     }
 

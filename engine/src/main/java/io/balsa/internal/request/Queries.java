@@ -117,7 +117,7 @@ public final class Queries implements LoopPart {
 
     /** Whether the state reflects that index and was the newest so long ago. 0 is no demand; without any, only the newest state will do. */
     boolean isNewEnough(long index, long ageNs) {
-        if (machine.service().isFenced()) {
+        if (machine.service().isHalted()) {
             return false;
         }
         if (ageNs == 0) {
@@ -193,7 +193,7 @@ public final class Queries implements LoopPart {
         if (reads.isEmpty()) {
             return;
         }
-        if (machine.service().isFenced()) {
+        if (machine.service().isHalted()) {
             refuseAll();
             return;
         }

@@ -1,16 +1,19 @@
 package io.balsa.internal.request;
 
 import io.balsa.api.StateMachineSchema;
+import io.balsa.api.StateMachineSchema.Change;
 import io.balsa.codec.EntryType;
 import io.balsa.core.Raft;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.statemachine.StoredSchemas;
+import io.balsa.internal.statemachine.VersionInForce;
 import io.balsa.internal.wire.Features;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of {@link StoredSchemas} (Rule 57): it puts its own schema in force before the first request of its term. So the
- * leader's types decide which commands are accepted, and it can apply every command that it appends. Loop thread.
+ * The leader's side of {@link StoredSchemas} and {@link VersionInForce} (Rules 57 and 73): it appends its own version and schema once the
+ * members can apply them. Loop thread.
  */
 final class SchemaEntries {
     /** For so many election timeouts a leader expects to hear the version of a member. */
@@ -27,62 +30,159 @@ final class SchemaEntries {
     private final Service service;
     private final StoredSchemas schemas;
     private final MemberVersions versions;
+    private final Upgrades upgrades;
 
     private long term;
     private long termBeganNs;
-    /** Characters of the schema that this term has appended; all of them if it was in force already. */
-    private int appended;
 
-    SchemaEntries(LoopContext context, Service service, MemberVersions versions) {
+    /** Whether the next two fields are set in this term. They hold what is in force at the end of the log. */
+    private boolean knowsLogEnd;
+
+    private int lastVersion;
+    private @Nullable String lastSchema;
+
+    /** Characters of {@link #lastSchema} that are still to be appended. */
+    private int remaining;
+
+    /** Whether a term began, or a member reported its code, since removed commands were last looked for. */
+    private boolean hasNews;
+
+    SchemaEntries(LoopContext context, Service service, MemberVersions versions, Upgrades upgrades) {
         this.context = context;
         this.raft = context.raft();
         this.service = service;
         this.schemas = service.schemas();
         this.versions = versions;
+        this.upgrades = upgrades;
     }
 
     /**
-     * Appends the schema if this term needs it.
+     * Appends the version and the schema if they are due.
      *
      * @return 0 if a request may follow; {@link Raft#BUSY} if the log has no room; {@link Raft#NOT_LEADER} if the sender should try again
      */
     long beforeRequest() {
-        StateMachineSchema own = schemas.own();
-        if (own == null || !raft.takesCommands()) {
+        if (!raft.takesCommands()) {
             return 0;
         }
         if (term != raft.term()) {
             term = raft.term();
             termBeganNs = context.clock().nowNs();
-            appended = 0;
+            knowsLogEnd = false;
         }
-        if (appended > 0) {
-            return append(own.text());
+        if (!knowsLogEnd) {
+            if (!hasAppliedEarlierTerms() && !isFirstLeader()) {
+                // New types must pass every schema in the log first, and the log may end with a hold.
+                return upgrades.isOwnCommitted() || isBeforeSchemas() ? 0 : Raft.NOT_LEADER;
+            }
+            knowsLogEnd = true;
+            hasNews = true;
+            lastVersion = service.version().inForce();
+            lastSchema = schemas.inForce();
+            remaining = 0;
         }
-        if (!schemas.hasAny() && versions.isAnyBefore(Features.SCHEMAS, raft)) {
-            return 0;
-        }
-        if (!hasAppliedEarlierTerms() && !isFirstLeader() && !schemas.hasOwn()) {
-            // New types must pass every schema in the log first, or no release could replay all of it.
-            return Raft.NOT_LEADER;
-        }
-        if (!schemas.hasAny() && !mayBegin(own)) {
-            return (own.isRequired() || isNewLog()) && !hasWaited() ? Raft.NOT_LEADER : 0;
-        }
-        if (hasAppliedEarlierTerms() && own.text().equals(schemas.inForce())) {
-            appended = own.text().length();
-        }
-        return append(own.text());
+        // The version comes first, so that no new command is applied by the earlier rules.
+        long refusal = raiseVersion();
+        return refusal < 0 ? refusal : changeSchema();
     }
 
-    /** Once a turn, so that an idle cluster stores its schema too. */
+    /** Once a turn, so that an idle cluster is upgraded too. */
     void poll() {
         if (schemas.hasAny()) {
             raft.members().requireVersion(Features.SCHEMAS);
         }
-        if (schemas.own() != null && raft.takesCommands() && hasAppliedEarlierTerms()) {
+        if (hasAppliedEarlierTerms()) {
             beforeRequest();
         }
+    }
+
+    private long raiseVersion() {
+        if (lastVersion >= service.version().own() || upgrades.isHeld()) {
+            return 0;
+        }
+        // A new cluster should not begin by the rules of version 0 because a member has never run.
+        int common = upgrades.reports().commonVersion(isFirstLeader() && hasWaited());
+        if (common <= lastVersion) {
+            return awaitsReports() ? Raft.NOT_LEADER : 0;
+        }
+        long index = upgrades.append(VersionInForce.raiseTo(common));
+        if (index < 0) {
+            return index;
+        }
+        lastVersion = common;
+        return 0;
+    }
+
+    private long changeSchema() {
+        StateMachineSchema own = schemas.own();
+        if (own == null) {
+            return 0;
+        }
+        if (lastSchema == null) {
+            return appendFirst(own);
+        }
+        if (remaining > 0) {
+            return appendRest(lastSchema);
+        }
+        if (own.text().equals(lastSchema)) {
+            return dropRemovedCommands(own, lastSchema);
+        }
+        Change change = own.changeFrom(lastSchema);
+        if (change == Change.NARROWS && !versions.isAnyBefore(Features.UPGRADES, raft)) {
+            return append(own.text());
+        }
+        if (!upgrades.isHeld() && upgrades.reports().isSchemaCommon()) {
+            return append(own.text());
+        }
+        return change == Change.REPLACES || awaitsReports() ? Raft.NOT_LEADER : dropRemovedCommands(own, lastSchema);
+    }
+
+    /** The upgraded members could not apply a command that their release has removed, so a removal does not wait. */
+    private long dropRemovedCommands(StateMachineSchema own, String last) {
+        if (!hasNews) {
+            return 0;
+        }
+        hasNews = false;
+        String text = own.withoutRemoved(last, own.text());
+        for (MemberCode other : upgrades.reports().otherCode()) {
+            text = other.schema().isEmpty() ? text : own.withoutRemoved(text, other.schema());
+        }
+        return text.equals(last) ? 0 : append(text);
+    }
+
+    void onReport() {
+        hasNews = true;
+    }
+
+    /** A group can be created during a rolling upgrade, and then begins with the schema of an older member. */
+    private long appendFirst(StateMachineSchema own) {
+        if (isBeforeSchemas()) {
+            return 0;
+        }
+        if (!mayBegin(own)) {
+            return (own.isRequired() || isNewLog()) && !hasWaited() ? Raft.NOT_LEADER : 0;
+        }
+        if (awaitsReports()) {
+            return Raft.NOT_LEADER;
+        }
+        for (MemberCode other : upgrades.reports().otherCode()) {
+            if (!other.schema().isEmpty() && own.isSuccessorOf(other.schema())) {
+                return append(other.schema());
+            }
+        }
+        return append(own.text());
+    }
+
+    /** After a restart of all members, a new command must not be rejected only because their reports are still in flight. */
+    private boolean awaitsReports() {
+        return !hasWaited()
+                && !upgrades.isHeld()
+                && upgrades.reports().isIncomplete()
+                && !upgrades.reports().isAnyBehind();
+    }
+
+    private boolean isBeforeSchemas() {
+        return !schemas.hasAny() && versions.isAnyBefore(Features.SCHEMAS, raft);
     }
 
     /**
@@ -114,10 +214,16 @@ final class SchemaEntries {
     }
 
     private long append(String text) {
-        while (appended < text.length()) {
-            int length = Math.min(
-                    text.length() - appended, Math.max(context.limits().maxCommandLength() - 1, MIN_PART_LENGTH));
-            boolean isLast = appended + length == text.length();
+        lastSchema = text;
+        remaining = text.length();
+        return appendRest(text);
+    }
+
+    private long appendRest(String text) {
+        while (remaining > 0) {
+            int appended = text.length() - remaining;
+            int length = Math.min(remaining, Math.max(context.limits().maxCommandLength() - 1, MIN_PART_LENGTH));
+            boolean isLast = length == remaining;
             UnsafeBuffer payload = new UnsafeBuffer(new byte[1 + length]);
             payload.putByte(0, (byte)
                     ((appended == 0 ? StoredSchemas.FIRST_PART : 0) | (isLast ? StoredSchemas.LAST_PART : 0)));
@@ -128,7 +234,7 @@ final class SchemaEntries {
                 return index;
             }
             raft.members().requireVersion(Features.SCHEMAS);
-            appended += length;
+            remaining -= length;
         }
         return 0;
     }

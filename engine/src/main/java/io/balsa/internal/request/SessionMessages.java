@@ -48,7 +48,7 @@ public final class SessionMessages implements Outbox, LoopPart {
 
     @Override
     public void send(SessionMessage message) {
-        if (service.isFenced()) {
+        if (service.isHalted()) {
             return;
         }
         ownMessages.onMessage(message);
@@ -62,7 +62,7 @@ public final class SessionMessages implements Outbox, LoopPart {
 
     @Override
     public void keep(long session, SessionMessage message) {
-        if (service.isFenced()) {
+        if (service.isHalted()) {
             return;
         }
         history = history == null ? new MessageHistory(service.messageQueueBytes()) : history;
@@ -143,7 +143,7 @@ public final class SessionMessages implements Outbox, LoopPart {
     /** What the client does not know, and this node does. One that has not applied the beginning of a session knows nothing of it. */
     private void compare(MessageBatch batch) {
         Principal client = principalOf(batch);
-        if (service.isFenced() || (client != null && !context.authorizer().mayHaveSession(client))) {
+        if (service.isHalted() || (client != null && !context.authorizer().mayHaveSession(client))) {
             return;
         }
         catchUp(batch);
@@ -168,7 +168,7 @@ public final class SessionMessages implements Outbox, LoopPart {
 
     /** Sends what this turn brought. */
     public void flush() {
-        if (service.isFenced()) {
+        if (service.isHalted()) {
             // Its messages and their numbers may be wrong. Clients learn what they missed after the repair.
             history = null;
             haveSessionsChanged = true;
@@ -222,7 +222,7 @@ public final class SessionMessages implements Outbox, LoopPart {
     public void followSession() {
         long before = ownMessages.session();
         ownMessages.follow(own.id());
-        if (history != null && ownMessages.session() != before && own.isOpen() && !service.isFenced()) {
+        if (history != null && ownMessages.session() != before && own.isOpen() && !service.isHalted()) {
             // What was sent when the session opened, before this process knew its id.
             history.replay(own.id(), own.id(), ownMessages::onMessage);
             compareOwn();

@@ -279,6 +279,11 @@ public final class RestorePoint {
     /** Stands in for the user's state machine, on which sessions and schemas do not depend. */
     private static final class NoState implements StateMachine {
         @Override
+        public int highestVersion() {
+            return Integer.MAX_VALUE;
+        }
+
+        @Override
         public void apply(Command command, ResultWriter result) {}
 
         @Override

@@ -137,7 +137,7 @@ final class Applier implements LoopPart {
 
     @Override
     public boolean isIdle() {
-        return appliedIndex == context.raft().commitIndex() && service.isBetweenEntries();
+        return (appliedIndex == context.raft().commitIndex() || service.isOutdated()) && service.isBetweenEntries();
     }
 
     /** The state machine has the state of a snapshot. What became of the commands that it passed over, nobody here knows. */
@@ -158,7 +158,7 @@ final class Applier implements LoopPart {
 
     /** A fenced state machine only finishes the entry that it has begun, so that a snapshot can keep its state. */
     private boolean isStopped() {
-        if (!service.isFenced()) {
+        if (!service.isHalted()) {
             return service.isDiscarded();
         }
         abandonUpTo(Long.MAX_VALUE);
@@ -272,9 +272,12 @@ final class Applier implements LoopPart {
         return !isResumed;
     }
 
-    /** @return false while timers are still to fire */
+    /** @return false while timers are still to fire, or if this replica is too old for the entry */
     private boolean begin() {
         UnknownEntryException.checkType(entry);
+        if (!service.schemas().canApply(entry)) {
+            return false;
+        }
         divergence.beforeEntry(entry);
         if (!machine.reach(entry, share)) {
             return false;

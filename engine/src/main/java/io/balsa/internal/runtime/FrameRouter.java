@@ -6,6 +6,7 @@ import io.balsa.codec.BackfillRequestDecoder;
 import io.balsa.codec.CheckReportDecoder;
 import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.codec.ClockNoticeDecoder;
+import io.balsa.codec.CodeReportDecoder;
 import io.balsa.codec.FeedPageDecoder;
 import io.balsa.codec.FeedRequestDecoder;
 import io.balsa.codec.GoodbyeDecoder;
@@ -129,10 +130,7 @@ final class FrameRouter implements FrameReceiver {
                 readIndexRequest.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
                 grants.onQuestion(received.sender(), readIndexRequest.correlationId());
             }
-            case ReadIndexReplyDecoder.TEMPLATE_ID -> {
-                readIndexReply.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
-                queries.onReadIndex(readIndexReply.correlationId(), readIndexReply.readIndex());
-            }
+            case ReadIndexReplyDecoder.TEMPLATE_ID -> onReadIndex(frame);
             case SnapshotOfferDecoder.TEMPLATE_ID -> onSnapshot(frame);
             case SnapshotRequestDecoder.TEMPLATE_ID, SnapshotChunkDecoder.TEMPLATE_ID -> onSnapshot(frame);
             case SnapshotWantedDecoder.TEMPLATE_ID, SnapshotUnavailableDecoder.TEMPLATE_ID -> onSnapshot(frame);
@@ -144,11 +142,17 @@ final class FrameRouter implements FrameReceiver {
                 raft.onMessage(frame, offset, length);
             }
             case RepairRequestDecoder.TEMPLATE_ID, RepairReplyDecoder.TEMPLATE_ID -> onRepair(frame);
+            case CodeReportDecoder.TEMPLATE_ID -> proposals.upgrades().onReport(received, frame);
             case ClockNoticeDecoder.TEMPLATE_ID -> clocks.onNotice(received, frame);
             case FeedRequestDecoder.TEMPLATE_ID, FeedPageDecoder.TEMPLATE_ID -> feed.onMemberFrame(received, frame);
             case CheckReportDecoder.TEMPLATE_ID -> divergence.onReport(received, frame);
             default -> raft.onMessage(frame, offset, length);
         }
+    }
+
+    private void onReadIndex(DirectBuffer frame) {
+        readIndexReply.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
+        queries.onReadIndex(readIndexReply.correlationId(), readIndexReply.readIndex());
     }
 
     private int admitPeer(DirectBuffer frame, int offset, int length) {

@@ -102,7 +102,7 @@ final class LoopParts {
         answers = add(new Answers(context, sender, clients));
         stages = new StageTimes(context, setup.clocks.monotonic(), setup.latencies());
         clocks = new ClockMonitor(context, setup.listener);
-        cluster = add(new ClusterRequests(context, answers, versions, clocks));
+        cluster = add(new ClusterRequests(context, answers, versions, clocks, service));
         int maxResult = setup.limits.maxResultLength();
         var machine = new GuardedStateMachine(service, maxResult, counters, pendingCalls.interrupts(), setup.pool);
         queries = add(new Queries(context, machine, new ResultBuffer(maxResult, setup.pool), answers));

@@ -402,6 +402,9 @@ final class NodeSnapshots implements SnapshotFetch.Target, SnapshotOffers.Permis
 
     /** What is fetched may end with an entry of this term, and so the term is durable first (Rule 1). */
     void onOffer(int member, SnapshotOfferDecoder offer) {
+        if (service.isOutdated()) {
+            return;
+        }
         Raft raft = context.raft();
         if (!resolution.onOffer(Decision.of(offer)) || raft.backfillTarget() != null) {
             return;

@@ -1,5 +1,7 @@
 package io.balsa.internal.runtime;
 
+import io.balsa.codec.EntryType;
+import io.balsa.internal.statemachine.VersionInForce;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.TimeStamps;
@@ -7,7 +9,7 @@ import io.balsa.spi.WarmUpAwareLogger;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
 
-/** Logs the snapshots and the changes of schema of a replica, each with the index and the cluster time that a restore accepts. Loop thread. */
+/** Logs the snapshots and the changes of schema and version of a replica, each with the index and the cluster time that a restore accepts. Loop thread. */
 public final class StateLog {
     private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.node");
 
@@ -37,6 +39,10 @@ public final class StateLog {
     }
 
     private void onSchema(EntryFrame entry, boolean isFirst) {
+        if (entry.type() == EntryType.UPGRADE) {
+            log(routine, VersionInForce.describe(entry), entry.index(), entry.clusterTimeMs());
+            return;
+        }
         log(
                 isFirst ? routine : Level.INFO,
                 isFirst ? "stored its first schema" : "changed its schema",

@@ -291,7 +291,7 @@ public final class SnapshotFetch {
         service.discardState();
         tasks.submit(() -> restoreOrReject(head), restored -> install(present, restored), e -> {
             ProcessErrors.rethrow(e);
-            if (UsableSnapshots.isLoss(e)) {
+            if (UsableSnapshots.isLoss(e) || service.isOutdated()) {
                 failed(e);
                 target.onStateLost();
                 return;

@@ -191,12 +191,14 @@ public final class GuardedStateMachine {
         service.remaining(0);
     }
 
-    /** An entry about a session may call the state machine. */
+    /** An entry about a session or a version may call the state machine. */
     private void applyOther(EntryFrame entry) {
         try {
             service.applyOther(entry, results.reset());
         } catch (Exception | StackOverflowError | LinkageError e) {
-            if (entry.typeRaw() != EntryType.SESSION.value() && entry.typeRaw() != EntryType.RESTORED.value()) {
+            if (entry.typeRaw() != EntryType.SESSION.value()
+                    && entry.typeRaw() != EntryType.RESTORED.value()
+                    && entry.typeRaw() != EntryType.UPGRADE.value()) {
                 throw e;
             }
             throw new StateMachineException(entry.index(), entry.term(), e);

@@ -19,6 +19,7 @@ import io.balsa.spi.TimeStamps;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +82,7 @@ public final class Service {
         Service service = new Service(stateMachine, config);
         stateMachine.attach(service.effects);
         service.schemas.onAttached();
+        service.version().declare(stateMachine.highestVersion());
         return service;
     }
 
@@ -134,6 +136,15 @@ public final class Service {
     /** Whether the state differs from the majority's (Rule 49). No further entry may begin, and no read may see it. */
     public boolean isFenced() {
         return isFenced;
+    }
+
+    /** Whether the replica is fenced, or too old for the log (Rule 73). It then applies nothing, and serves no reads. */
+    public boolean isHalted() {
+        return isFenced || isOutdated();
+    }
+
+    public boolean isOutdated() {
+        return version().outdatedReason() != null;
     }
 
     public void setFenced(boolean fenced) {
@@ -213,6 +224,15 @@ public final class Service {
     /** What the state machine was attached to. */
     public Effects effects() {
         return effects;
+    }
+
+    public VersionInForce version() {
+        return schemas.version;
+    }
+
+    /** Sets the source of {@link Effects#upgradeObstacle}. */
+    public void explainUpgradesWith(Supplier<String> obstacle) {
+        effects.upgradeObstacle = obstacle;
     }
 
     public StoredSchemas schemas() {
@@ -322,6 +342,8 @@ public final class Service {
             feed.changeCursor(entry, result);
         } else if (entry.typeRaw() == EntryType.SCHEMA.value()) {
             schemas.apply(entry);
+        } else if (entry.typeRaw() == EntryType.UPGRADE.value()) {
+            applyUpgrade(entry);
         } else if (entry.typeRaw() == EntryType.RESTORED.value()) {
             hasKeptLog = true;
             sessions.evictAll().forEach(session -> reportEnded(session, SessionEnd.EVICTED));
@@ -330,6 +352,20 @@ public final class Service {
             lowestVersion = begunWith < Features.STRICT_ORDER ? 0 : begunWith;
         } else if (entry.typeRaw() == EntryType.NO_OP.value() && entry.sequence() > 0) {
             lowestVersion = Math.min(lowestVersion, entry.sequence());
+        }
+    }
+
+    private void applyUpgrade(EntryFrame entry) {
+        int from = version().inForce();
+        version().apply(entry);
+        schemas.onUpgrade(entry);
+        if (version().inForce() > from) {
+            effects.begin(entry.index());
+            try {
+                stateMachine.onVersionRaised(from, version().inForce(), entry.index(), nowMs);
+            } finally {
+                effects.end();
+            }
         }
     }
 

@@ -1,16 +1,20 @@
 package io.balsa.internal.statemachine;
 
+import io.balsa.api.Command;
 import io.balsa.api.Effects;
 import io.balsa.api.StateMachineSchema;
 import io.balsa.config.SessionConfig;
 import io.balsa.internal.client.SessionMessage;
 import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The calls that a state machine makes to the engine: timers, messages and its schema. Loop thread. */
 final class ServiceEffects implements Effects {
     Outbox outbox = Outbox.NOWHERE;
+    Supplier<String> upgradeObstacle = () -> "";
 
     /** The client cannot receive messages yet, so they are kept for it. */
     boolean isOpeningSession;
@@ -42,6 +46,21 @@ final class ServiceEffects implements Effects {
     @Override
     public boolean declareSchema(StateMachineSchema schema) {
         return service.schemas().declare(schema);
+    }
+
+    @Override
+    public void checkCommandsWith(Consumer<Command> check) {
+        service.schemas().commandCheck = check;
+    }
+
+    @Override
+    public int versionInForce() {
+        return service.version().inForce();
+    }
+
+    @Override
+    public String upgradeObstacle() {
+        return upgradeObstacle.get();
     }
 
     @Override

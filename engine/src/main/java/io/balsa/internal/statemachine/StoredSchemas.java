@@ -1,10 +1,13 @@
 package io.balsa.internal.statemachine;
 
+import io.balsa.api.Command;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateMachineSchema;
+import io.balsa.codec.EntryType;
 import io.balsa.internal.membership.Notes;
 import io.balsa.node.StateMachineException;
 import io.balsa.spi.BackupSessions;
+import io.balsa.spi.CommandBatch;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
@@ -16,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +38,11 @@ public final class StoredSchemas {
     private static final String WRITER = "writer";
     private static final String PARTS = "parts";
 
+    /** Shares the schemas' section of a snapshot. */
+    final VersionInForce version = new VersionInForce();
+
+    Consumer<Command> commandCheck = _ -> {};
+
     private @Nullable StateMachineSchema own;
     private boolean isAttached;
     private boolean defersSnapshots;
@@ -47,6 +56,7 @@ public final class StoredSchemas {
 
     private @Nullable Journal journal;
     private int maxNoteLength;
+    private long lastIndexAtStart;
     private BiConsumer<EntryFrame, Boolean> onChange = (_, _) -> {};
 
     /** The types of this node cannot replay its log or restore a snapshot. */
@@ -71,6 +81,44 @@ public final class StoredSchemas {
         onChange = listener;
     }
 
+    /** Reports an {@code UPGRADE} entry to the same listener. */
+    void onUpgrade(EntryFrame entry) {
+        if (isNew(entry)) {
+            onChange.accept(entry, false);
+        }
+    }
+
+    private boolean isNew(EntryFrame entry) {
+        return entry.index() > lastIndexAtStart;
+    }
+
+    /**
+     * Rule 73: a running replica that is too old for an entry becomes outdated instead of stopping. A command that was in its log at the
+     * start still stops it, which is its refusal to start.
+     */
+    public boolean canApply(EntryFrame entry) {
+        try {
+            if (entry.typeRaw() == EntryType.UPGRADE.value()) {
+                version.check(entry);
+            } else if (own != null
+                    && inForce != null
+                    && !inForce.equals(own.text())
+                    && (entry.isCommand() || entry.isOnce())
+                    && isNew(entry)) {
+                CommandBatch commands = new CommandBatch();
+                commands.wrap(entry);
+                for (int i = 0; i < entry.indexCount(); i++) {
+                    commands.next();
+                    commandCheck.accept(commands);
+                }
+            }
+            return true;
+        } catch (IllegalStateException tooOld) {
+            version.onOutdated("at index " + entry.index() + ", " + tooOld.getMessage());
+            return false;
+        }
+    }
+
     void onAttached() {
         isAttached = true;
     }
@@ -90,9 +138,15 @@ public final class StoredSchemas {
         return noted.lastIndex() > 0;
     }
 
-    /** As {@link #hasAny}, for the schema of this node. */
-    public boolean hasOwn() {
-        return own != null && noted.contains(own.text());
+    public boolean wasInForce(String text) {
+        return history.contains(text);
+    }
+
+    /** The last schema that is known to be committed; null for none. */
+    public @Nullable String committed() {
+        return noted.lastIndex() > history.lastIndex()
+                ? noted.versions().getLast().text()
+                : inForce;
     }
 
     /**
@@ -102,6 +156,8 @@ public final class StoredSchemas {
      * @throws IncompatibleException if they cannot replay it
      */
     public void start(Journal opened, @Nullable SnapshotHead restored, int maxCommandLength) {
+        version.start(opened);
+        lastIndexAtStart = opened.recovered().lastIndex();
         if (own == null) {
             return;
         }
@@ -109,9 +165,9 @@ public final class StoredSchemas {
         SchemaHistory newest = newest();
         // Without its own schema among them, an older release cannot be told from one that has lost a command.
         boolean mayBeNewer = newest.contains(own.text());
-        for (SchemaHistory.Version version : newest.after(restored == null ? 0 : restored.index())) {
+        for (SchemaHistory.Version stored : newest.after(restored == null ? 0 : restored.index())) {
             try {
-                own.checkLog(version.text(), mayBeNewer);
+                own.checkLog(stored.text(), mayBeNewer);
             } catch (IllegalStateException e) {
                 throw new IncompatibleException(e);
             }
@@ -155,6 +211,7 @@ public final class StoredSchemas {
 
     /** Writes the note of a journal that is being restored, so that the node's first start checks its types against the kept log. */
     public void keepIn(Journal restored, int maxCommandLength) {
+        version.keepIn(restored);
         if (history.lastIndex() > 0) {
             restored.keepNote(SchemaHistory.NOTE, history.toNote(Math.max(maxCommandLength, MIN_NOTE_LENGTH)));
         }
@@ -182,10 +239,11 @@ public final class StoredSchemas {
 
     /** What a snapshot keeps in the place of these sessions. Unchanged until the log has a schema, so that earlier releases can read it. */
     byte[] before(byte[] sessions) {
-        if (inForce == null && parts.isEmpty()) {
+        if (inForce == null && parts.isEmpty() && !version.isInUse()) {
             return sessions;
         }
         Map<String, String> lines = history.toLines();
+        version.addTo(lines);
         lines.put(PARTS, SchemaHistory.toLine(parts));
         if (own != null) {
             // The state has the types of this node, which differ from those in force during an upgrade.
@@ -197,7 +255,7 @@ public final class StoredSchemas {
     /** Reads the state. The schemas follow it in the file; if it cannot be decoded, they name the change that is the cause. */
     Runnable restoreState(StateMachine stateMachine, SnapshotStore.Content content) throws IOException {
         if (own == null) {
-            return stateMachine.restore(content.state());
+            return restoreBytes(stateMachine, content);
         }
         StateMachineSchema.DecodedState state;
         try {
@@ -219,6 +277,24 @@ public final class StoredSchemas {
         return state.install();
     }
 
+    /** A later version may have another format, which is then the cause to report. */
+    private Runnable restoreBytes(StateMachine stateMachine, SnapshotStore.Content content) throws IOException {
+        try {
+            return stateMachine.restore(content.state());
+        } catch (DamagedSnapshotException damaged) {
+            throw damaged;
+        } catch (IOException | RuntimeException failure) {
+            try {
+                restore(content.sessions());
+            } catch (IOException | RuntimeException e) {
+                if (e.getCause() instanceof IncompatibleException) {
+                    throw e;
+                }
+            }
+            throw failure;
+        }
+    }
+
     /**
      * Reads what {@link #before} returned, and checks the types against it. A thread that may wait.
      *
@@ -229,6 +305,7 @@ public final class StoredSchemas {
         byte[] section = BackupSessions.schemasIn(content);
         Map<String, String> lines =
                 section.length == 0 ? new LinkedHashMap<>() : Notes.read(SchemaHistory.NOTE, section);
+        Runnable restoredVersion = version.restore(lines);
         String writer = lines.remove(WRITER);
         String restoredParts = SchemaHistory.fromLine(Objects.requireNonNullElse(lines.remove(PARTS), ""));
         SchemaHistory restored = SchemaHistory.ofLines(lines);
@@ -243,6 +320,7 @@ public final class StoredSchemas {
             throw new IOException(e.getMessage(), new IncompatibleException(e));
         }
         return () -> {
+            restoredVersion.run();
             parts = restoredParts;
             advanceTo(restored);
         };

@@ -82,5 +82,8 @@ public final class Features {
     /** An operator's decision ends a dispute. */
     public static final int DECISIONS = 14;
 
+    /** {@code CodeReport}, and {@code UPGRADE} entries. */
+    public static final int UPGRADES = 14;
+
     private Features() {}
 }

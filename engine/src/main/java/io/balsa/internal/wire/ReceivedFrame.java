@@ -8,6 +8,7 @@ import io.balsa.codec.CampaignNowDecoder;
 import io.balsa.codec.CheckReportDecoder;
 import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.codec.ClockNoticeDecoder;
+import io.balsa.codec.CodeReportDecoder;
 import io.balsa.codec.FeedPageDecoder;
 import io.balsa.codec.FeedRequestDecoder;
 import io.balsa.codec.GoodbyeDecoder;
@@ -281,6 +282,7 @@ public final class ReceivedFrame {
             case CheckReportDecoder.TEMPLATE_ID -> CheckReportDecoder.decisionIdEncodingOffset();
             case ReadmissionDecoder.TEMPLATE_ID -> ReadmissionDecoder.BLOCK_LENGTH;
             case ReadmissionReplyDecoder.TEMPLATE_ID -> ReadmissionReplyDecoder.BLOCK_LENGTH;
+            case CodeReportDecoder.TEMPLATE_ID -> CodeReportDecoder.BLOCK_LENGTH;
             case ClockNoticeDecoder.TEMPLATE_ID -> ClockNoticeDecoder.BLOCK_LENGTH;
             case FeedRequestDecoder.TEMPLATE_ID -> FeedRequestDecoder.BLOCK_LENGTH;
             case FeedPageDecoder.TEMPLATE_ID -> FeedPageDecoder.BLOCK_LENGTH;
@@ -324,6 +326,7 @@ public final class ReceivedFrame {
                     BackfillReplyDecoder.TEMPLATE_ID,
                     FeedPageDecoder.TEMPLATE_ID,
                     CheckReportDecoder.TEMPLATE_ID,
+                    CodeReportDecoder.TEMPLATE_ID,
                     IntroductionDecoder.TEMPLATE_ID -> afterData(frame, offset, end) >= 0;
             case RepairReplyDecoder.TEMPLATE_ID -> {
                 int frames = afterData(frame, offset, end);

@@ -22,6 +22,7 @@ public final class UnknownEntryException extends RuntimeException {
         if ((type < EntryType.NO_OP.value() || type > EntryType.CALLER.value())
                 && type != EntryType.CURSOR.value()
                 && type != EntryType.SCHEMA.value()
+                && type != EntryType.UPGRADE.value()
                 && type != EntryType.RESTORED.value()) {
             throw new UnknownEntryException(entry.index(), type);
         }

@@ -29,9 +29,11 @@ final class StopsOnlyOnFaults extends Checker {
     private final Set<String> appendedSchemas = new TreeSet<>();
 
     private final Set<Long> termsWithSchema = new TreeSet<>();
+    private int appendedVersion;
 
     @Override
     void onAppend(NodeView view, EntryFrame entry) {
+        appendedVersion = Math.max(appendedVersion, SentFrame.raisedVersion(entry));
         // The leader is the first node that writes an entry of its term.
         if (SentFrame.isSchema(entry) && termsWithSchema.add(entry.term()) && view.node() instanceof Node leader) {
             appendedSchemas.add(leader.declaredSchema());
@@ -48,10 +50,11 @@ final class StopsOnlyOnFaults extends Checker {
         requireFault(node, "stops");
     }
 
-    /** Rule 57: a node may refuse its data only if a leader with another schema has written to the log. */
+    /** Rules 57 and 73: a node may refuse its data only if a leader with another schema or a higher version has written to the log. */
     private boolean isOfOtherRelease(Node node, Throwable failure) {
         return hasIncompatibleTypes(failure)
-                && appendedSchemas.stream().anyMatch(schema -> !schema.equals(node.declaredSchema()));
+                && (appendedVersion > node.declaredVersion()
+                        || appendedSchemas.stream().anyMatch(schema -> !schema.equals(node.declaredSchema())));
     }
 
     private static boolean hasIncompatibleTypes(Throwable failure) {

@@ -26,7 +26,7 @@ final class TransferEnds extends Checker {
         if (node == null || !view.now().isLeader()) {
             return;
         }
-        if (view.now().takesCommands() || Divergences.isFenced(node)) {
+        if (view.now().takesCommands() || Divergences.isFenced(node) || node.isOutdated()) {
             transfers.end(view);
             return;
         }

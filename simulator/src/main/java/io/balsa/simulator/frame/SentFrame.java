@@ -21,6 +21,7 @@ import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.codec.VoteRequestDecoder;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.EntryFrame;
+import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -166,6 +167,11 @@ public final class SentFrame {
     /** Whether an entry says who the members are. */
     public static boolean isConfiguration(EntryFrame entry) {
         return entry.type() == EntryType.CONFIGURATION;
+    }
+
+    /** The version that an entry puts in force; 0 or less for none. */
+    public static int raisedVersion(EntryFrame entry) {
+        return entry.type() == EntryType.UPGRADE ? entry.buffer().getInt(entry.offset(), ByteOrder.LITTLE_ENDIAN) : 0;
     }
 
     public static boolean isSchema(EntryFrame entry) {

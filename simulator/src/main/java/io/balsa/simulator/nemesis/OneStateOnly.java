@@ -60,6 +60,16 @@ record OneStateOnly(StateMachine machine) implements StateMachine {
     }
 
     @Override
+    public int highestVersion() {
+        return machine.highestVersion();
+    }
+
+    @Override
+    public void onVersionRaised(int from, int to, long index, long clusterTimeMs) {
+        machine.onVersionRaised(from, to, index, clusterTimeMs);
+    }
+
+    @Override
     public long stateHash() {
         return machine.stateHash();
     }

@@ -49,6 +49,17 @@ record Release(char family, int version, String text) implements StateMachineSch
         }
     }
 
+    @Override
+    public Change changeFrom(String stored) {
+        Release other = parse(stored);
+        return other.family != family ? Change.REPLACES : other.version > version ? Change.NARROWS : Change.EXTENDS;
+    }
+
+    @Override
+    public boolean isSuccessorOf(String other) {
+        return changeFrom(other) == Change.EXTENDS;
+    }
+
     /** All releases have the same type of state. */
     @Override
     public void checkSnapshot(String stored, boolean mayBeNewer) {

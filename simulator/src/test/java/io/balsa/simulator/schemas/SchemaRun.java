@@ -1,6 +1,7 @@
 package io.balsa.simulator.schemas;
 
 import io.balsa.simulator.BrokenNodeException;
+import io.balsa.simulator.ClusterCall;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.NodeOptions;
@@ -19,9 +20,10 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
- * One seed: nodes restart with newer, older and conflicting releases under load, crashes, partitions and snapshots. In the end the newest
+ * One seed: nodes restart with newer, older and conflicting releases under load, crashes, partitions, holds and snapshots. In the end the newest
  * release must start on every node, replay its log and accept its commands.
  */
 public final class SchemaRun {
@@ -31,6 +33,10 @@ public final class SchemaRun {
     private static final int ROUNDS = 40;
     private static final char FAMILY = 'a';
     private static final char CONFLICTING_FAMILY = 'b';
+
+    /** Long enough for a member that is down or cut off to count as not running. */
+    private static final Duration SILENCE =
+            Duration.ofNanos(6 * NodeOptions.DEFAULT.raft().electionTimeoutNs());
 
     /** Sends and applies the entries of a schema one at a time, so that faults and snapshots fall between them. */
     private static final NodeOptions SMALL_STEPS = NodeOptions.DEFAULT
@@ -43,19 +49,21 @@ public final class SchemaRun {
     private final SplittableRandom random;
     private final Release initial;
     private final Map<Integer, Release> releases = new HashMap<>();
-    private final SchemaTruth truth = new SchemaTruth(this::releaseOf);
+    private final SchemaTruth truth;
     private final Simulation simulation;
     private final List<SimClient> clients = new ArrayList<>();
     private final Set<String> reached = new TreeSet<>();
 
     private SchemaRun(long seed) {
         random = new SplittableRandom(seed);
+        truth = new SchemaTruth(this::releaseOf, this::nowNs, seed % 2 == 0);
         initial = new Release(FAMILY, random.nextInt(1, Release.NEWEST));
         SimulationOptions options = SimulationOptions.of(random.nextInt(4) == 0 ? 5 : 3)
                 .node(random.nextBoolean() ? NodeOptions.DEFAULT : SMALL_STEPS);
         simulation = new Simulation(seed, options.stateMachine(() -> new VersionedMachine(initial, truth)));
         Checkers.all(simulation);
         simulation.observe(truth);
+        simulation.nodes().forEach(node -> truth.onRunning(node, 0));
         simulation.observe(new NodeObserver() {
             @Override
             public void onRestore(Node node, long index) {
@@ -91,7 +99,8 @@ public final class SchemaRun {
                 "a majority stores the first schema",
                 () -> 2
                                 * nodes.stream()
-                                        .filter(node -> node.durableIndex() > initial.version())
+                                        .filter(node ->
+                                                node.durableIndex() > initial.version() + (truth.hasVersions ? 1 : 0))
                                         .count()
                         > nodes.size());
         if (random.nextInt(3) == 0) {
@@ -109,7 +118,7 @@ public final class SchemaRun {
         Node victim = random.nextBoolean()
                 ? any
                 : nodes.stream().filter(Node::isLeader).findFirst().orElse(any);
-        switch (random.nextInt(11)) {
+        switch (random.nextInt(15)) {
             case 0 -> victim.crash();
             case 1 -> victim.powerCut();
             case 2 -> {
@@ -120,13 +129,35 @@ public final class SchemaRun {
                 nodes.forEach(Node::powerCut);
                 nodes.forEach(node -> start(node, drawRelease(8)));
             }
-            case 4 -> simulation.network().partition(List.of(victim.id(), any.id()));
+            case 4 -> {
+                simulation.network().partition(List.of(victim.id(), any.id()));
+                truth.onNetwork(false);
+            }
             case 5 -> nodes.forEach(Node::takeSnapshot);
-            case 6, 7 ->
-                nodes.stream()
-                        .filter(Node::isLeader)
-                        .forEach(leader -> leader.transferLeadership(any.id(), Duration.ofSeconds(1)));
-            default -> simulation.network().heal();
+            case 6, 7 -> leaders().forEach(leader -> leader.transferLeadership(any.id(), Duration.ofSeconds(1)));
+            case 8 -> leaders().forEach(leader -> leader.holdUpgrade(Duration.ofSeconds(1)));
+            case 9 -> leaders().forEach(leader -> leader.releaseUpgrade(Duration.ofSeconds(1)));
+            case 10 -> advance(SILENCE, () -> false);
+            case 11 -> upgradeAllBut(victim);
+            default -> {
+                simulation.network().heal();
+                truth.onNetwork(true);
+            }
+        }
+    }
+
+    private Stream<Node> leaders() {
+        return simulation.nodes().stream().filter(Node::isLeader);
+    }
+
+    private void upgradeAllBut(Node behind) {
+        Release next = new Release(
+                FAMILY, Math.min(Release.NEWEST, releaseOf(behind.id()).version() + 1));
+        for (Node node : simulation.nodes()) {
+            if (node.id() != behind.id()) {
+                node.crash();
+                start(node, next);
+            }
         }
     }
 
@@ -184,6 +215,9 @@ public final class SchemaRun {
             if (cause instanceof AssertionError violation) {
                 throw violation;
             }
+            if (String.valueOf(cause.getMessage()).startsWith("this state machine is too old")) {
+                return "newer version";
+            }
             if (cause instanceof Release.MismatchException) {
                 return Objects.requireNonNull(cause.getMessage());
             }
@@ -199,6 +233,14 @@ public final class SchemaRun {
             SchemaTruth.require(node.isUp(), "%s refuses the newest release: %s", node, node.failure());
         }
         Node leader = simulation.leader();
+        long endNs = simulation.nowNs() + Duration.ofSeconds(10).toNanos();
+        ClusterCall release;
+        do {
+            simulation.advance(Duration.ofMillis(100));
+            ClusterCall call = leader.releaseUpgrade(Duration.ofSeconds(1));
+            simulation.until("the release is answered", () -> !call.isOpen());
+            release = call;
+        } while (!release.isDone() && simulation.nowNs() < endNs);
         Operation last = simulation.await(simulation.remoteClient().propose(new byte[] {Release.NEWEST}));
         SchemaTruth.require(last.isApplied() && last.result()[0] == 1, "the newest command is not accepted: %s", last);
         simulation.until(
@@ -209,6 +251,10 @@ public final class SchemaRun {
                 .anyMatch(call -> call.isApplied() && call.result()[0] == 0)) {
             reached.add("rejected command");
         }
+    }
+
+    private long nowNs() {
+        return simulation.nowNs();
     }
 
     private Release releaseOf(int nodeId) {

@@ -26,6 +26,7 @@ class SchemaSeedsTest {
                         "rejected command",
                         "restored snapshot",
                         "refused a newer schema",
+                        "refused a newer version",
                         "refused a conflicting schema",
                         "stopped at a newer command",
                         "stopped at a conflicting schema");

@@ -1,68 +1,187 @@
 package io.balsa.simulator.schemas;
 
 import io.balsa.api.Command;
-import io.balsa.codec.EntryType;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
+import io.balsa.simulator.NodeOptions;
 import io.balsa.simulator.check.Violation;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.Recovered;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every replica, at every replay, interprets a command under the schema of the leader that appended it, or has stopped. No log has two
- * conflicting schemas. The expected schema comes from the releases that the run started, not from the engine's records.
+ * Every replica, at every replay, interprets a command under the schema and the version that precede it in the log. No log has two
+ * conflicting schemas. A newer schema or version is appended only without a hold, and when the members have it. No running member stops
+ * at a command. All of that is judged from the entries and the releases that the run started, not from the engine's records.
  */
 final class SchemaTruth implements NodeObserver {
+    private static final long TIMEOUT_NS = NodeOptions.DEFAULT.raft().electionTimeoutNs();
+
+    /** A leader may believe a member's report until it finds that member silent. */
+    private static final long STALE_NS = 8 * TIMEOUT_NS;
+
+    /** Whether each release also has its number as its highest version. */
+    final boolean hasVersions;
+
     private final IntFunction<Release> releaseOfNode;
-    private final Map<Long, Release> leaderByTerm = new HashMap<>();
-    /** The last entries of schemas, committed or not. */
-    private final Map<Position, Release> schemas = new HashMap<>();
+    private final LongSupplier clock;
+    private final Map<Position, InForce> afterEntry = new HashMap<>();
+    private final Map<Integer, Run> running = new HashMap<>();
+    private final List<Run> ended = new ArrayList<>();
+    private long connectedSinceNs;
 
     private record Position(long index, long term) {}
 
-    SchemaTruth(IntFunction<Release> releaseOfNode) {
+    /** @param begun the schema whose first part came last */
+    private record InForce(
+            @Nullable Release schema, @Nullable Release begun, int version, boolean isHeld) {}
+
+    /** @param atNs when it started, or when it ended */
+    private record Run(int node, Release release, long atNs, long lastIndexAtStart) {}
+
+    SchemaTruth(IntFunction<Release> releaseOfNode, LongSupplier clock, boolean hasVersions) {
         this.releaseOfNode = releaseOfNode;
+        this.clock = clock;
+        this.hasVersions = hasVersions;
+    }
+
+    void onNetwork(boolean isWhole) {
+        connectedSinceNs = isWhole ? Math.min(connectedSinceNs, clock.getAsLong()) : Long.MAX_VALUE;
+    }
+
+    @Override
+    public void onStart(Node node, Recovered recovered) {
+        onRunning(node, recovered.lastIndex());
+    }
+
+    void onRunning(Node node, long lastIndex) {
+        running.put(node.id(), new Run(node.id(), releaseOfNode.apply(node.id()), clock.getAsLong(), lastIndex));
+    }
+
+    @Override
+    public void onRefused(Node node) {
+        running.remove(node.id());
+    }
+
+    @Override
+    public void onEnd(Node node) {
+        if (running.remove(node.id()) instanceof Run run) {
+            ended.add(new Run(run.node, run.release, clock.getAsLong(), run.lastIndexAtStart));
+        }
     }
 
     @Override
     public void onAppend(Node node, EntryFrame entry, long position) {
+        Position at = new Position(entry.index(), entry.term());
         // The leader is the first node that writes an entry of its term.
-        Release leader = leaderByTerm.computeIfAbsent(entry.term(), _ -> releaseOfNode.apply(node.id()));
-        // Only the last part of a schema is shorter than the limit.
-        if (entry.type() == EntryType.SCHEMA
-                && entry.length() < node.options().limits().maxCommandLength()
-                && schemas.put(new Position(entry.index(), entry.term()), leader) == null) {
-            schemas.forEach((at, earlier) -> require(
-                    earlier.family() == leader.family() || at.index >= entry.index() || !holds(node, at),
-                    "%s appends %s after %s",
-                    node,
-                    leader,
-                    earlier));
+        if (!afterEntry.containsKey(at)) {
+            InForce before =
+                    at.index == 1 ? new InForce(null, null, 0, false) : after(at.index - 1, node.termAt(at.index - 1));
+            afterEntry.put(
+                    at,
+                    switch (entry.type()) {
+                        case SCHEMA -> onSchema(node, before, entry);
+                        case UPGRADE -> onUpgrade(node, before, entry.buffer().getInt(entry.offset()));
+                        default -> before;
+                    });
         }
     }
 
-    private static boolean holds(Node node, Position at) {
-        return at.index >= node.firstIndex() && node.termAt(at.index) == at.term;
+    private InForce after(long index, long term) {
+        return Objects.requireNonNull(afterEntry.get(new Position(index, term)));
     }
 
-    void onCommand(Release replica, @Nullable Release inForce, Command command) {
-        Release leader = leaderByTerm.get(command.term());
+    private InForce onSchema(Node leader, InForce before, EntryFrame entry) {
+        int flags = entry.buffer().getByte(entry.offset());
+        Release begun = before.begun;
+        if ((flags & 1) != 0) {
+            String name = entry.buffer().getStringWithoutLengthAscii(entry.offset() + 1, 2);
+            begun = new Release(name.charAt(0), name.charAt(1) - '0');
+            if (before.schema instanceof Release earlier) {
+                require(earlier.family() == begun.family(), "%s appends %s after %s", leader, begun, earlier);
+                if (begun.version() > earlier.version()) {
+                    requireReady(leader, before, begun.version());
+                }
+            }
+        }
+        return new InForce((flags & 2) != 0 ? begun : before.schema, begun, before.version, before.isHeld);
+    }
+
+    private InForce onUpgrade(Node leader, InForce before, int value) {
+        if (value < 0) {
+            return new InForce(before.schema, before.begun, before.version, value == -1);
+        }
+        require(value > before.version, "%s appends version %d after %d", leader, value, before.version);
+        requireReady(leader, before, value);
+        return new InForce(before.schema, before.begun, value, false);
+    }
+
+    private void requireReady(Node leader, InForce before, int release) {
+        long nowNs = clock.getAsLong();
+        require(!before.isHeld, "%s appends release %d during a hold", leader, release);
+        long ready = Stream.concat(running.values().stream(), ended.stream().filter(run -> nowNs - run.atNs < STALE_NS))
+                .filter(run -> run.release.version() >= release)
+                .map(Run::node)
+                .distinct()
+                .count();
         require(
-                inForce != null && inForce.equals(leader) && inForce.family() == replica.family(),
-                "a replica with %s interprets index %d under %s, and its leader had %s",
+                2 * ready > leader.membership().voters().size(),
+                "%s appends release %d without a majority",
+                leader,
+                release);
+        for (Run run : running.values()) {
+            boolean wasHeard = Math.max(run.atNs, connectedSinceNs) < nowNs - 2 * TIMEOUT_NS;
+            require(
+                    run.release.version() >= release || !wasHeard,
+                    "%s appends release %d, which %s lacks",
+                    leader,
+                    release,
+                    run);
+        }
+    }
+
+    @Override
+    public void onApply(Node node, Command command) {
+        int needed = command.buffer().getByte(command.offset());
+        Run run = Objects.requireNonNull(running.get(node.id()));
+        boolean stops = needed > run.release.version()
+                && after(command.index(), command.term()).schema instanceof Release schema
+                && needed <= schema.version();
+        require(
+                !stops || command.index() <= run.lastIndexAtStart,
+                "%s stops at index %d while it runs",
+                node,
+                command.index());
+    }
+
+    void onCommand(Release replica, @Nullable Release schema, int version, Command command) {
+        InForce logged = after(command.index(), command.term());
+        require(
+                schema != null
+                        && schema.equals(logged.schema)
+                        && schema.family() == replica.family()
+                        && version == logged.version
+                        && version <= replica.version(),
+                "a replica with %s interprets index %d under %s and version %d, and the log has %s",
                 replica,
                 command.index(),
-                inForce,
-                leader);
+                schema,
+                version,
+                logged);
     }
 
     @SuppressWarnings("AnnotateFormatMethod")
     static void require(boolean holds, String format, @Nullable Object... arguments) {
         if (!holds) {
-            throw new Violation(SchemaRun.CHECKER, format.formatted(arguments), "Rule 57");
+            throw new Violation(SchemaRun.CHECKER, format.formatted(arguments), "Rules 57 and 73");
         }
     }
 }

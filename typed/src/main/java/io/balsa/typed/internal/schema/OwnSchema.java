@@ -23,6 +23,9 @@ public final class OwnSchema implements StateMachineSchema {
     private final String text;
     private final List<String> readableFormats;
     private final Map<String, Stored> parsed = new ConcurrentHashMap<>();
+    private final Map<String, Change> changeByText = new ConcurrentHashMap<>();
+    private final Map<String, Boolean> predecessors = new ConcurrentHashMap<>();
+    private final Map<List<String>, String> narrowed = new ConcurrentHashMap<>();
 
     /**
      * A stored schema, and how its commands relate to those of the running code.
@@ -62,18 +65,49 @@ public final class OwnSchema implements StateMachineSchema {
         return schema.writesBinary();
     }
 
-    public Stored stored(String storedText) {
-        return parsed.computeIfAbsent(storedText, _ -> {
-            Schema stored = SchemaText.parse(storedText);
-            boolean isOlder = Compatibility.unsafeChanges(stored, schema, Schema.Root.COMMANDS)
-                    .isEmpty();
-            boolean isNewer = Compatibility.unsafeChanges(schema, stored, Schema.Root.COMMANDS)
-                    .isEmpty();
-            boolean isSame = isOlder
-                    && isNewer
-                    && Compatibility.differences(stored, schema).isEmpty();
-            return new Stored(stored, stored.formats().contains(Schema.BINARY), isSame, isOlder || isNewer);
+    @Override
+    public Change changeFrom(String storedText) {
+        Change known = changeByText.get(storedText);
+        return known != null
+                ? known
+                : changeByText.computeIfAbsent(storedText, _ -> Transitions.between(compared(storedText), schema));
+    }
+
+    @Override
+    public boolean isSuccessorOf(String other) {
+        return predecessors.computeIfAbsent(other, _ -> {
+            Schema theirs = SchemaText.parse(other);
+            return changeFrom(other) != Change.REPLACES
+                    && unsafeChanges(theirs, Schema.Root.COMMANDS).isEmpty()
+                    && unsafeChanges(theirs, Schema.Root.STATE).isEmpty();
         });
+    }
+
+    @Override
+    public String withoutRemoved(String storedText, String successor) {
+        if (storedText.equals(successor)) {
+            return storedText;
+        }
+        return narrowed.computeIfAbsent(List.of(storedText, successor), _ -> {
+            Schema stored = SchemaText.parse(storedText);
+            Schema rest = Transitions.withoutRemoved(stored, SchemaText.parse(successor));
+            return rest.equals(stored) ? storedText : SchemaText.print(rest).intern();
+        });
+    }
+
+    public Stored stored(String storedText) {
+        return parsed.computeIfAbsent(storedText, this::compared);
+    }
+
+    private Stored compared(String storedText) {
+        Schema stored = SchemaText.parse(storedText);
+        boolean isOlder = Compatibility.unsafeChanges(stored, schema, Schema.Root.COMMANDS)
+                .isEmpty();
+        boolean isNewer = Compatibility.unsafeChanges(schema, stored, Schema.Root.COMMANDS)
+                .isEmpty();
+        boolean isSame =
+                isOlder && isNewer && Compatibility.differences(stored, schema).isEmpty();
+        return new Stored(stored, stored.formats().contains(Schema.BINARY), isSame, isOlder || isNewer);
     }
 
     /** The stored schemas that have been read so far. A starting node reads those of its log before it replays any command. */

@@ -1,0 +1,220 @@
+package io.balsa.internal.request;
+
+import io.balsa.api.ClusterRefusal;
+import io.balsa.api.Reason;
+import io.balsa.api.StateMachineSchema;
+import io.balsa.codec.EntryType;
+import io.balsa.core.Raft;
+import io.balsa.internal.statemachine.Service;
+import io.balsa.internal.statemachine.VersionInForce;
+import io.balsa.internal.wire.Features;
+import io.balsa.internal.wire.ReceivedFrame;
+import io.balsa.spi.WarmUpAwareLogger;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A replica's part in an upgrade of the state machine (Rule 73): it reports its code, takes the operator's hold, and knows which members
+ * are behind. A replica without a schema or a version has none until it needs one. Loop thread.
+ */
+public final class Upgrades {
+    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.node");
+
+    final SchemaEntries entries;
+
+    private final List<Hold> holds = new ArrayList<>();
+    private final LoopContext context;
+    private final Raft raft;
+    private final Service service;
+    private final MemberVersions wire;
+    private final Answers answers;
+    private final MemberCode own;
+
+    /** Null while nothing is known to differ. */
+    private @Nullable CodeReports reports;
+
+    /** An entry that was applied since the last poll, such as a release, may allow the upgrade. */
+    private long polledIndex;
+
+    /** A request to hold or release, whose entry is not applied yet. */
+    private record Hold(long index, long term, TrackedRequest from, TimeResets.Reply reply) {}
+
+    Upgrades(LoopContext context, Service service, MemberVersions wire, Answers answers) {
+        this.context = context;
+        this.raft = context.raft();
+        this.service = service;
+        this.wire = wire;
+        this.answers = answers;
+        StateMachineSchema schema = service.schemas().own();
+        this.own = MemberCode.of(service.version().own(), schema == null ? null : schema.text());
+        this.entries = new SchemaEntries(context, service, wire, this);
+        service.explainUpgradesWith(this::obstacle);
+    }
+
+    static boolean areNeededBy(Service service) {
+        return service.schemas().own() != null
+                || service.version().own() > 0
+                || service.version().isHeld()
+                || service.isOutdated();
+    }
+
+    public void onReport(ReceivedFrame received, DirectBuffer frame) {
+        reports().onReport(received, frame);
+        entries.onReport();
+    }
+
+    CodeReports reports() {
+        reports = reports == null ? new CodeReports(context, wire, own) : reports;
+        return reports;
+    }
+
+    /** Once a turn, before requests are taken. */
+    void poll() {
+        if (service.version().isInUse()) {
+            raft.members().requireVersion(Features.UPGRADES);
+        }
+        boolean hasLog = context.isLeader() || raft.commitIndex() > 1;
+        if (service.isOutdated() || (hasLog && !isOwnCommitted())) {
+            reports().announce();
+        }
+        entries.poll();
+        polledIndex = service.reachedIndex();
+    }
+
+    /** Once a turn, after entries were applied. */
+    void afterApplying() {
+        answerHolds();
+        if (service.isOutdated() && reports().onOutdated()) {
+            String message = "node " + raft.envelope().nodeId() + " of group "
+                    + raft.envelope().groupId()
+                    + " still votes and stores the log, but applies nothing until it is upgraded: "
+                    + service.version().outdatedReason();
+            // A logger may wait for a disk, and the loop must not.
+            Thread.startVirtualThread(() -> LOG.log(System.Logger.Level.ERROR, message));
+        }
+    }
+
+    /** Whether this node's version and schema are the last that it knows to be committed. */
+    boolean isOwnCommitted() {
+        return own.version() == service.version().committed()
+                && (own.schema().isEmpty()
+                        || own.schema().equals(service.schemas().committed()));
+    }
+
+    /** On a leader that has applied the earlier terms: whether the log may end with a hold. */
+    boolean isHeld() {
+        return service.version().isHeld() || !holds.isEmpty();
+    }
+
+    /** Appends an {@code UPGRADE} entry, and returns as {@link Raft#append} does. */
+    long append(DirectBuffer payload) {
+        raft.origin(0, 0, context.clock().nowMs());
+        long index = raft.append(EntryType.UPGRADE, payload, 0, payload.capacity());
+        if (index > 0) {
+            raft.members().requireVersion(Features.UPGRADES);
+        }
+        return index;
+    }
+
+    /** Takes the operator's request on the leader. */
+    void hold(TrackedRequest from, boolean isHeld, TimeResets.Reply reply) {
+        if (!raft.takesCommands()) {
+            reply.send(from, ClusterRefusal.TRANSFER_UNDER_WAY);
+        } else if (!canAllReadHolds()) {
+            reply.send(from, ClusterRefusal.EARLIER_RELEASE);
+        } else {
+            long index = append(VersionInForce.hold(isHeld));
+            if (index < 0) {
+                from.answer(to -> answers.notAppended(to, Reason.BUSY));
+            } else {
+                holds.add(new Hold(index, raft.term(), from, reply));
+            }
+        }
+    }
+
+    /** The strict order came with the same release, so a log that has it need not wait for a member that is down. */
+    private boolean canAllReadHolds() {
+        return service.version().isInUse() || service.hasStrictOrder() || wire.areAllFrom(Features.UPGRADES, raft);
+    }
+
+    /** Answers the requests whose entries are applied, or whose leadership has ended. */
+    private void answerHolds() {
+        while (!holds.isEmpty()) {
+            Hold hold = holds.getFirst();
+            if (!context.isLeader() || raft.term() != hold.term) {
+                hold.from.answer(to -> answers.unknown(to, Reason.LEADER_LOST));
+            } else if (service.reachedIndex() >= hold.index) {
+                hold.reply.send(hold.from, null);
+            } else {
+                return;
+            }
+            holds.removeFirst();
+        }
+    }
+
+    /** A group may sleep while a member is behind, because the restart of that member wakes its leader. */
+    boolean isIdle() {
+        return !context.isLeader()
+                || isOwnCommitted()
+                || (polledIndex == service.reachedIndex() && !reports().isIncomplete());
+    }
+
+    /** Whether no request waits. */
+    boolean isQuiet() {
+        return holds.isEmpty();
+    }
+
+    void releaseBuffers() {
+        if (reports != null
+                && isOwnCommitted()
+                && !service.isOutdated()
+                && reports.otherCode().isEmpty()) {
+            reports = null;
+        }
+    }
+
+    /** The running members that lack the newest code of which this node knows. */
+    List<Integer> membersBehind() {
+        if (reports == null) {
+            return List.of();
+        }
+        MemberCode newest = own;
+        for (MemberCode other : reports.otherCode()) {
+            if (isNewer(other) && other.version() >= newest.version()) {
+                newest = other;
+            }
+        }
+        // Members that have what is in force do not report it.
+        return newest.equals(own) && isOwnCommitted() ? List.of() : reports.lacking(newest);
+    }
+
+    private boolean isNewer(MemberCode other) {
+        StateMachineSchema schema = service.schemas().own();
+        if (other.version() != own.version() || schema == null) {
+            return other.version() > own.version();
+        }
+        // Of two schemas that cannot be ordered, the one that has never been in force is the newer.
+        return (!other.schema().isEmpty() && !schema.isSuccessorOf(other.schema()))
+                || (service.schemas().wasInForce(own.schema())
+                        && !service.schemas().wasInForce(other.schema()));
+    }
+
+    private String obstacle() {
+        List<Integer> behind = membersBehind();
+        StringJoiner obstacles = new StringJoiner(", and ");
+        if (behind.size() == 1) {
+            obstacles.add("member " + behind.getFirst() + " is not upgraded");
+        } else if (!behind.isEmpty()) {
+            StringJoiner ids = new StringJoiner(", ", "members ", " are not upgraded");
+            behind.forEach(id -> ids.add(id.toString()));
+            obstacles.add(ids.toString());
+        }
+        if (service.version().isHeld()) {
+            obstacles.add("the upgrade is held");
+        }
+        return obstacles.toString();
+    }
+}
