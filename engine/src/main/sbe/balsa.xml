@@ -316,6 +316,7 @@
         <field name="nonce" id="2" type="int64" description="Echoed"/>
         <field name="session" id="3" type="int64" sinceVersion="3" description="As the log knows it, of a client that wants its Messages; 0: none"/>
         <field name="heard" id="4" type="int64" sinceVersion="3" description="Number of the newest message to that session that it heard of"/>
+        <field name="ordered" id="5" type="BooleanType" sinceVersion="14" description="Whether it wants Messages with an appliedIndex after its replies, and after each hello"/>
     </sbe:message>
 
     <sbe:message name="Welcome" id="13">
@@ -348,6 +349,7 @@
     <sbe:message name="Messages" id="23" sinceVersion="3" description="What the state machine sent to a session: only to a client whose ClientHello names it">
         <field name="session" id="1" type="int64"/>
         <field name="newest" id="2" type="int64" description="Number of the newest message to the session that the sender knows of; -1: the session ended"/>
+        <field name="appliedIndex" id="7" type="int64" sinceVersion="14" description="Every message after `newest` has a higher index; 0: not reported"/>
         <group name="message" id="3" dimensionType="groupSizeEncoding">
             <field name="number" id="4" type="int64" description="Within the session, from 1; those between two that arrive were missed"/>
             <field name="index" id="5" type="int64" description="Of the entry that was applied"/>

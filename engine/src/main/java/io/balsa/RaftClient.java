@@ -163,6 +163,7 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
         private Duration warmUpDuration = Duration.ZERO;
         private WarmUp warmUp = WarmUp.DEFAULT;
         private boolean isPolled;
+        private boolean isOrdered;
         private boolean readsFromFollowers;
         private @Nullable Duration sessionTimeout;
         private SessionCalls.@Nullable Name resumed;
@@ -244,9 +245,19 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
             return this;
         }
 
-        /** Receives the messages that the state machine sends to this client's session, on a dedicated thread. None by default. */
+        /** Receives the messages that the state machine sends to this client's session. None by default. */
         public Builder messages(MessageListener heard) {
             messages = heard;
+            return this;
+        }
+
+        /**
+         * Delivers results and messages on the event loop, in log order; on a {@linkplain #polled polled} client inside {@link RaftClient#poll}.
+         * A command's messages come before its result. The {@link MessageListener}, and the dependent stages of the futures of commands and
+         * queries, then run there as outcome handlers do, and must not block. A result can wait beyond its timeout for other calls in flight.
+         */
+        public Builder orderedDelivery() {
+            isOrdered = true;
             return this;
         }
 
@@ -381,6 +392,7 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
             copy.closeTimeout = closeTimeout;
             copy.times = times;
             copy.profile = profile;
+            copy.isOrdered = isOrdered;
             copy.readsFromFollowers = readsFromFollowers;
             copy.sessionTimeout = sessionTimeout;
             copy.messageQueueBytes = messageQueueBytes;
@@ -425,7 +437,16 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
                     messages == null ? null : new ClientSettings.Messages(messages, messageQueueBytes);
             SessionTerms kept = SessionTerms.of(sessionTimeout, resumed, lastMessage);
             return new ClientSettings(
-                    required(clusterName), groupId, addresses, limits(), loop, times, heard, kept, readsFromFollowers);
+                    required(clusterName),
+                    groupId,
+                    addresses,
+                    limits(),
+                    loop,
+                    times,
+                    heard,
+                    kept,
+                    readsFromFollowers,
+                    isOrdered);
         }
 
         /** Of a node's limits a client needs only some; it has no clients, results or reads of its own to limit. */

@@ -311,6 +311,7 @@ public final class RaftHost implements AutoCloseable {
         private RaftListener listener = new RaftListener() {};
         private Function<Group, @Nullable RaftListener> groupListeners = _ -> null;
         private Function<Group, @Nullable MessageListener> messages = _ -> null;
+        private boolean isOrdered;
 
         private Builder(BalsaConfig config) {
             this.config = config;
@@ -368,6 +369,12 @@ public final class RaftHost implements AutoCloseable {
             return this;
         }
 
+        /** As {@link RaftClient.Builder#orderedDelivery}, for each replica on its event loop. Each group has an order of its own. */
+        public Builder orderedDelivery() {
+            isOrdered = true;
+            return this;
+        }
+
         /**
          * Opens the journal and the transport, and starts the host. Does not wait for the other hosts. The replicas start in the background.
          *
@@ -386,10 +393,15 @@ public final class RaftHost implements AutoCloseable {
             WarmUpParticipants.warmMember(WarmUpParticipants.Kind.HOSTS, config, warmUp, null);
             var eventsOf = groupListeners;
             var messagesOf = messages;
+            boolean inOrder = isOrdered;
             var application = new HostThreads.Application(
                     spec -> factory.apply(asCreated(spec)),
                     spec -> GroupListeners.of(
-                            spec.name(), config, eventsOf.apply(asCreated(spec)), messagesOf.apply(asCreated(spec))),
+                            spec.name(),
+                            config,
+                            eventsOf.apply(asCreated(spec)),
+                            messagesOf.apply(asCreated(spec)),
+                            inOrder),
                     listener);
             return Interrupts.without(
                     () -> new RaftHost(HostThreads.start(config, openJournal, openTransport, application), config));

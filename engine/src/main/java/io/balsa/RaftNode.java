@@ -166,6 +166,7 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
         private @Nullable StateMachine stateMachine;
         private RaftListener listener = new RaftListener() {};
         private @Nullable MessageListener messages;
+        private boolean isOrdered;
         /** What the last node that this started was given. */
         private @Nullable Service used;
 
@@ -203,6 +204,12 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
         /** Receives the messages that the state machine sends to this node's session. None by default. */
         public Builder messages(MessageListener heard) {
             messages = heard;
+            return this;
+        }
+
+        /** As {@link RaftClient.Builder#orderedDelivery}, on this node's event loop. */
+        public Builder orderedDelivery() {
+            isOrdered = true;
             return this;
         }
 
@@ -277,7 +284,7 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
                         "this state machine has the state of the node that its builder started before, and the whole"
                                 + " log is applied to it again: give .stateMachine(...) a new one before each start()");
             }
-            return new RaftNode(NodeThreads.start(config, setup, events, messages), config);
+            return new RaftNode(NodeThreads.start(config, setup, events, messages, isOrdered), config);
         }
 
         private static <T> T required(@Nullable T part, String name) {

@@ -4,8 +4,9 @@ import org.agrona.DirectBuffer;
 
 /**
  * Receives the messages that the state machine sends to the session of this node or client with {@link Effects#send}. Called for one
- * message at a time on a dedicated virtual thread, never on the event loop, so it may block. Meanwhile up to
- * {@code balsa.sessions.message-queue-bytes} of messages are queued; further ones are dropped.
+ * message at a time on a dedicated virtual thread, so it may block. Meanwhile up to
+ * {@code balsa.sessions.message-queue-bytes} of messages are queued; further ones are dropped. With the builder's {@code orderedDelivery()}
+ * it is called on the event loop instead, and must not block.
  */
 public interface MessageListener {
     /**

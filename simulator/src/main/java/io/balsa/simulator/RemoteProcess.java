@@ -92,7 +92,8 @@ final class RemoteProcess implements Caller {
                 ClientSettings.Times.DEFAULT,
                 null,
                 kept,
-                readsFromFollowers);
+                readsFromFollowers,
+                false);
     }
 
     private List<String> addresses() {

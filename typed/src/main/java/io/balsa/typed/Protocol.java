@@ -178,9 +178,33 @@ public final class Protocol<C, Q, R> {
      * @param onMissed as {@link MessageListener#onMissed}; also called in place of a message that cannot be decoded
      */
     public MessageListener messages(Consumer<? super R> onMessage, Runnable onMissed) {
+        return numberedMessages((_, _, message) -> onMessage.accept(message), onMissed);
+    }
+
+    /**
+     * Receives decoded messages.
+     *
+     * @param <R> replies
+     */
+    @FunctionalInterface
+    public interface MessageHandler<R> {
+        /**
+         * @param number counts the messages of the session, from 1. Store it to resume the session after that message
+         * @param index log index of the entry that sent it
+         */
+        void onMessage(long number, long index, R message);
+    }
+
+    /** As {@link #messages}, with the number and index of each message. */
+    public MessageListener numberedMessages(MessageHandler<? super R> handler, Runnable onMissed) {
         return new MessageListener() {
             @Override
             public void onMessage(long index, DirectBuffer message, int offset, int length) {
+                onMessage(0, index, message, offset, length);
+            }
+
+            @Override
+            public void onMessage(long number, long index, DirectBuffer message, int offset, int length) {
                 R decoded;
                 try {
                     decoded = decodeMessage(DualCodec.copy(message, offset, length));
@@ -188,7 +212,7 @@ public final class Protocol<C, Q, R> {
                     onMissed.run();
                     return;
                 }
-                onMessage.accept(decoded);
+                handler.onMessage(number, index, decoded);
             }
 
             @Override
@@ -262,7 +286,7 @@ public final class Protocol<C, Q, R> {
         return replies.decode(message, 0, message.length);
     }
 
-    private TypedOutcome<R> decodeResult(long index, byte[] result) {
+    TypedOutcome<R> decodeResult(long index, byte[] result) {
         if (result.length > 0 && result[0] == REJECTED) {
             String message = result.length > 1
                     ? new String(result, 1, result.length - 1, StandardCharsets.UTF_8)

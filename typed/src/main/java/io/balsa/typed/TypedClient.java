@@ -4,6 +4,8 @@ import io.balsa.api.CommandId;
 import io.balsa.api.CommandStream;
 import io.balsa.api.Freshness;
 import io.balsa.api.Outcome;
+import io.balsa.api.OutcomeHandler;
+import io.balsa.api.Reason;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.typed.internal.binary.BinaryCodec;
 import java.time.Duration;
@@ -12,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +74,29 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
         return typedOutcome(cluster.submit(id, encode(command), timeout));
     }
 
+    /**
+     * As {@link #submit(Object)}, with a handler that runs on the event loop.
+     *
+     * @return false under back-pressure: nothing was submitted, and the handler is not called
+     * @throws IllegalArgumentException if the command is too long, or cannot be encoded
+     */
+    public boolean submit(C command, long correlationId, TypedHandler<R> handler) {
+        byte[] bytes = encode(command);
+        return cluster.submit(new UnsafeBuffer(bytes), 0, bytes.length, correlationId, new Decoding(handler, true));
+    }
+
+    /** As {@link #submit(Object, long, TypedHandler)}, with a timeout. */
+    public boolean submit(C command, Duration timeout, long correlationId, TypedHandler<R> handler) {
+        byte[] bytes = encode(command);
+        return cluster.submit(
+                new UnsafeBuffer(bytes), 0, bytes.length, timeout, correlationId, new Decoding(handler, true));
+    }
+
+    /** As {@link #submit(CommandId, Object, Duration)}, with a handler. */
+    public boolean submit(CommandId id, C command, Duration timeout, long correlationId, TypedHandler<R> handler) {
+        return cluster.submit(id, encode(command), timeout, correlationId, new Decoding(handler, true));
+    }
+
     /** Finds the outcome of a command by its id, on any node or client. */
     public CompletableFuture<TypedOutcome<R>> whatBecameOf(CommandId id, Duration timeout) {
         return cluster.whatBecameOf(id, timeout).thenApply(decode);
@@ -94,6 +120,32 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
     /** A read that may be stale, within the given bounds. */
     public CompletableFuture<TypedOutcome<R>> query(Q query, Freshness freshness, Duration timeout) {
         return cluster.query(protocol.encodeQuery(query), freshness, timeout).thenApply(decode);
+    }
+
+    /** As {@link #query(Object)}, with a handler as in {@link #submit(Object, long, TypedHandler)}. */
+    public boolean query(Q query, long correlationId, TypedHandler<R> handler) {
+        byte[] bytes = protocol.encodeQuery(query);
+        return cluster.query(new UnsafeBuffer(bytes), 0, bytes.length, correlationId, new Decoding(handler, false));
+    }
+
+    /** As {@link #query(Object, Duration)}, with a handler. */
+    public boolean query(Q query, Duration timeout, long correlationId, TypedHandler<R> handler) {
+        byte[] bytes = protocol.encodeQuery(query);
+        return cluster.query(
+                new UnsafeBuffer(bytes), 0, bytes.length, timeout, correlationId, new Decoding(handler, false));
+    }
+
+    /** As {@link #query(Object, Freshness, Duration)}, with a handler. */
+    public boolean query(Q query, Freshness freshness, Duration timeout, long correlationId, TypedHandler<R> handler) {
+        byte[] bytes = protocol.encodeQuery(query);
+        return cluster.query(
+                new UnsafeBuffer(bytes),
+                0,
+                bytes.length,
+                freshness,
+                timeout,
+                correlationId,
+                new Decoding(handler, false));
     }
 
     /** As {@link #query(Object)}, but blocks until the answer arrives. */
@@ -158,5 +210,45 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
             spare.setRelease(encoder);
         }
         return outcome;
+    }
+
+    private final class Decoding implements OutcomeHandler {
+        private final TypedHandler<R> handler;
+        private final boolean isCommand;
+
+        Decoding(TypedHandler<R> handler, boolean isCommand) {
+            this.handler = Objects.requireNonNull(handler, "handler");
+            this.isCommand = isCommand;
+        }
+
+        @Override
+        public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
+            TypedOutcome<R> outcome;
+            try {
+                outcome = protocol.decodeResult(index, DualCodec.copy(result, offset, length));
+            } catch (IllegalArgumentException e) {
+                handler.onUndecodable(correlationId, index, e);
+                return;
+            }
+            if (isCommand && reportsRejections && outcome instanceof TypedOutcome.Rejected) {
+                breakStream();
+            }
+            handler.onOutcome(correlationId, outcome);
+        }
+
+        @Override
+        public void onNotAppended(long correlationId, Reason reason) {
+            handler.onOutcome(correlationId, new TypedOutcome.NotAppended<>(reason));
+        }
+
+        @Override
+        public void onUnknown(long correlationId, Reason reason) {
+            handler.onOutcome(correlationId, new TypedOutcome.Unknown<>(new Outcome.Unknown(reason)));
+        }
+
+        @Override
+        public void onUnknown(long correlationId, Reason reason, CommandId id) {
+            handler.onOutcome(correlationId, new TypedOutcome.Unknown<>(id.unknown(reason)));
+        }
     }
 }

@@ -32,6 +32,9 @@ public final class CallStream {
     /** Whether {@link StreamScheduler} has it in its queue of streams to advance. */
     boolean isScheduled;
 
+    /** Its last outcome, while {@link OrderedDelivery} holds that. */
+    OrderedDelivery.@Nullable Event lastHeld;
+
     private final AtomicReference<Segment> segment = new AtomicReference<>(new Segment(false));
     private volatile boolean breaksOnRejection;
     private @Nullable Request first;

@@ -129,7 +129,8 @@ public final class Completions {
         int told = 0;
         boolean isInterrupted = false;
         for (Waiter call = take(); call != null; call = take()) {
-            tell(call);
+            queue.releaseCalls(1);
+            complete(call);
             isInterrupted |= Thread.interrupted();
             told++;
             if (told % TOLD_AT_ONCE == 0) {
@@ -143,8 +144,8 @@ public final class Completions {
         return told;
     }
 
-    private void tell(Waiter call) {
-        queue.releaseCalls(1);
+    /** Runs the dependent stages of a future on this thread. */
+    void complete(Waiter call) {
         CompletableFuture<Outcome> future = call.future();
         try {
             if (future == null) {

@@ -1,6 +1,7 @@
 package io.balsa.internal.client;
 
 import io.balsa.api.CommandId;
+import io.balsa.api.MessageListener;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.internal.platform.BoundedBuffer;
@@ -19,6 +20,10 @@ final class OutcomeDelivery {
     private final CallEvents events;
     private final Interrupts interrupts;
 
+    /** Null unless outcomes are merged with messages. */
+    @Nullable
+    OrderedDelivery ordered;
+
     OutcomeDelivery(CallQueue queue, Completions completions, CallEvents events, Interrupts interrupts) {
         this.queue = queue;
         this.completions = completions;
@@ -31,7 +36,10 @@ final class OutcomeDelivery {
         long correlationId = request.nextCorrelationId();
         Object caller = request.takeCaller();
         Request earlier = request.previousInStream;
-        if (earlier == null) {
+        if (ordered != null && OrderedDelivery.covers(request, caller)) {
+            ordered.applied(
+                    request, ordered.eventOf(request, caller, correlationId), index, term, results, offset, length);
+        } else if (earlier == null) {
             deliver(caller, correlationId, index, term, results, offset, length);
         } else {
             UnsafeBuffer copy = copyOf(results, offset, length);
@@ -54,13 +62,13 @@ final class OutcomeDelivery {
         });
     }
 
-    private void deliver(
+    void deliver(
             Object caller, long correlationId, long index, long term, DirectBuffer results, int offset, int length) {
         if (caller instanceof Waiter waiter) {
             try {
                 waiter.setApplied(index, term, results, offset, length);
             } finally {
-                completions.add(waiter);
+                complete(waiter);
             }
             return;
         }
@@ -79,14 +87,16 @@ final class OutcomeDelivery {
         long correlationId = request.nextCorrelationId();
         Object caller = request.takeCaller();
         Request earlier = request.previousInStream;
-        if (earlier == null) {
+        if (ordered != null && OrderedDelivery.covers(request, caller)) {
+            ordered.failed(request, ordered.eventOf(request, caller, correlationId), reason, isUnknown, doubt);
+        } else if (earlier == null) {
             deliver(caller, correlationId, reason, isUnknown, doubt);
         } else {
             defer(earlier, () -> deliver(caller, correlationId, reason, isUnknown, doubt));
         }
     }
 
-    private void deliver(
+    void deliver(
             Object caller,
             long correlationId,
             Reason reason,
@@ -98,7 +108,7 @@ final class OutcomeDelivery {
             } else {
                 waiter.setNotAppended(reason);
             }
-            completions.add(waiter);
+            complete(waiter);
         } else {
             fail((OutcomeHandler) caller, correlationId, reason, isUnknown, doubt == null ? null : doubt.id());
         }
@@ -120,6 +130,54 @@ final class OutcomeDelivery {
         interrupts.putAside();
     }
 
+    private void complete(Waiter waiter) {
+        if (waiter.completesOnLoop) {
+            completions.complete(waiter);
+            interrupts.putAside();
+        } else {
+            completions.add(waiter);
+        }
+    }
+
+    /** @param index 0 for a gap */
+    void deliverMessage(MessageListener listener, long number, long index, DirectBuffer message, int length) {
+        try {
+            if (index == 0) {
+                listener.onMissed();
+            } else {
+                result.wrap(message, 0, length);
+                listener.onMessage(number, index, result, 0, length);
+            }
+        } catch (Throwable e) {
+            handlerFailed(e);
+        }
+        interrupts.putAside();
+    }
+
+    /** As {@link OrderedDelivery#knownIndex}. */
+    long knownIndex() {
+        return ordered == null ? 0 : ordered.knownIndex();
+    }
+
+    /** Ends a turn. */
+    void flush(long nowNs) {
+        if (ordered != null) {
+            ordered.deliver(nowNs);
+        }
+        completions.flush(nowNs);
+    }
+
+    /** As {@link OrderedDelivery#drain}. */
+    void drain() {
+        if (ordered != null) {
+            ordered.drain();
+        }
+    }
+
+    boolean isEmpty() {
+        return ordered == null || ordered.isEmpty();
+    }
+
     /** What a handler throws concerns one caller, and the others wait for their outcomes. Only a lack of memory ends the loop. */
     private void handlerFailed(Throwable e) {
         if (e instanceof OutOfMemoryError error) {
@@ -130,5 +188,8 @@ final class OutcomeDelivery {
 
     void releaseBuffers() {
         BoundedBuffer.unwrap(result);
+        if (ordered != null) {
+            ordered.releaseBuffers();
+        }
     }
 }

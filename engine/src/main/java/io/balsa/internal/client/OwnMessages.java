@@ -17,6 +17,19 @@ public final class OwnMessages {
         taker = listener;
     }
 
+    /** Null unless messages are merged with results. */
+    public @Nullable OrderedDelivery ordered() {
+        return taker instanceof OrderedDelivery ordered ? ordered : null;
+    }
+
+    /** A node that has applied the log up to that index has reported all its messages to that session. */
+    public void onComplete(long of, long index) {
+        // A node that has not applied the entry of a resumed session has still to repeat its earlier messages.
+        if (taker instanceof OrderedDelivery ordered && of == session && of != 0 && index >= of) {
+            ordered.completeUpTo(index);
+        }
+    }
+
     /** The session whose messages are wanted; 0 for none. */
     public long session() {
         return session;

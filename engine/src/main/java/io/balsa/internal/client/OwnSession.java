@@ -233,6 +233,11 @@ public final class OwnSession {
         return id != 0;
     }
 
+    /** Whether the cluster may have opened a session that this process does not know yet. */
+    boolean isOpening() {
+        return kept == null ? isOpening : id == 0 && kept.refusal() == null;
+    }
+
     /** As the log knows it. */
     public long id() {
         return id;
@@ -270,6 +275,7 @@ public final class OwnSession {
 
     /** Another cluster took the place of the known one, and may have given the ids of this process's sessions to others. */
     void onClusterLost() {
+        calls.delivery.drain();
         firstOfCluster = calls.numbers().next();
         if (isOpen()) {
             onEnded(id);

@@ -37,7 +37,7 @@ public final class PendingCalls {
     private final CallQueue queue;
     private final CallForms forms;
     private final Completions completions;
-    private final OutcomeDelivery delivery;
+    final OutcomeDelivery delivery;
     private final int check;
     private final Interrupts interrupts = new Interrupts();
     private final OpenNumbers numbers = new OpenNumbers();
@@ -110,6 +110,7 @@ public final class PendingCalls {
         taken = queue.take(nowNs);
         for (Request request = nextTaken(); request != null; request = nextTaken()) {
             calls += request.count();
+            request.knownIndex = delivery.knownIndex();
             CallStream stream = request.stream();
             // A call may be younger than the time of this turn, and one without any time has expired all the same.
             if (nowNs - request.deadlineNs >= 0 || request.deadlineNs == request.calledAtNs) {
@@ -446,6 +447,7 @@ public final class PendingCalls {
         int calls = take(nowNs, _ -> {});
         giveUpAll(true, reason);
         unknownOutcomes.end();
+        delivery.drain();
         flush(nowNs);
         return calls;
     }
@@ -466,6 +468,7 @@ public final class PendingCalls {
         ending.step("end the calls in flight", () -> giveUpAll(true, Reason.CLOSED));
         ending.step("fail the pending requests", unknownOutcomes::end);
         ending.step("refuse the queued calls", this::refuseQueued);
+        ending.step("deliver the held outcomes and messages", delivery::drain);
         ending.step("fail the pending session requests", () -> forms.session().fail("this node or client is closed"));
         ending.step("wake the callers", () -> completions.flush(nowNs));
     }
@@ -484,7 +487,7 @@ public final class PendingCalls {
 
     /** Ends a turn. */
     public void flush(long nowNs) {
-        completions.flush(nowNs);
+        delivery.flush(nowNs);
     }
 
     /** The oldest request; {@link Request#next} leads to the others. */
@@ -581,6 +584,6 @@ public final class PendingCalls {
 
     /** Whether no call waits for anything. */
     public boolean isQuiet() {
-        return requests == 0 && !queue.isWaiting();
+        return requests == 0 && !queue.isWaiting() && delivery.isEmpty();
     }
 }

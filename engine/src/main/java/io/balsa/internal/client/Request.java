@@ -99,6 +99,9 @@ public final class Request implements CommandClaim.Owner {
     /** Index of the command after those that are answered. */
     long nextIndex;
 
+    /** {@link OrderedDelivery#knownIndex} when the loop took it. */
+    long knownIndex;
+
     Sequencer.Stage stage = Sequencer.Stage.NONE;
 
     /** As it was last sent. */
@@ -223,6 +226,7 @@ public final class Request implements CommandClaim.Owner {
         segment = other.segment;
         calledAtNs = other.calledAtNs;
         deadlineNs = other.deadlineNs;
+        knownIndex = other.knownIndex;
         return this;
     }
 

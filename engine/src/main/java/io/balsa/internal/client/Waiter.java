@@ -22,6 +22,9 @@ final class Waiter {
     @Nullable
     Waiter next;
 
+    /** Set by {@link OrderedDelivery}. */
+    boolean completesOnLoop;
+
     private final @Nullable CompletableFuture<Outcome> future;
     private final @Nullable Thread thread;
     private final AtomicInteger state = new AtomicInteger(WAITING);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Brings outcomes to whoever waits for them: a call of this process, a client, or the member that passed it on. Loop thread. */
 public final class Answers implements LoopPart {
     private final Int2ObjectHashMap<ReplyBatch> members = new Int2ObjectHashMap<>();
-    private final List<ReplyBatch> unsent = new ArrayList<>(0);
+    final List<ReplyBatch> unsent = new ArrayList<>(0);
     private final LoopContext context;
     private final ResultBlock single = new ResultBlock();
     private final Sender sender;

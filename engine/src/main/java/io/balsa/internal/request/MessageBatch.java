@@ -26,6 +26,9 @@ final class MessageBatch {
     /** Whether it was given the earlier messages that this node keeps. */
     boolean isCaughtUp;
 
+    /** Whether the client merges messages with its results. */
+    boolean isOrdered;
+
     private ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
     private final MessagesEncoder messages = new MessagesEncoder();
 
@@ -33,6 +36,7 @@ final class MessageBatch {
 
     private MessageEncoder message;
     private long newest;
+    private long appliedIndex;
     private long heard;
     private int count;
     private boolean isDue;
@@ -58,6 +62,12 @@ final class MessageBatch {
     void tell(long sent) {
         newest = sent;
         isDue = true;
+    }
+
+    /** The log up to that index has sent so many messages. */
+    void completeUpTo(long sent, long index) {
+        tell(sent);
+        appliedIndex = index;
     }
 
     /** @return whether the client is to hear of it */
@@ -131,7 +141,7 @@ final class MessageBatch {
         }
         count = 0;
         isDue = false;
-        messages.session(session).newest(newest);
+        messages.session(session).newest(newest).appliedIndex(appliedIndex);
         channel.envelope(frame, MessagesEncoder.TEMPLATE_ID, MessagesEncoder.BLOCK_LENGTH);
         channel.send(frame, messages.limit());
     }

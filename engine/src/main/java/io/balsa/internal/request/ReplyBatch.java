@@ -34,7 +34,7 @@ public final class ReplyBatch {
     private final ResultBlock rest = new ResultBlock();
     private final ResultBlock part = new ResultBlock();
     private final LoopContext context;
-    private final ReplyChannel channel;
+    final ReplyChannel channel;
 
     /** Correlation ids of the dropped replies. */
     private final LongArrayList lost = new LongArrayList();

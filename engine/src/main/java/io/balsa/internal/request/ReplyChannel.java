@@ -11,9 +11,9 @@ final class ReplyChannel {
     private final Transport transport;
     private final Envelope envelope;
     /** 0 for a client. */
-    private final int memberId;
+    final int memberId;
 
-    private final long clientLink;
+    final long clientLink;
     private final RecordQueue waiting;
     private final int usualFrameLength;
     private final ClientMemory memory;

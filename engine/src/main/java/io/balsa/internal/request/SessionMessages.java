@@ -1,5 +1,6 @@
 package io.balsa.internal.request;
 
+import io.balsa.codec.BooleanType;
 import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.internal.client.OwnMessages;
 import io.balsa.internal.client.OwnSession;
@@ -29,6 +30,7 @@ public final class SessionMessages implements Outbox, LoopPart {
     private final OwnSession own;
     private final LongSupplier appliedIndex;
     private boolean haveSessionsChanged;
+    private boolean hasOrderedClients;
 
     /** Null until a message is kept. */
     private @Nullable MessageHistory history;
@@ -97,9 +99,9 @@ public final class SessionMessages implements Outbox, LoopPart {
         haveSessionsChanged = true;
     }
 
-    /** A client says hello. {@code knows}: its hello has the fields that name a session. */
-    public void onHello(long link, ClientHelloDecoder hello, boolean knows) {
-        long session = knows ? hello.session() : 0;
+    /** A client says hello. The block of an earlier release has fewer fields. */
+    public void onHello(long link, ClientHelloDecoder hello, int blockLength) {
+        long session = blockLength >= ClientHelloDecoder.orderedEncodingOffset() ? hello.session() : 0;
         MessageBatch batch = byLink.get(link);
         if (batch != null && batch.session != session) {
             remove(link);
@@ -108,6 +110,9 @@ public final class SessionMessages implements Outbox, LoopPart {
         if (session > 0) {
             MessageBatch present = batch == null ? add(link, session) : batch;
             present.heard(hello.heard());
+            present.isOrdered =
+                    blockLength >= ClientHelloDecoder.BLOCK_LENGTH && hello.orderedRaw() == BooleanType.TRUE.value();
+            hasOrderedClients |= present.isOrdered;
             compare(present);
         }
     }
@@ -152,6 +157,21 @@ public final class SessionMessages implements Outbox, LoopPart {
             batch.tell(sent);
             list(batch);
         }
+        if (batch.isOrdered && sent != ENDED && !service.isDiscarded()) {
+            batch.completeUpTo(sent, appliedIndex.getAsLong());
+            list(batch);
+        }
+    }
+
+    /** Before the replies of this turn leave. A client with ordered delivery holds them until it knows that it has all earlier messages. */
+    public void accompany(Answers answers) {
+        for (int i = 0; hasOrderedClients && i < answers.unsent.size(); i++) {
+            ReplyChannel to = answers.unsent.get(i).channel;
+            MessageBatch batch = to.memberId == 0 ? byLink.get(to.clientLink) : null;
+            if (batch != null && batch.isOrdered) {
+                compare(batch);
+            }
+        }
     }
 
     private long messagesTo(long session) {
@@ -176,6 +196,10 @@ public final class SessionMessages implements Outbox, LoopPart {
             haveSessionsChanged = false;
             byLink.values().forEach(this::compare);
             compareOwn();
+        }
+        if (ownMessages.ordered() != null && ownMessages.session() == own.id() && !service.isFenced()) {
+            compareOwn();
+            ownMessages.onComplete(own.id(), appliedIndex.getAsLong());
         }
         for (int i = unsent.size() - 1; i >= 0; i--) {
             MessageBatch batch = unsent.get(i);

@@ -249,7 +249,7 @@ final class FrameRouter implements FrameReceiver {
         hello.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
         clients.onHello(clientLink, hello);
         if (clients.find(clientLink) != null) {
-            messages.onHello(clientLink, hello, received.blockLength() >= ClientHelloDecoder.BLOCK_LENGTH);
+            messages.onHello(clientLink, hello, received.blockLength());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.internal.runtime;
 
+import io.balsa.api.MessageListener;
 import io.balsa.api.NodeStatus;
 import io.balsa.api.Reason;
 import io.balsa.codec.EntryType;
@@ -7,6 +8,7 @@ import io.balsa.config.LimitsConfig;
 import io.balsa.core.Raft;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.MessageTaker;
+import io.balsa.internal.client.OrderedDelivery;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.eventloop.ClosingSteps;
@@ -183,6 +185,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         }
         upkeep += pendingCalls.sweep(nowNs, raft.leaderId() != 0);
         parts.clients.sayWelcome();
+        parts.messages.accompany(parts.answers);
         parts.answers.flush();
         parts.messages.flush();
         pendingCalls.flush(nowNs);
@@ -221,6 +224,12 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     /** Sets the receiver of the state machine's messages to the session of this process. Before the first turn. */
     public void deliverTo(MessageTaker listener) {
         parts.messages.own().deliverTo(listener);
+    }
+
+    /** In place of {@link #deliverTo}: this loop delivers outcomes and messages, in log order. */
+    public void deliverInOrder(@Nullable MessageListener listener) {
+        OrderedDelivery.install(
+                pendingCalls, parts.session, parts.messages.own(), listener, parts.service.messageQueueBytes());
     }
 
     /** A leader hands over first. */

@@ -26,7 +26,11 @@ public final class NodeThreads {
      * @param heard takes the messages of the state machine to the session of this node
      */
     public static NodeHandle start(
-            BalsaConfig config, ReplicaAssembly setup, ListenerThread listener, @Nullable MessageListener heard) {
+            BalsaConfig config,
+            ReplicaAssembly setup,
+            ListenerThread listener,
+            @Nullable MessageListener heard,
+            boolean isOrdered) {
         int nodeId = setup.identity.nodeId();
         long closeTimeoutNs = setup.limits.closeTimeoutNs();
         NodeLoop loop = setup.assemble();
@@ -47,7 +51,10 @@ public final class NodeThreads {
         StateLog.attach(loop, RoleLog.nameOf(setup.identity), Level.INFO);
 
         completer.keepThread("balsa-completer-" + nodeId);
-        MessageThread messages = heard == null ? null : startMessages(config, loop, heard);
+        if (isOrdered) {
+            loop.deliverInOrder(heard);
+        }
+        MessageThread messages = heard == null || isOrdered ? null : startMessages(config, loop, heard);
         threads.start(failure -> {
             if (messages != null) {
                 messages.end();

@@ -85,5 +85,8 @@ public final class Features {
     /** {@code CodeReport}, and {@code UPGRADE} entries. */
     public static final int UPGRADES = 14;
 
+    /** {@code Messages} says up to which index they are complete. */
+    public static final int ORDERED_DELIVERY = 14;
+
     private Features() {}
 }

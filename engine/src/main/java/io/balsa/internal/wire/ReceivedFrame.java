@@ -311,7 +311,7 @@ public final class ReceivedFrame {
             case RepliesDecoder.TEMPLATE_ID -> RepliesDecoder.BLOCK_LENGTH;
             case WelcomeDecoder.TEMPLATE_ID -> inVersion(version, templateId, WelcomeDecoder.BLOCK_LENGTH);
             case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.reasonEncodingOffset();
-            case MessagesDecoder.TEMPLATE_ID -> MessagesDecoder.BLOCK_LENGTH;
+            case MessagesDecoder.TEMPLATE_ID -> MessagesDecoder.appliedIndexEncodingOffset();
             case FeedPageDecoder.TEMPLATE_ID -> inVersion(version, templateId, FeedPageDecoder.BLOCK_LENGTH);
             default -> NOT_SPOKEN;
         };

@@ -8,6 +8,7 @@ import io.balsa.api.Effects;
 import io.balsa.api.Freshness;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import io.balsa.api.MessageListener;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.api.ResultWriter;
@@ -101,6 +102,21 @@ class LoopAllocationTest {
             return awaitBatch();
         };
         assertThat(bytesPerCall(mixed)).isLessThan(MAX_BYTES_PER_COMMAND);
+    }
+
+    @Test
+    void orderedDeliveryAllocatesNothing() {
+        loops.forEach(loop -> loop.deliverInOrder(new MessageListener() {
+            @Override
+            public void onMessage(long index, DirectBuffer message, int offset, int length) {
+                tally.messages++;
+            }
+
+            @Override
+            public void onMissed() {}
+        }));
+        assertThat(bytesPerCall(submitsToLeader)).isLessThan(MAX_BYTES_PER_COMMAND);
+        assertThat(tally.messages).isPositive();
     }
 
     @Test

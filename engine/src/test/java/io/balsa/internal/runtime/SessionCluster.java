@@ -53,7 +53,8 @@ final class SessionCluster {
                     new ClientSettings.Times(100_000_000, 50_000_000, 200_000_000),
                     null,
                     kept,
-                    readsFromFollowers);
+                    readsFromFollowers,
+                    false);
             pending = new PendingCalls(settings.limits(), nodes.clock::nowNs, ++processes, CallEvents.logged());
             loop = new ClientLoop(settings, transport, pending, nodes.clock::nowNs, Long.MAX_VALUE - processes);
             loop.deliverTo(heard);

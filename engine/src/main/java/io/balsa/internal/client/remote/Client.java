@@ -45,7 +45,7 @@ public final class Client implements ClientHandle {
         completer = new Completer(
                 pendingCalls.completions(), settings.limits().backlogs().maxCompleterThreads());
         ClientSettings.Messages wanted = settings.messages();
-        messages = wanted == null
+        messages = wanted == null || settings.isOrdered()
                 ? null
                 : new MessageThread(wanted.listener(), wanted.queueBytes(), pendingCalls.completions()::ranOutOfMemory);
         if (messages != null) {

@@ -3,6 +3,7 @@ package io.balsa.internal.client.remote;
 import io.balsa.api.Reason;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.MessageTaker;
+import io.balsa.internal.client.OrderedDelivery;
 import io.balsa.internal.client.OwnMessages;
 import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.PendingCalls;
@@ -85,6 +86,15 @@ public final class ClientLoop implements Loop {
         followerKinds = followerReads == null ? 0 : CallForms.QUERY | CallForms.READ;
         if (settings.kept() != null) {
             own.keepAlive(settings.kept());
+        }
+        if (settings.isOrdered()) {
+            ClientSettings.Messages wanted = settings.messages();
+            OrderedDelivery.install(
+                    pendingCalls,
+                    own,
+                    messages,
+                    wanted == null ? null : wanted.listener(),
+                    wanted == null ? 0 : wanted.queueBytes());
         }
         checkFrames();
         connection.start(clock.nanoTime());

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param messages    who hears what the state machine sends; null for nobody
  * @param kept        null unless the client keeps its session alive
  * @param readsFromFollowers whether it looks for the leader only for other calls than reads
+ * @param isOrdered   whether the loop delivers outcomes and messages, in log order
  */
 public record ClientSettings(
         String clusterName,
@@ -30,7 +31,8 @@ public record ClientSettings(
         Times times,
         @Nullable Messages messages,
         @Nullable SessionTerms kept,
-        boolean readsFromFollowers) {
+        boolean readsFromFollowers,
+        boolean isOrdered) {
     /** @throws IllegalArgumentException when there is no address, or a malformed one */
     public ClientSettings {
         addresses = List.copyOf(addresses);
@@ -49,12 +51,13 @@ public record ClientSettings(
             LimitsConfig limits,
             LoopConfig loop,
             Times times) {
-        this(clusterName, groupId, addresses, limits, loop, times, null, null, false);
+        this(clusterName, groupId, addresses, limits, loop, times, null, null, false, false);
     }
 
     /** These settings for one group of hosts. */
     public ClientSettings forGroup(int id, List<String> members) {
-        return new ClientSettings(clusterName, id, members, limits, loop, times, messages, kept, readsFromFollowers);
+        return new ClientSettings(
+                clusterName, id, members, limits, loop, times, messages, kept, readsFromFollowers, isOrdered);
     }
 
     /** {@code queueBytes}: of messages that wait for the listener; a power of two. */

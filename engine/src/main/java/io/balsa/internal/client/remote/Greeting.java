@@ -1,10 +1,13 @@
 package io.balsa.internal.client.remote;
 
+import io.balsa.codec.BooleanType;
 import io.balsa.codec.ClientHelloEncoder;
 import io.balsa.codec.ElsewhereEncoder;
 import io.balsa.codec.GoodbyeEncoder;
+import io.balsa.internal.client.OrderedDelivery;
 import io.balsa.internal.client.OwnMessages;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.Features;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.NodeIdentity;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -25,6 +28,13 @@ final class Greeting {
     private long firstNonce;
     private long nonce;
 
+    // A node of an earlier release does not say when messages are complete. But it sends them in the turn of their
+    // results, and so before it
+    // answers a later hello: the barrier.
+    private boolean needsBarriers;
+    private long barrierNonce;
+    private long barrierIndex;
+
     /** @param messages that this client wants, of the session that they name */
     Greeting(Envelope envelope, long clientId, OwnMessages messages) {
         this.envelope = envelope;
@@ -32,14 +42,33 @@ final class Greeting {
         this.messages = messages;
     }
 
-    /** Whether the node does not know yet for which session this client wants messages. */
+    /** Whether the node does not know yet for which session this client wants messages, or a barrier is due. */
     boolean hasNews() {
-        return messages.session() != toldSession;
+        return messages.session() != toldSession || dueBarrier() != 0;
+    }
+
+    /** The index that the next hello is a barrier for; 0 for none. */
+    private long dueBarrier() {
+        OrderedDelivery ordered = needsBarriers && barrierNonce == 0 ? messages.ordered() : null;
+        return ordered != null && ordered.knownIndex() != barrierIndex ? ordered.knownIndex() : 0;
+    }
+
+    void onWelcome(long echoed, int version) {
+        needsBarriers = version < Features.ORDERED_DELIVERY && toldSession != 0;
+        if (barrierNonce != 0 && echoed >= barrierNonce) {
+            barrierNonce = 0;
+            if (messages.ordered() instanceof OrderedDelivery ordered) {
+                ordered.completeUpTo(Math.min(barrierIndex, ordered.knownIndex()));
+            }
+        }
     }
 
     /** A connection begins: what is said on it is told from everything said before. */
     void begin() {
         firstNonce = nonce + 1;
+        needsBarriers = false;
+        barrierNonce = 0;
+        barrierIndex = 0;
     }
 
     /** @return false when there was no room */
@@ -49,11 +78,16 @@ final class Greeting {
                 .clientId(clientId)
                 .nonce(nonce + 1)
                 .session(messages.session())
-                .heard(messages.heard());
+                .heard(messages.heard())
+                .ordered(messages.ordered() == null ? BooleanType.FALSE : BooleanType.TRUE);
         if (!transport.send(frame, 0, Envelope.LENGTH + HELLO_BLOCK_LENGTH)) {
             return false;
         }
         nonce++;
+        if (dueBarrier() != 0) {
+            barrierIndex = dueBarrier();
+            barrierNonce = nonce;
+        }
         toldSession = messages.session();
         return true;
     }

@@ -7,6 +7,7 @@ import io.balsa.codec.MessagesDecoder;
 import io.balsa.codec.MessagesDecoder.MessageDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.WelcomeDecoder;
+import io.balsa.internal.client.OrderedDelivery;
 import io.balsa.internal.client.OwnMessages;
 import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.PendingCalls;
@@ -166,6 +167,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
             term = 0;
         }
         connection.onWelcome(received.sender(), leaderId, term, electionNs, nowNs);
+        connection.greeting.onWelcome(welcome.nonce(), received.version());
         if (connection.isAtLeader()) {
             addresses.forgetFormer();
             stopped.clear();
@@ -173,6 +175,16 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
         stopped.remove(received.sender());
         pendingCalls.withoutLeader(stopped.reason());
         return true;
+    }
+
+    /** At once, so that the messages of one turn need not all fit into the queue. */
+    private void deliverInOrder(long of) {
+        if (ownMessages.ordered() instanceof OrderedDelivery ordered) {
+            if (received.blockLength() >= MessagesDecoder.BLOCK_LENGTH && Plausible.isCount(messages.appliedIndex())) {
+                ownMessages.onComplete(of, messages.appliedIndex());
+            }
+            ordered.deliver(nowNs);
+        }
     }
 
     /** Messages of the state machine. @return false when a number is impossible; the rest of the frame is then ignored */
@@ -193,6 +205,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
             session.onEnded(of);
         } else if (Plausible.isCount(newest)) {
             ownMessages.onNewest(of, newest);
+            deliverInOrder(of);
         }
         return Plausible.isCount(newest) || newest == SessionMessage.ENDED;
     }

@@ -43,7 +43,7 @@ final class NodeConnection implements Sender.Listener {
     private final ClientTransport transport;
     private final ClientSettings.Times times;
     private final LeaderSearch search;
-    private final Greeting greeting;
+    final Greeting greeting;
     private final Sender requests;
 
     private State state = State.DOWN;

@@ -79,7 +79,7 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
         long sessionTimeoutNs = kept == null ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(kept.timeoutMs());
         idleTickNs = Math.min(settings.times().keepAliveNs() / 2, sessionTimeoutNs / TICKS_PER_SESSION_TIMEOUT);
         ClientSettings.Messages wanted = settings.messages();
-        messages = wanted == null
+        messages = wanted == null || settings.isOrdered()
                 ? null
                 : MessageThread.growing(wanted.listener(), wanted.queueBytes(), calls.completions()::ranOutOfMemory);
         if (messages != null) {

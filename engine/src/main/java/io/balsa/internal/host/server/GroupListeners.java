@@ -10,19 +10,22 @@ import io.balsa.internal.runtime.ReplicaAssembly;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The embedder's listeners of one replica. Each is called on a virtual thread of its own, so a slow one delays no other group. */
+/** The embedder's listeners of one replica. By default each is called on a virtual thread of its own, so a slow one delays no other group. */
 public final class GroupListeners {
     private final String group;
     private final int messageQueueBytes;
     private final @Nullable ListenerThread events;
     private final @Nullable MessageListener messageListener;
+    private final boolean isOrdered;
     private @Nullable MessageThread messages;
 
     private GroupListeners(
             String group,
             BalsaConfig config,
             @Nullable RaftListener listener,
-            @Nullable MessageListener messageListener) {
+            @Nullable MessageListener messageListener,
+            boolean isOrdered) {
+        this.isOrdered = isOrdered;
         this.group = group;
         this.messageListener = messageListener;
         messageQueueBytes = config.sessions().messages().queueBytes();
@@ -34,10 +37,16 @@ public final class GroupListeners {
                         config.limits().backlogs().maxListenerEvents());
     }
 
-    /** Null if the replica has neither listener. */
+    /** Null if the replica needs none. */
     public static @Nullable GroupListeners of(
-            String group, BalsaConfig config, @Nullable RaftListener events, @Nullable MessageListener messages) {
-        return events == null && messages == null ? null : new GroupListeners(group, config, events, messages);
+            String group,
+            BalsaConfig config,
+            @Nullable RaftListener events,
+            @Nullable MessageListener messages,
+            boolean isOrdered) {
+        return events == null && messages == null && !isOrdered
+                ? null
+                : new GroupListeners(group, config, events, messages, isOrdered);
     }
 
     /** Assembles a loop that reports to these listeners. */
@@ -47,7 +56,9 @@ public final class GroupListeners {
         if (events != null) {
             events.onOutOfMemory(onOutOfMemory);
         }
-        if (messageListener != null) {
+        if (isOrdered) {
+            loop.deliverInOrder(messageListener);
+        } else if (messageListener != null) {
             messages = MessageThread.growing(messageListener, messageQueueBytes, onOutOfMemory);
             loop.deliverTo(messages);
             messages.start("balsa-messages-" + group);
