@@ -8,6 +8,7 @@ import io.balsa.benchmarks.compare.CompareCommand;
 import io.balsa.benchmarks.failover.FailoverCommand;
 import io.balsa.benchmarks.floor.FloorCommand;
 import io.balsa.benchmarks.groups.HostMain;
+import io.balsa.benchmarks.ledger.LedgerCommand;
 import io.balsa.benchmarks.load.LoadCommand;
 import io.balsa.benchmarks.process.NodeMain;
 import io.balsa.benchmarks.rows.RowsCommand;
@@ -35,14 +36,15 @@ public final class Main {
             case "load" -> System.exit(commandLine(new LoadCommand()).execute(rest));
             case "failover" -> System.exit(commandLine(new FailoverCommand()).execute(rest));
             case "rows" -> System.exit(commandLine(new RowsCommand()).execute(rest));
+            case "ledger" -> System.exit(commandLine(new LedgerCommand()).execute(rest));
             case "node" -> NodeMain.run(Path.of(rest[0])); // who starts it is another process of the benchmarks
             case "host" -> HostMain.run(Path.of(rest[0]));
             case "floor" -> System.exit(commandLine(new FloorCommand()).execute(rest));
             case "compare" -> System.exit(commandLine(new CompareCommand()).execute(rest));
             default -> {
                 System.err.println(
-                        "balsa: commit, jmh, cluster, load, floor, failover, rows or compare? ./balsa bench says what"
-                                + " they do");
+                        "balsa: commit, jmh, cluster, load, floor, failover, rows, ledger or compare? ./balsa bench"
+                                + " says what they do");
                 System.exit(2);
             }
         }

@@ -8,6 +8,7 @@ import io.balsa.benchmarks.cluster.CommitCommand;
 import io.balsa.benchmarks.compare.CompareCommand;
 import io.balsa.benchmarks.failover.FailoverCommand;
 import io.balsa.benchmarks.floor.FloorCommand;
+import io.balsa.benchmarks.ledger.LedgerCommand;
 import io.balsa.benchmarks.load.LoadCommand;
 import io.balsa.benchmarks.rows.RowsCommand;
 import java.io.PrintWriter;
@@ -33,6 +34,7 @@ class MainTest {
                 new FloorCommand(),
                 new FailoverCommand(),
                 new RowsCommand(),
+                new LedgerCommand(),
                 new CompareCommand());
     }
 
@@ -106,7 +108,12 @@ class MainTest {
         load    | --durability perhaps        | --durability is page-cache or fsync, not perhaps
         floor   | --reprot x                  | there is no option '--reprot'; did you mean '--report'?
         rows    | --tims 3                    | there is no option '--tims'; did you mean '--times'?
-        compare | --row x                     | there is no option '--row'; did you mean '--rows'?
+        ledger  | --accounts 1                | --accounts is 2 to
+            ledger  | --runs 0                    | --runs and --rate are 1 or more
+            ledger  | --peers ratis               | there is no peer 'ratis'; there are balsa, aeron
+            ledger  | --durability fsink          | did you mean 'fsync'?
+            ledger  | --aeron-mode fast           | there is no mode of aeron 'fast'
+            compare | --row x                     | there is no option '--row'; did you mean '--rows'?
         compare | --rows remote-fsink         | there is no row 'remote-fsink'; did you mean 'remote-fsync'?
         compare | --peers etcd                | there is no peer 'etcd'; there are balsa, aeron
         compare | --reps -1                   | --reps is 1 or more

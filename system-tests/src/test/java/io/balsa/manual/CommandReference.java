@@ -6,6 +6,7 @@ import io.balsa.benchmarks.command.MeasureCommand;
 import io.balsa.benchmarks.compare.CompareCommand;
 import io.balsa.benchmarks.failover.FailoverCommand;
 import io.balsa.benchmarks.floor.FloorCommand;
+import io.balsa.benchmarks.ledger.LedgerCommand;
 import io.balsa.benchmarks.load.LoadCommand;
 import io.balsa.benchmarks.rows.RowsCommand;
 import io.balsa.harness.Program;
@@ -58,6 +59,7 @@ final class CommandReference {
                 new FloorCommand(),
                 new FailoverCommand(),
                 new RowsCommand(),
+                new LedgerCommand(),
                 new CompareCommand())) {
             CommandLine line = new CommandLine(command);
             if (command instanceof MeasureCommand measure) {

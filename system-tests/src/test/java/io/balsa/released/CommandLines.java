@@ -5,6 +5,7 @@ import io.balsa.benchmarks.cluster.CommitCommand;
 import io.balsa.benchmarks.compare.CompareCommand;
 import io.balsa.benchmarks.failover.FailoverCommand;
 import io.balsa.benchmarks.floor.FloorCommand;
+import io.balsa.benchmarks.ledger.LedgerCommand;
 import io.balsa.benchmarks.load.LoadCommand;
 import io.balsa.benchmarks.rows.RowsCommand;
 import io.balsa.server.cli.BalsaCommand;
@@ -39,6 +40,7 @@ final class CommandLines {
                 new FloorCommand(),
                 new FailoverCommand(),
                 new RowsCommand(),
+                new LedgerCommand(),
                 new CompareCommand())) {
             found.add("balsa bench " + new CommandLine(command).getCommandName(), command);
         }

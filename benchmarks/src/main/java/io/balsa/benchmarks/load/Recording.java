@@ -85,8 +85,9 @@ final class Recording implements Replies {
         }
     }
 
-    /** Frees the place of a failed command in the window, for a load that tolerates failures. */
-    void release() {
+    /** Frees the command's place in the window. */
+    @Override
+    public void onToleratedFailure(String why) {
         answered.incrementAndGet();
         wakeSender();
     }

@@ -53,7 +53,7 @@ public final class Sender {
      *
      * @throws CommandsLostException when a command was lost or refused
      */
-    void run(Pace pace, long ns) {
+    public void run(Pace pace, long ns) {
         wasRefused = false;
         long beginNs = System.nanoTime();
         if (pace.isOpen()) {

@@ -66,7 +66,7 @@ public final class SteadyLoad implements Replies, AutoCloseable {
     @Override
     public synchronized void onFailure(String why) {
         lost++;
-        recording.release();
+        recording.onToleratedFailure(why);
     }
 
     @Override
@@ -124,6 +124,13 @@ public final class SteadyLoad implements Replies, AutoCloseable {
                 throw new IllegalStateException("no answers came for two minutes");
             }
             LockSupport.parkNanos(PAUSE_NS);
+        }
+    }
+
+    /** Waits until an open loop has the outcomes of as many commands as are due by that {@link #elapsedNs}. */
+    public void awaitDueBy(long elapsedNs) {
+        while (answered() + lost() < pace.commandsIn(elapsedNs)) {
+            awaitAnswers(1);
         }
     }
 

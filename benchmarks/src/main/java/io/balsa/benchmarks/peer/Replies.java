@@ -8,6 +8,11 @@ public interface Replies {
     /** A command was refused or lost. */
     void onFailure(String why);
 
+    /** The same, but the measurement remains valid, because the caller reports the failure. */
+    default void onToleratedFailure(String why) {
+        onFailure(why);
+    }
+
     /** An answer was not that of its command: nothing that this system says can be believed. */
     void onWrongAnswer(String what);
 }

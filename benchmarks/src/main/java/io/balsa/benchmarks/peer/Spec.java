@@ -12,20 +12,28 @@ import java.nio.file.Path;
  * @param directory empty; the nodes' files go there, and are deleted by who made it
  * @param settings  further settings of the peer, in its own words; may be empty
  * @param stateBytes of snapshots, for rows about them; 0 for none, so that logs are kept from the first command on
+ * @param accounts of the ledger, which replaces the {@link Tape} as the state machine; 0 for no ledger
  */
-public record Spec(String mode, boolean fsync, int payload, Path directory, String settings, long stateBytes) {
+public record Spec(
+        String mode, boolean fsync, int payload, Path directory, String settings, long stateBytes, int accounts) {
     /** Nodes of every cluster. */
     public static final int NODES = 3;
 
     /** Without snapshots. */
     public Spec(String mode, boolean fsync, int payload, Path directory, String settings) {
-        this(mode, fsync, payload, directory, settings, 0);
+        this(mode, fsync, payload, directory, settings, 0, 0);
     }
 
     /** The same with snapshots of that length, and further settings. */
     public Spec withState(long bytes, String further) {
         return new Spec(
-                mode, fsync, payload, directory, further.isEmpty() ? settings : settings + "\n" + further, bytes);
+                mode,
+                fsync,
+                payload,
+                directory,
+                further.isEmpty() ? settings : settings + "\n" + further,
+                bytes,
+                accounts);
     }
 
     /** The class of durability, as in every table. */

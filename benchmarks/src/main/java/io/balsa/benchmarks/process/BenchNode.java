@@ -73,6 +73,10 @@ public final class BenchNode extends ChildProcess {
     /** Sends a line to its process, and returns the line that answers it. */
     public String ask(String question) throws IOException, InterruptedException {
         tell(question);
+        return awaitAnswer();
+    }
+
+    String awaitAnswer() throws IOException, InterruptedException {
         for (int waited = 0; waited < PATIENCE_S; waited++) {
             String answer = answers.poll(1, TimeUnit.SECONDS);
             if (answer != null) {

@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.process;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.balsa.benchmarks.peer.LedgerNode;
 import io.balsa.benchmarks.peer.Node;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -53,7 +54,7 @@ public final class NodeMain {
                     : JSON.readValue(Files.readAllBytes(file), NodeTask.class);
             long beganNs = System.nanoTime();
             Node node = task.distributedPeer().startNode(task.spec(), task.members(), task.node());
-            if (new NodeMain(node, beganNs).answer(questions, answers) || isRemote) {
+            if (new NodeMain(node, beganNs).answer(task, questions, answers) || isRemote) {
                 node.close();
             }
             exit = 0;
@@ -69,7 +70,7 @@ public final class NodeMain {
     }
 
     /** Returns true when told to close, and false at the end of the input. */
-    private boolean answer(BufferedReader questions, PrintStream answers) throws IOException {
+    private boolean answer(NodeTask task, BufferedReader questions, PrintStream answers) throws IOException {
         for (String question = questions.readLine(); question != null; question = questions.readLine()) {
             switch (question) {
                 case STATUS -> answers.println(JSON.writeValueAsString(facts()));
@@ -84,7 +85,7 @@ public final class NodeMain {
                 case CLOSE -> {
                     return true;
                 }
-                default -> throw new IOException("no question: " + question);
+                default -> answers.println(LedgerRequest.valueOf(question).answer((LedgerNode) node, task.accounts()));
             }
             answers.flush();
         }

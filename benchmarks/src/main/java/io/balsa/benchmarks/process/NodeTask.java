@@ -21,6 +21,7 @@ record NodeTask(
         String directory,
         String settings,
         long stateBytes,
+        int accounts,
         Members members,
         int node) {
     static NodeTask of(DistributedPeer peer, Spec spec, Ground ground, int node) {
@@ -32,12 +33,13 @@ record NodeTask(
                 ground.directory(node).toString(),
                 spec.settings(),
                 spec.stateBytes(),
+                spec.accounts(),
                 ground.members(),
                 node);
     }
 
     Spec spec() {
-        return new Spec(mode, fsync, payload, Path.of(directory), settings, stateBytes);
+        return new Spec(mode, fsync, payload, Path.of(directory), settings, stateBytes, accounts);
     }
 
     DistributedPeer distributedPeer() {

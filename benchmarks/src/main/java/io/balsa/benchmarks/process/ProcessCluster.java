@@ -18,6 +18,9 @@ import tools.jackson.databind.json.JsonMapper;
 public final class ProcessCluster implements Cluster {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final int HEAP_MIB = 512;
+    /** Room for hash maps while they grow, or for a table with its frozen version and its read-back. */
+    private static final long HEAP_BYTES_PER_ACCOUNT = 144;
+
     private static final long PATIENCE_NS = 120_000_000_000L;
     private static final long PAUSE_NS = 5_000_000;
 
@@ -41,7 +44,16 @@ public final class ProcessCluster implements Cluster {
 
     /** What the peer is told, and its processes. */
     public static String settings(DistributedPeer peer, Spec spec) {
-        return peer.settings(spec) + ", a process of " + HEAP_MIB + "m heap for each node";
+        return peer.settings(spec) + ", a process of " + heapMib(spec) + "m heap for each node";
+    }
+
+    private static long heapMib(Spec spec) {
+        return HEAP_MIB + (spec.accounts() * HEAP_BYTES_PER_ACCOUNT >> 20);
+    }
+
+    /** A ledger's heap is touched at the start, so that page faults do not count as pauses. */
+    private static List<String> flags(Spec spec) {
+        return spec.accounts() == 0 ? Launcher.heap(HEAP_MIB) : Launcher.heap(heapMib(spec), "-XX:+AlwaysPreTouch");
     }
 
     /** Starts the first {@code running} processes and does not wait for them. {@code ground}: closed with this. */
@@ -51,7 +63,7 @@ public final class ProcessCluster implements Cluster {
         try {
             for (int node = 0; node < Spec.NODES; node++) {
                 NodeTask task = NodeTask.of(peer, spec, ground, node);
-                BenchNode added = cluster.launcher.add(node, "node", task, Launcher.heap(HEAP_MIB));
+                BenchNode added = cluster.launcher.add(node, "node", task, flags(spec));
                 if (node < running) {
                     added.start();
                     if (cluster.launcher.isRemote(node)) {

@@ -30,6 +30,7 @@ record RemoteTask(NodeTask task, Map<String, String> certificates) {
                 directory.toString(),
                 task.settings().replace(task.directory(), directory.toString()),
                 task.stateBytes(),
+                task.accounts(),
                 new Members(
                         given.hosts(),
                         given.ports(),

@@ -1,12 +1,11 @@
 package io.balsa.benchmarks.rows;
 
+import io.balsa.benchmarks.load.LatencyTimeline;
 import io.balsa.benchmarks.load.SteadyLoad;
 import io.balsa.benchmarks.peer.Place;
 import io.balsa.benchmarks.process.BenchNode;
 import io.balsa.benchmarks.process.ProcessCluster;
 import java.io.IOException;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -27,7 +26,6 @@ public final class Timeline implements Rows.Row {
 
     private static final int INTERVALS_PER_SECOND = 5;
     private static final long INTERVAL_NS = RowRun.SECOND_NS / INTERVALS_PER_SECOND;
-    private static final int SIGNIFICANT_DIGITS = 2;
 
     Timeline() {}
 
@@ -35,16 +33,14 @@ public final class Timeline implements Rows.Row {
     public void run(RowRun run) throws Exception {
         RowsOptions options = run.options();
         run.withUsualTimeouts(cluster -> {
-            NavigableMap<Long, Histogram> intervals = new TreeMap<>();
+            LatencyTimeline intervals = new LatencyTimeline(INTERVAL_NS);
             long snapshotNs;
             long killNs;
             try (SteadyLoad load = new SteadyLoad(
                     run.pace(),
                     options.payload(),
                     replies -> cluster.connect(Place.REMOTE, replies),
-                    (dueNs, latencyNs) -> intervals
-                            .computeIfAbsent(dueNs / INTERVAL_NS, _ -> new Histogram(SIGNIFICANT_DIGITS))
-                            .recordValue(latencyNs))) {
+                    intervals::record)) {
                 long commands = options.ratePerSec() * options.seconds();
                 load.awaitAnswers(commands);
                 leader(cluster).takeSnapshot();
@@ -64,37 +60,20 @@ public final class Timeline implements Rows.Row {
         return cluster.leader().orElseThrow();
     }
 
-    private static void report(RowRun run, NavigableMap<Long, Histogram> intervals, long snapshotNs, long killNs) {
+    private static void report(RowRun run, LatencyTimeline intervals, long snapshotNs, long killNs) {
         run.find(SNAPSHOT_AT, (double) snapshotNs / RowRun.SECOND_NS);
         run.find(KILL_AT, (double) killNs / RowRun.SECOND_NS);
         second(run, "first second", intervals, 0);
         second(run, "second before the snapshot", intervals, snapshotNs - RowRun.SECOND_NS);
         second(run, "second of the snapshot", intervals, snapshotNs);
         second(run, "second of the kill", intervals, killNs);
-        run.findings()
-                .keep(
-                        SECONDS,
-                        intervals.keySet().stream()
-                                .map(interval -> (double) interval / INTERVALS_PER_SECOND)
-                                .toList());
-        run.findings()
-                .keep(
-                        P50,
-                        intervals.values().stream()
-                                .map(latencies -> us(latencies, 50))
-                                .toList());
-        run.findings()
-                .keep(
-                        P99,
-                        intervals.values().stream()
-                                .map(latencies -> us(latencies, 99))
-                                .toList());
+        run.findings().keep(SECONDS, intervals.seconds());
+        run.findings().keep(P50, intervals.us(50));
+        run.findings().keep(P99, intervals.us(99));
     }
 
-    private static void second(RowRun run, String name, NavigableMap<Long, Histogram> intervals, long fromNs) {
-        Histogram latencies = new Histogram(SIGNIFICANT_DIGITS);
-        long first = fromNs / INTERVAL_NS;
-        intervals.subMap(first, first + INTERVALS_PER_SECOND).values().forEach(latencies::add);
+    private static void second(RowRun run, String name, LatencyTimeline intervals, long fromNs) {
+        Histogram latencies = intervals.between(fromNs, fromNs + RowRun.SECOND_NS);
         if (latencies.getTotalCount() == 0) {
             run.findings().remark(name + ": no command was answered");
             return;

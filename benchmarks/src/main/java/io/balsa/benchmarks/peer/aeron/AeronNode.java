@@ -2,14 +2,16 @@ package io.balsa.benchmarks.peer.aeron;
 
 import io.aeron.archive.Archive;
 import io.aeron.archive.client.AeronArchive;
+import io.aeron.cluster.ClusterControl;
 import io.aeron.cluster.ClusteredMediaDriver;
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
+import io.balsa.benchmarks.peer.LedgerNode;
 import io.balsa.benchmarks.peer.ManyClients;
-import io.balsa.benchmarks.peer.Node;
 import io.balsa.benchmarks.peer.Spec;
 import io.balsa.benchmarks.peer.Tape;
+import io.balsa.benchmarks.peer.Waiting;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
@@ -17,7 +19,7 @@ import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
 /** One node: driver, archive, consensus module, and the container of the service. */
-final class AeronNode implements Node {
+final class AeronNode implements LedgerNode {
     /** Both as Balsa's defaults, in bytes. */
     private static final int WINDOW = 1 << 20;
 
@@ -30,6 +32,7 @@ final class AeronNode implements Node {
     private final String driverDirectory;
     private final ClusteredMediaDriver driver;
     private final ClusteredServiceContainer container;
+    private long snapshotsRequested;
 
     private AeronNode(
             TapeService service,
@@ -63,7 +66,7 @@ final class AeronNode implements Node {
                         .clusterDir(home.resolve("cluster").toFile())
                         .fileSyncLevel(spec.fsync() ? 1 : 0));
         try {
-            TapeService service = new TapeService(tape);
+            TapeService service = spec.accounts() > 0 ? new LedgerService(tape) : new TapeService(tape);
             ClusteredServiceContainer container =
                     ClusteredServiceContainer.launch(new ClusteredServiceContainer.Context()
                             .aeronDirectoryName(driverDirectory)
@@ -172,6 +175,32 @@ final class AeronNode implements Node {
     @Override
     public long leaderSinceNs() {
         return service.leadership().sinceNs();
+    }
+
+    /** The leader appends the request to the log, as for {@code ClusterTool snapshot}. */
+    @Override
+    public void awaitSnapshot() {
+        snapshotsRequested++;
+        if (isLeader()) {
+            var toggle = driver.consensusModule().context().controlToggleCounter();
+            Waiting.until("the control toggle", () -> ClusterControl.ToggleState.SNAPSHOT.toggle(toggle));
+        }
+        Waiting.until("a snapshot", () -> snapshots() >= snapshotsRequested);
+    }
+
+    @Override
+    public long snapshots() {
+        return driver.consensusModule().context().snapshotCounter().get();
+    }
+
+    @Override
+    public long term() {
+        return driver.consensusModule().context().leadershipTermIdCounter().get();
+    }
+
+    @Override
+    public long checksum(int accounts) {
+        return ((LedgerService) service).checksum();
     }
 
     @Override

@@ -10,12 +10,14 @@ import io.aeron.logbuffer.Header;
 import io.balsa.benchmarks.peer.Leadership;
 import io.balsa.benchmarks.peer.Tape;
 import java.nio.ByteOrder;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine as a clustered service: answers the token. */
-final class TapeService implements ClusteredService {
+sealed class TapeService implements ClusteredService permits LedgerService {
     private final Tape tape;
     private final UnsafeBuffer answer = new UnsafeBuffer(new byte[Long.BYTES]);
     private final Leadership leadership = new Leadership();
@@ -53,7 +55,7 @@ final class TapeService implements ClusteredService {
             int offset,
             int length,
             Header header) {
-        answer.putLong(0, tape.apply(buffer, offset), ByteOrder.LITTLE_ENDIAN);
+        answer.putLong(0, apply(buffer, offset), ByteOrder.LITTLE_ENDIAN);
         if (session == null || cluster == null) {
             return;
         }
@@ -62,6 +64,15 @@ final class TapeService implements ClusteredService {
         while (session.offer(answer, 0, Long.BYTES) < 0 && !session.isClosing()) {
             cluster.idleStrategy().idle();
         }
+    }
+
+    /** Applies a command and returns its token. */
+    long apply(DirectBuffer command, int offset) {
+        return tape.apply(command, offset);
+    }
+
+    IdleStrategy idleStrategy() {
+        return Objects.requireNonNull(cluster).idleStrategy();
     }
 
     @Override

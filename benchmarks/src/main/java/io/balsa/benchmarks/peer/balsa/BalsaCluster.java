@@ -115,7 +115,7 @@ public final class BalsaCluster implements Cluster {
     public Session connect(Place place, Replies replies) {
         if (place == Place.EMBEDDED) {
             return isTyped
-                    ? new TypedSession(TypedTape.PROTOCOL.client(leader()), () -> {}, replies)
+                    ? new TypedSession<>(TypedTape.PROTOCOL.client(leader()), TypedTape::command, () -> {}, replies)
                     : BalsaSession.embedded(leader(), profile(spec), replies);
         }
         List<String> addresses = ports.stream().map(port -> "127.0.0.1:" + port).toList();
@@ -124,7 +124,9 @@ public final class BalsaCluster implements Cluster {
 
     static Session remoteTyped(Spec spec, List<String> addresses, Replies replies) {
         RaftClient client = connected(client(spec, addresses).profile(profile(spec)));
-        return new TypedSession(TypedTape.PROTOCOL.client(client), client::close, replies);
+        return spec.accounts() > 0
+                ? new TypedSession<>(TypedLedger.PROTOCOL.client(client), TypedLedger::command, client::close, replies)
+                : new TypedSession<>(TypedTape.PROTOCOL.client(client), TypedTape::command, client::close, replies);
     }
 
     @Override

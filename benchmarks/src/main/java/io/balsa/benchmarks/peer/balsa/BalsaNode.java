@@ -7,19 +7,22 @@ import io.balsa.api.RoleName;
 import io.balsa.api.StateMachine;
 import io.balsa.benchmarks.engine.ClusterSettings;
 import io.balsa.benchmarks.peer.Leadership;
+import io.balsa.benchmarks.peer.LedgerNode;
 import io.balsa.benchmarks.peer.Members;
-import io.balsa.benchmarks.peer.Node;
 import io.balsa.benchmarks.peer.Spec;
 import io.balsa.benchmarks.peer.Tape;
 import io.balsa.config.BalsaConfig;
 import io.balsa.journal.ChronicleJournal;
+import io.balsa.node.Counter;
 import io.balsa.transport.aeron.AeronTransport;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 
 /** One node of Balsa whose others run elsewhere. Its id is one more than its number. */
-final class BalsaNode implements Node {
+final class BalsaNode implements LedgerNode {
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(2);
+
     private final RaftNode node;
     private final Tape tape;
     private final Leadership leadership;
@@ -75,6 +78,26 @@ final class BalsaNode implements Node {
     @Override
     public void takeSnapshot() {
         node.takeSnapshot();
+    }
+
+    @Override
+    public void awaitSnapshot() {
+        node.takeSnapshot(SNAPSHOT_TIMEOUT).join();
+    }
+
+    @Override
+    public long snapshots() {
+        return node.counters().get(Counter.SNAPSHOTS);
+    }
+
+    @Override
+    public long term() {
+        return node.status().term();
+    }
+
+    @Override
+    public long checksum(int accounts) {
+        return TypedLedger.checksum(node, accounts);
     }
 
     @Override

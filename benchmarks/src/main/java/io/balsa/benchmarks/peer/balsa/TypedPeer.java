@@ -42,7 +42,8 @@ public final class TypedPeer extends BalsaPeer {
 
     @Override
     public Node startNode(Spec spec, Members members, int node) {
-        return BalsaNode.start(spec, members, node, tape -> new TypedTape(tape, spec));
+        return BalsaNode.start(
+                spec, members, node, spec.accounts() > 0 ? TypedLedger::new : tape -> new TypedTape(tape, spec));
     }
 
     @Override

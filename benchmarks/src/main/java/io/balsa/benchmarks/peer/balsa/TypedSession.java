@@ -5,17 +5,17 @@ import io.balsa.benchmarks.peer.Session;
 import io.balsa.typed.TypedClient;
 import io.balsa.typed.TypedOutcome;
 import java.nio.ByteOrder;
+import java.util.function.Function;
 import org.agrona.DirectBuffer;
 
 /** Submits each command as a record, with a future for its outcome. */
-record TypedSession(TypedClient<TypedTape.Append, String, Long> client, Runnable end, Replies replies)
+record TypedSession<C>(
+        TypedClient<C, ?, Long> client, Function<DirectBuffer, C> toRecord, Runnable end, Replies replies)
         implements Session {
     @Override
     public boolean offer(DirectBuffer command, int length) {
         long token = command.getLong(0, ByteOrder.LITTLE_ENDIAN);
-        byte[] rest = new byte[length - Long.BYTES];
-        command.getBytes(Long.BYTES, rest);
-        var _ = client.submit(new TypedTape.Append(token, rest)).whenComplete((outcome, failure) -> {
+        var _ = client.submit(toRecord.apply(command)).whenComplete((outcome, failure) -> {
             if (!(outcome instanceof TypedOutcome.Applied<Long> applied)) {
                 replies.onFailure("command " + token + " failed: " + (failure == null ? outcome : failure));
             } else if (applied.result() == token) {

@@ -5,6 +5,8 @@ import io.balsa.benchmarks.peer.Spec;
 import io.balsa.benchmarks.peer.Tape;
 import io.balsa.typed.Protocol;
 import io.balsa.typed.TypedStateMachine;
+import java.nio.ByteOrder;
+import org.agrona.DirectBuffer;
 
 /** The benchmark's state machine in the typed layer, with the binary codec. It answers each command's token. */
 final class TypedTape extends TypedStateMachine<TypedTape.Append, String, Long, TypedTape.Progress> {
@@ -25,6 +27,13 @@ final class TypedTape extends TypedStateMachine<TypedTape.Append, String, Long, 
         super(PROTOCOL, Progress.class, new Progress(0, 0));
         this.tape = tape;
         this.retained = new Append[Math.toIntExact(spec.stateBytes() / spec.payload())];
+    }
+
+    /** Converts the generator's bytes. */
+    static Append command(DirectBuffer bytes) {
+        byte[] rest = new byte[bytes.capacity() - Long.BYTES];
+        bytes.getBytes(Long.BYTES, rest);
+        return new Append(bytes.getLong(0, ByteOrder.LITTLE_ENDIAN), rest);
     }
 
     @Override

@@ -1,0 +1,93 @@
+package io.balsa.benchmarks.ledger;
+
+import io.balsa.benchmarks.command.Findings;
+import io.balsa.benchmarks.command.Machine;
+import io.balsa.benchmarks.command.MeasureCommand;
+import io.balsa.benchmarks.command.ReportFiles;
+import io.balsa.benchmarks.command.Spread;
+import io.balsa.benchmarks.command.Subject;
+import io.balsa.benchmarks.machine.Directories;
+import io.balsa.benchmarks.peer.DistributedPeer;
+import io.balsa.benchmarks.peer.Spec;
+import io.balsa.benchmarks.process.Ground;
+import io.balsa.benchmarks.process.ProcessCluster;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code ./balsa bench ledger}. */
+@Command(
+        name = "ledger",
+        description = "Transfers between the accounts of a large ledger, on three node processes of Balsa and of Aeron"
+                + " Cluster: peak rate, latency through a snapshot, heap and restart. Checks every replica's balances.")
+public final class LedgerCommand extends MeasureCommand {
+    @Mixin
+    private LedgerOptions options = new LedgerOptions();
+
+    /** The JSON report. Its runs are keyed by peer and durability, as in {@code balsa fsync}. */
+    record Report(Map<String, String> machine, int accounts, long ratePerSec, Map<String, List<Run>> runs) {}
+
+    record Run(Subject subject, Map<String, Double> values, Map<String, List<Double>> timeline) {}
+
+    @Override
+    protected LedgerOptions options() {
+        return options;
+    }
+
+    @Override
+    protected int run(PrintWriter out) throws Exception {
+        out.printf(Locale.ROOT, "%,d accounts, latencies at %,d commands/s%n", options.accounts, options.ratePerSec);
+        Report report = new Report(Machine.describe(), options.accounts, options.ratePerSec, new LinkedHashMap<>());
+        for (int repetition = 1; repetition <= options.runs; repetition++) {
+            for (String durability : options.durabilities) {
+                for (String peer : options.peers) {
+                    String name = peer + " " + durability;
+                    out.printf("%n%s, run %d%n", name, repetition);
+                    Findings findings = new Findings(out);
+                    Run run = measure(LedgerOptions.peer(peer), durability, findings);
+                    report.runs.computeIfAbsent(name, _ -> new ArrayList<>()).add(run);
+                    // After each run, so that a later failure loses nothing.
+                    if (options.report != null) {
+                        findings.writeRaw(options.report, name + " " + repetition);
+                        ReportFiles.write(options.report, report);
+                    }
+                }
+            }
+        }
+        printMedians(report.runs, out);
+        return 0;
+    }
+
+    private Run measure(DistributedPeer peer, String durability, Findings findings) throws Exception {
+        Spec spec = options.spec(peer, durability, Directories.temporary("ledger"));
+        String settings = ProcessCluster.settings(peer, spec);
+        findings.remark(settings);
+        try (ProcessCluster cluster = ProcessCluster.start(peer, spec, Ground.plain(spec.directory()))) {
+            new LedgerRun(options, cluster, findings).run();
+        } finally {
+            Directories.delete(spec.directory());
+        }
+        Subject subject = new Subject(peer.name(), peer.version(), spec.mode(), settings, durability, spec.payload());
+        return new Run(subject, findings.found().values(), findings.found().samples());
+    }
+
+    private static void printMedians(Map<String, List<Run>> runs, PrintWriter out) {
+        out.printf("%n%-30s", "medians");
+        runs.keySet().forEach(name -> out.printf("%18s", name));
+        for (String what : runs.values().iterator().next().getFirst().values.keySet()) {
+            out.printf("%n%-30s", what);
+            for (List<Run> column : runs.values()) {
+                List<Double> values =
+                        column.stream().map(run -> run.values.get(what)).toList();
+                out.printf(Locale.ROOT, "%,18.2f", Spread.of(values).median());
+            }
+        }
+        out.println();
+        out.flush();
+    }
+}

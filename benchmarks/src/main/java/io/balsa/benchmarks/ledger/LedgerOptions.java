@@ -1,0 +1,105 @@
+package io.balsa.benchmarks.ledger;
+
+import io.balsa.benchmarks.command.MeasureOptions;
+import io.balsa.benchmarks.command.PeerOptions;
+import io.balsa.benchmarks.peer.Accounts;
+import io.balsa.benchmarks.peer.Choice;
+import io.balsa.benchmarks.peer.DistributedPeer;
+import io.balsa.benchmarks.peer.Spec;
+import io.balsa.benchmarks.peer.aeron.AeronClusterPeer;
+import io.balsa.benchmarks.peer.balsa.TypedPeer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of {@code ./balsa bench ledger}. Filled in by picocli, then only read. */
+final class LedgerOptions extends MeasureOptions {
+    private static final int MAX_ACCOUNTS = 100_000_000;
+    private static final List<String> PEERS = List.of("balsa", "aeron");
+    private static final List<String> DURABILITIES = List.of(PeerOptions.FSYNC, PeerOptions.PAGE_CACHE);
+
+    @Option(names = "--accounts", paramLabel = "N", description = "Accounts in the ledger (default: 1000000).")
+    int accounts = 1_000_000;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "PER-SECOND",
+            description = "Transfers per second before and during the snapshot (default: 20000).")
+    long ratePerSec = 20_000;
+
+    @Option(names = "--runs", paramLabel = "N", description = "Repetitions, each with new processes (default: 1).")
+    int runs = 1;
+
+    @Option(names = "--peers", split = ",", paramLabel = "PEER", description = "balsa or aeron (default: both).")
+    List<String> peers = PEERS;
+
+    @Option(
+            names = "--durability",
+            split = ",",
+            paramLabel = "LEVEL",
+            description = "fsync or page-cache (default: both).")
+    List<String> durabilities = DURABILITIES;
+
+    @Option(
+            names = "--report",
+            paramLabel = "FILE",
+            description = "For the report as JSON, with the latency of every 100 ms (default: none).")
+    @Nullable
+    Path report;
+
+    @Option(
+            names = "--aeron-mode",
+            paramLabel = "MODE",
+            description = "The mode of Aeron Cluster; an unknown one lists them (default: shared-yield).")
+    private String aeronMode = "shared-yield";
+
+    @Option(names = "--set", paramLabel = "HOCON", description = "Further settings of Balsa's nodes (default: none).")
+    private String settings = "";
+
+    @Override
+    public void check() {
+        super.check();
+        if (accounts < 2 || accounts > MAX_ACCOUNTS) {
+            throw new IllegalArgumentException("--accounts is 2 to " + MAX_ACCOUNTS + ", not " + accounts);
+        }
+        if (runs < 1 || ratePerSec < 1) {
+            throw new IllegalArgumentException("--runs and --rate are 1 or more");
+        }
+        peers.forEach(name -> Choice.of("peer", name, PEERS, Function.identity()));
+        durabilities.forEach(name -> Choice.of("durability", name, DURABILITIES, Function.identity()));
+        Choice.of("mode of aeron", aeronMode, peer("aeron").modes(), Function.identity());
+    }
+
+    static DistributedPeer peer(String name) {
+        return name.equals("balsa") ? new TypedPeer() : new AeronClusterPeer();
+    }
+
+    Spec spec(DistributedPeer peer, String durability, Path directory) {
+        boolean isBalsa = peer instanceof TypedPeer;
+        return new Spec(
+                isBalsa ? peer.usualMode() : aeronMode,
+                durability.equals(PeerOptions.FSYNC),
+                Accounts.COMMAND_BYTES,
+                directory,
+                isBalsa ? (peer.usualSettings() + "\n" + settings).strip() : "",
+                0,
+                accounts);
+    }
+
+    @Override
+    protected boolean needsDisk() {
+        return true;
+    }
+
+    @Override
+    protected int untoldWarmupS() {
+        return 9;
+    }
+
+    @Override
+    protected int untoldSeconds() {
+        return 5;
+    }
+}

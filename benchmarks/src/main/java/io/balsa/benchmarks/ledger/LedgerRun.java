@@ -1,0 +1,189 @@
+package io.balsa.benchmarks.ledger;
+
+import io.balsa.benchmarks.command.Findings;
+import io.balsa.benchmarks.load.Connector;
+import io.balsa.benchmarks.load.LatencyTimeline;
+import io.balsa.benchmarks.load.LoadClient;
+import io.balsa.benchmarks.load.Measured;
+import io.balsa.benchmarks.load.Pace;
+import io.balsa.benchmarks.load.Sender;
+import io.balsa.benchmarks.load.SteadyLoad;
+import io.balsa.benchmarks.peer.Accounts;
+import io.balsa.benchmarks.peer.Place;
+import io.balsa.benchmarks.peer.Spec;
+import io.balsa.benchmarks.process.BenchNode;
+import io.balsa.benchmarks.process.LedgerRequest;
+import io.balsa.benchmarks.process.ProcessCluster;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
+
+/** One cluster of one peer: its peak rate, a snapshot at a fixed rate, a restart, and the check of its balances. */
+final class LedgerRun {
+    private static final long SECOND_NS = 1_000_000_000;
+    private static final long INTERVAL_NS = SECOND_NS / 10;
+    private static final Pace PEAK = Pace.closed(4096);
+    private static final int OPEN_WINDOW = 16;
+    private static final int RESTART_RATE = 100;
+    private static final int RESTART_POLL_MS = 20;
+    private static final List<String> PERCENTILES = List.of("50", "99", "99.9");
+
+    private final LedgerOptions options;
+    private final ProcessCluster cluster;
+    private final Findings findings;
+    private final Transfers transfers;
+    private final Connector connector;
+
+    LedgerRun(LedgerOptions options, ProcessCluster cluster, Findings findings) {
+        this.options = options;
+        this.cluster = cluster;
+        this.findings = findings;
+        this.transfers = new Transfers(options.accounts);
+        this.connector = transfers.over(replies -> cluster.connect(Place.REMOTE, replies));
+    }
+
+    void run() throws Exception {
+        long firstTerm;
+        try (LoadClient client = new LoadClient(cluster, Accounts.COMMAND_BYTES, connector)) {
+            openAccounts(client.sender());
+            firstTerm = max(LedgerRequest.TERM);
+            warmUp(client);
+            measurePeak(client);
+        }
+        measureSnapshot();
+        findings.find("snapshots", max(LedgerRequest.SNAPSHOTS));
+        measureRestart();
+        findings.find("elections", max(LedgerRequest.TERM) - firstTerm);
+        findings.find("failed commands", transfers.failed());
+        verify();
+        // Last, because a full collection can cause an election.
+        findings.find("heap, MiB", leader().memory().heap() / (double) (1 << 20));
+    }
+
+    private void openAccounts(Sender sender) {
+        for (int i = 0; i < transfers.opens(); i++) {
+            sender.sendOne(OPEN_WINDOW);
+        }
+        sender.awaitAll();
+        if (transfers.failed() > 0) {
+            throw new IllegalStateException("the accounts could not be opened: " + transfers.lastFailure());
+        }
+    }
+
+    /** With a first snapshot, so that the measured one runs compiled code. */
+    private void warmUp(LoadClient client) throws InterruptedException, IOException {
+        client.run(PEAK, options.warmupS() * SECOND_NS);
+        FutureTask<Long> snapshot = new FutureTask<>(() -> max(LedgerRequest.AWAIT_SNAPSHOT));
+        Thread.startVirtualThread(snapshot);
+        // Not client.run, which sends requests to the processes too.
+        while (!snapshot.isDone()) {
+            client.sender().run(Pace.open(options.ratePerSec), INTERVAL_NS);
+        }
+        if (snapshot.state() == Future.State.FAILED) {
+            throw new IOException("the snapshot failed", snapshot.exceptionNow());
+        }
+    }
+
+    private void measurePeak(LoadClient client) throws IOException, InterruptedException {
+        long failedBefore = transfers.failed();
+        Measured peak = client.run(PEAK, options.seconds() * SECOND_NS);
+        double perSec = (peak.commands() - (transfers.failed() - failedBefore)) * 1e9 / peak.ns();
+        findings.find("commands/s", perSec);
+        if (perSec < options.ratePerSec) {
+            findings.remark("CAUTION: --rate is above this, so the latencies measure a growing queue");
+        }
+    }
+
+    private void measureSnapshot() throws IOException, InterruptedException {
+        LatencyTimeline timeline = new LatencyTimeline(INTERVAL_NS);
+        long settledNs = Math.ceilDiv(options.warmupS(), 3) * SECOND_NS;
+        long quietUntilNs = settledNs + options.seconds() * SECOND_NS;
+        long requestedNs;
+        long writtenNs;
+        long recoveredNs;
+        try (SteadyLoad load =
+                new SteadyLoad(Pace.open(options.ratePerSec), Accounts.COMMAND_BYTES, connector, timeline::record)) {
+            load.awaitDueBy(settledNs);
+            List<Long> before = LedgerRequest.SNAPSHOTS.askAll(cluster);
+            load.awaitDueBy(quietUntilNs);
+            requestedNs = load.elapsedNs();
+            List<Long> after = LedgerRequest.AWAIT_SNAPSHOT.askAll(cluster);
+            writtenNs = load.elapsedNs();
+            // The backlog of a pause belongs to the snapshot.
+            load.awaitDueBy(writtenNs);
+            recoveredNs = load.elapsedNs() + SECOND_NS;
+            load.awaitDueBy(recoveredNs);
+            load.drain();
+            if (IntStream.range(0, after.size()).anyMatch(node -> after.get(node) > before.get(node) + 1)) {
+                findings.remark("CAUTION: an automatic snapshot also ran at the fixed rate");
+            }
+        }
+        find("no snapshot", timeline.between(settledNs, quietUntilNs));
+        find("through a snapshot", timeline.between(quietUntilNs, recoveredNs));
+        findings.find("snapshot at, s", requestedNs / 1e9);
+        findings.find("snapshot took, s", (writtenNs - requestedNs) / 1e9);
+        findings.keep("s", timeline.seconds());
+        findings.keep("p50 us", timeline.us(50));
+        findings.keep("p99 us", timeline.us(99));
+        findings.keep("max us", timeline.us(100));
+    }
+
+    private void find(String phase, Histogram latencies) {
+        if (latencies.getTotalCount() == 0) {
+            throw new IllegalStateException(phase + ": every command failed; give a lower --rate");
+        }
+        findings.keep(phase, latencies);
+        for (String percentile : PERCENTILES) {
+            findings.find(
+                    phase + ", p" + percentile + " ms",
+                    latencies.getValueAtPercentile(Double.parseDouble(percentile)) / 1e6);
+        }
+        findings.find(phase + ", max ms", latencies.getMaxValue() / 1e6);
+    }
+
+    /** Closes a follower instead of killing it, after which Aeron would wait ten seconds for its mark files. */
+    private void measureRestart() throws IOException, InterruptedException {
+        try (SteadyLoad load = SteadyLoad.start(RESTART_RATE, Accounts.COMMAND_BYTES, connector)) {
+            load.awaitAnswers(1);
+            BenchNode leader = leader();
+            BenchNode follower = cluster.nodes().get((leader.node() + 1) % Spec.NODES);
+            follower.close();
+            follower.awaitEnd();
+            long missed = leader.facts().applied() + 1;
+            follower.start();
+            ProcessCluster.await("the restarted node", () -> {
+                Thread.sleep(RESTART_POLL_MS);
+                return follower.facts().applied() >= missed;
+            });
+            findings.find("restart, s", (System.nanoTime() - follower.facts().beganNs()) / 1e9);
+            load.drain();
+        }
+    }
+
+    private void verify() throws IOException, InterruptedException {
+        cluster.awaitApplied(transfers.sent() - transfers.failed());
+        ProcessCluster.await(
+                "every node applying the same commands",
+                () -> Arrays.stream(cluster.applied()).distinct().count() == 1);
+        List<Long> checksums = LedgerRequest.CHECKSUM.askAll(cluster);
+        transfers.verify(checksums);
+        findings.find("replicas verified", checksums.size());
+        if (transfers.failed() > 0) {
+            findings.remark("CAUTION: verified only against each other, because " + transfers.lastFailure());
+        }
+    }
+
+    private BenchNode leader() throws IOException, InterruptedException {
+        cluster.settle();
+        return cluster.leader().orElseThrow(() -> new IllegalStateException("there is no leader"));
+    }
+
+    private long max(LedgerRequest request) throws IOException, InterruptedException {
+        return Collections.max(request.askAll(cluster));
+    }
+}

@@ -1,0 +1,15 @@
+package io.balsa.benchmarks.peer;
+
+/** A node that runs the ledger. One thread. */
+public interface LedgerNode extends Node {
+    /** Takes a snapshot and waits until it is complete. Must be called on every node. */
+    void awaitSnapshot();
+
+    /** Snapshots written since the start, automatic ones too. */
+    long snapshots();
+
+    long term();
+
+    /** The sum of {@link Accounts#checksum} over this replica's accounts. No command may be in flight. */
+    long checksum(int accounts);
+}

@@ -1,0 +1,48 @@
+package io.balsa.benchmarks.ledger;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.benchmarks.command.ReportFiles;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+@Tag("thorough")
+class LedgerRunTest {
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"balsa", "aeron"})
+    void theBalancesSurviveASnapshotAndARestart(String peer) throws Exception {
+        Path file = directory.resolve("ledger.json");
+        StringWriter out = new StringWriter();
+        String arguments = "--accounts 60500 --rate 500 --warmup 1 --seconds 1 --durability page-cache"
+                + " --aeron-mode shared-backoff --peers " + peer + " --report " + file;
+
+        int exit = new CommandLine(new LedgerCommand())
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(out))
+                .execute(arguments.split(" "));
+
+        assertThat(exit).as("%s", out).isZero();
+        assertThat(out.toString())
+                .contains("medians", "commands/s", "through a snapshot, max ms", "restart, s", "heap, MiB");
+        assertThat(ReportFiles.read(file, LedgerCommand.Report.class).runs().get(peer + " page-cache"))
+                .singleElement()
+                .satisfies(run -> {
+                    assertThat(run.values())
+                            .containsEntry("replicas verified", 3.0)
+                            .containsEntry("snapshots", 2.0);
+                    assertThat(run.timeline().get("max us"))
+                            .isNotEmpty()
+                            .hasSameSizeAs(run.timeline().get("s"));
+                });
+        assertThat(ProcessHandle.current().descendants()).isEmpty();
+    }
+}
