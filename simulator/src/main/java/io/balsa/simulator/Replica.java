@@ -262,6 +262,12 @@ final class Replica implements StateMachine {
         return symptom == Divergences.Symptom.STATE ? ~hash : hash;
     }
 
+    /** Without the format, a node would take the hashes of another release's types for a divergence. */
+    @Override
+    public @Nullable StateInspector stateInspector() {
+        return format == 0 ? null : new FormattedHash(format, this::stateHash);
+    }
+
     @Override
     public long codeVersion() {
         return first.codeVersion();

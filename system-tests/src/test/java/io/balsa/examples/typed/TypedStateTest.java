@@ -8,6 +8,7 @@ import io.balsa.RaftNode;
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.harness.Program;
 import io.balsa.server.cluster.FreePorts;
+import io.balsa.typed.Table;
 import io.balsa.typed.TypedClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -73,6 +74,18 @@ class TypedStateTest {
         }
     }
 
+    record TableBank(Table<Long, Account> accounts) {
+        TableBank add(long id, long amount) {
+            accounts.computeIfPresent(id, (_, old) -> new Account(old.owner, old.balance + amount));
+            return this;
+        }
+
+        @Override
+        public String toString() {
+            return String.valueOf(accounts.get(1L));
+        }
+    }
+
     record Archive(TreeMap<Long, String> pages) {
         @Override
         public String toString() {
@@ -127,6 +140,28 @@ class TypedStateTest {
         await().atMost(TIMEOUT)
                 .until(() -> nodes.getLast().status().divergence().state() == State.REPAIRED);
         assertThat(describe("json", nodes.getLast())).isEqualTo("total 500001");
+    }
+
+    @Test
+    @Tag("thorough")
+    void oneWrongRowOfATableIsRepairedAndAReplicaThatStillHasAMapIsLeftAlone() throws IOException {
+        List<Integer> ports = FreePorts.udp(5);
+        Bank initial = Bank.of(50_000);
+        nodes.add(new Ledger<>("binary", Bank.class, initial, (bank, account) -> bank.add(account, 1))
+                .start(1, ports, directory));
+        for (int id = 2; id <= 5; id++) {
+            long amount = id == 5 ? 2 : 1;
+            TableBank tabled = new TableBank(new Table<>(initial.accounts));
+            nodes.add(new Ledger<>("binary", TableBank.class, tabled, (bank, account) -> bank.add(account, amount))
+                    .start(id, ports, directory));
+        }
+
+        client("binary", nodes.getFirst()).submitAndWait(1L, TIMEOUT).result();
+
+        await().atMost(TIMEOUT)
+                .until(() -> nodes.getLast().status().divergence().state() == State.REPAIRED);
+        assertThat(describe("binary", nodes.getLast())).contains("balance=101");
+        assertThat(nodes.getFirst().status().divergence().state()).isEqualTo(State.NONE);
     }
 
     @Tag("thorough")

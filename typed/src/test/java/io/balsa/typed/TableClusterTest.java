@@ -1,0 +1,84 @@
+package io.balsa.typed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.api.Command;
+import io.balsa.api.StateMachine;
+import io.balsa.simulator.Divergences;
+import io.balsa.simulator.NondeterminismError;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+/** Tables in a simulated cluster. */
+class TableClusterTest {
+    private static final Protocol<Long, String, Long> PROTOCOL = Protocol.binary(Long.class, String.class, Long.class);
+
+    interface Counts {
+        Map<Long, Long> counts();
+    }
+
+    record Plain(TreeMap<Long, Long> counts) implements Counts {}
+
+    record Tabled(Table<Long, Long> counts) implements Counts {}
+
+    private static final class Counter<S extends Counts> extends TypedStateMachine<Long, String, Long, S> {
+        Counter(Class<S> type, S initial) {
+            super(PROTOCOL, type, initial);
+        }
+
+        @Override
+        protected Long apply(Long key, Command entry) {
+            return state.counts().merge(key, 1L, Long::sum);
+        }
+
+        @Override
+        protected Long query(String query) {
+            return (long) state.counts().size();
+        }
+    }
+
+    @Test
+    void aTreeMapBecomesATableNodeByNodeAndBackWithoutAnAlarm() {
+        Supplier<StateMachine> plain = () -> new Counter<>(Plain.class, new Plain(new TreeMap<>()));
+        Supplier<StateMachine> tabled = () -> new Counter<>(Tabled.class, new Tabled(new Table<>()));
+        try (Releases cluster = new Releases(3, PROTOCOL, plain)) {
+            cluster.simulation.divergences.begin(Duration.ofSeconds(1));
+            for (int step = 0; step < 6; step++) {
+                assertThat(cluster.submit(7)).isEqualTo(step + 1L);
+                cluster.snapshot();
+                assertThat(cluster.simulation.nodes())
+                        .map(node -> Divergences.stateOf(node).name())
+                        .containsOnly("NONE");
+                cluster.restart(step % 3 + 1, step < 3 ? tabled : plain);
+            }
+            assertThat(cluster.submit(7)).isEqualTo(7);
+        }
+    }
+
+    @Test
+    void oneAlteredRowThatNoResultShowsIsDetected() {
+        List<Counter<Tabled>> machines = new ArrayList<>();
+        Supplier<StateMachine> tabled = () -> {
+            machines.add(new Counter<>(Tabled.class, new Tabled(new Table<>())));
+            return machines.getLast();
+        };
+
+        assertThatThrownBy(() -> {
+                    try (Releases cluster = new Releases(3, PROTOCOL, tabled)) {
+                        cluster.submit(1);
+                        cluster.settle();
+                        machines.getFirst().state.counts().put(1L, 5L);
+                        cluster.submit(2);
+                        cluster.settle();
+                    }
+                })
+                .isInstanceOf(NondeterminismError.class)
+                .hasMessageContaining("two states");
+    }
+}
