@@ -58,6 +58,18 @@ class SchemaFileTest {
 
     record DeepChange(TreeMap<Long, List<Required>> a) {}
 
+    record Tabled(Table<Long, List<Plain>> a) {}
+
+    record Reordered(int b, int a) {}
+
+    record Key<T>(T inner) {}
+
+    record Index(Table<Key<Required>, Required> a) {}
+
+    record ReorderedKey(Table<Key<Reordered>, Required> a) {}
+
+    record ReorderedValue(Table<Key<Required>, Reordered> a) {}
+
     enum Two {
         A,
         B
@@ -82,6 +94,8 @@ class SchemaFileTest {
                 Arguments.of(Plain.class, Widened.class),
                 Arguments.of(Plain.class, Grown.class),
                 Arguments.of(Sorted.class, Persistent.class),
+                Arguments.of(Sorted.class, Tabled.class),
+                Arguments.of(Index.class, ReorderedValue.class),
                 Arguments.of(Two.class, Three.class),
                 Arguments.of(Bank.First.class, Bank.Second.class));
     }
@@ -105,6 +119,7 @@ class SchemaFileTest {
                 Arguments.of(Sorted.class, DeepChange.class, "Required.b was added without a default"),
                 Arguments.of(Three.class, Two.class, "Two.C was renamed or removed"),
                 Arguments.of(Two.class, Swapped.class, "were reordered"),
+                Arguments.of(Index.class, ReorderedKey.class, "the key Reordered"),
                 Arguments.of(Custom.class, Plain.class, "lost Jackson annotations"),
                 Arguments.of(Plain.class, Bank.First.class, "from record Plain to sealed First"));
     }

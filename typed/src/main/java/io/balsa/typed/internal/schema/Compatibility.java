@@ -22,6 +22,7 @@ public final class Compatibility {
 
     private final boolean comparesJsonCommands;
     private final Set<List<Shape>> compared = new HashSet<>();
+    private final Set<List<Shape>> comparedKeys = new HashSet<>();
     private final boolean isState;
 
     final List<String> changes = new ArrayList<>();
@@ -124,12 +125,38 @@ public final class Compatibility {
     }
 
     private boolean containersMatch(Shape.Generic before, Shape.Generic after) {
+        if (before.kind().isMap() && after.kind().isMap()) {
+            compareKeys(before.item(0), after.item(0));
+        }
         // Keys are not widened, because JSON stores them as names.
         return before.kind() == after.kind()
                 && (before.kind().isMap() && before.item(0) instanceof Scalar key
                         ? after.item(0).equals(key)
                         : matches(before.item(0), after.item(0)))
                 && (!before.kind().isMap() || matches(before.item(1), after.item(1)));
+    }
+
+    /** The components of a table's key decide the order of its rows, and which of them are distinct. */
+    private void compareKeys(Shape before, Shape after) {
+        if (!(before instanceof Shape.Named oldName && after instanceof Shape.Named newName)
+                || !comparedKeys.add(List.of(before, after))) {
+            return;
+        }
+        Definition oldKey = stored.definitionOf(oldName);
+        Definition newKey = current.definitionOf(newName);
+        if (oldKey.kind() != Definition.Kind.RECORD || newKey.kind() != Definition.Kind.RECORD) {
+            return;
+        }
+        if (!oldKey.members().stream().map(Member::name).toList().equals(shared(newKey, oldKey))) {
+            changes.add("components of the key " + newName.name()
+                    + " were reordered or removed, which changes how a Table sorts"
+                    + (isState ? CONVERT : " (keep them as they were)"));
+        }
+        for (Member member : oldKey.members()) {
+            if (newKey.member(member.name()) instanceof Member kept) {
+                compareKeys(member.valueShape(), kept.valueShape());
+            }
+        }
     }
 
     private boolean definitionsMatch(Shape.Named oldName, Shape.Named newName) {
