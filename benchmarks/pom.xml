@@ -95,6 +95,11 @@
       <groupId>io.balsa</groupId>
       <artifactId>balsa-typed</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.pcollections</groupId>
+      <artifactId>pcollections</artifactId>
+      <version>${pcollections.version}</version>
+    </dependency>
   </dependencies>
 
   <build>

@@ -212,9 +212,10 @@ class TableStateTest {
                 Protocol.binary(Market.class, Long.class, Market.class))) {
             byte[] bytes = protocol.encodeCommand(market);
             Market command = protocol.decodeCommand(new UnsafeBuffer(bytes), 0, bytes.length);
-            byte[] reply = protocol.encodeMessage(command, protocol.newGate(Long.class));
+            var replies = new DualCodec<>(
+                    Market.class, Codec.Use.REPLY, JacksonCodecs.json(), protocol.commands.writesBinary);
 
-            assertThat(hash(protocol.decodeMessage(reply))).isEqualTo(hash(market));
+            assertThat(hash(protocol.decodeMessage(replies.encode(command)))).isEqualTo(hash(market));
         }
     }
 

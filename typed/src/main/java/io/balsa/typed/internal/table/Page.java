@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 final class Page {
     static final int MAX_SIZE = 64;
 
-    private static final int KEYS_PER_CACHE_LINE = 8;
     private static final Object[] NO_OBJECTS = {};
 
     final Object epoch;
@@ -32,6 +31,11 @@ final class Page {
     private int width;
     /** Children, or values that are not packed. */
     private @Nullable Object[] values;
+
+    /** Only a hint for {@link #floorOfNumber}. */
+    private long firstNumber;
+    /** Likewise: the positions per unit of a numeric key. */
+    private float density;
 
     private Page(Object epoch, Layout layout, boolean isLeaf, int capacity, int width) {
         this.epoch = epoch;
@@ -59,6 +63,7 @@ final class Page {
         Page copy = new Page(newEpoch, layout, isLeaf, newCapacity, width);
         copyRows(0, copy, 0, size);
         copy.size = size;
+        copy.updateHints();
         return copy;
     }
 
@@ -80,11 +85,14 @@ final class Page {
         return low;
     }
 
-    /** Unlike those of a binary search, these loads do not depend on each other, so their cache misses overlap. */
-    int floorOfNumber(long key) {
-        int at = 0;
-        while (at + KEYS_PER_CACHE_LINE < size && cells[at + KEYS_PER_CACHE_LINE] <= key) {
-            at += KEYS_PER_CACHE_LINE;
+    /**
+     * An interpolation search. In a large table nearly every load misses the cache, and a good guess lets the processor fetch the key and
+     * its value together. A bad one costs a scan of the page.
+     */
+    private int floorOfNumber(long key) {
+        int at = Math.max(0, Math.min((int) ((float) (key - firstNumber) * density), size - 1));
+        while (at > 0 && cells[at] > key) {
+            at--;
         }
         while (at + 1 < size && cells[at + 1] <= key) {
             at++;
@@ -133,6 +141,7 @@ final class Page {
     void setKey(int at, Object key) {
         if (layout.hasNumericKeys) {
             cells[at] = layout.toNumber(key);
+            updateHints();
         } else {
             keys[at] = key;
         }
@@ -179,6 +188,7 @@ final class Page {
     void remove(int at, int count) {
         copyRows(at + count, this, at, size - at - count);
         size -= count;
+        updateHints();
         if (!layout.hasNumericKeys) {
             Arrays.fill(keys, size, size + count, null);
         }
@@ -210,7 +220,15 @@ final class Page {
     private void moveRows(int from, Page target, int to, int count) {
         target.open(to, count);
         copyRows(from, target, to, count);
+        target.updateHints();
         remove(from, count);
+    }
+
+    private void updateHints() {
+        if (layout.hasNumericKeys && size > 1) {
+            firstNumber = cells[0];
+            density = (size - 1) / (float) (cells[size - 1] - firstNumber);
+        }
     }
 
     private void open(int at, int count) {
