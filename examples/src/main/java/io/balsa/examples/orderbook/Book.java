@@ -3,11 +3,10 @@ package io.balsa.examples.orderbook;
 import io.balsa.examples.orderbook.Reply.Depth;
 import io.balsa.examples.orderbook.Reply.Placed;
 import io.balsa.examples.orderbook.Reply.Quote;
+import io.balsa.typed.Table;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,14 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param bids the best price first, and the earliest order first within a price; likewise the asks
  * @param bySession the orders that end with their session
  */
-record Book(TreeMap<Long, Order> orders, TreeSet<Key> bids, TreeSet<Key> asks, TreeSet<Key> bySession) {
-    /** An entry of an index. */
-    record Key(long rank, long orderId) implements Comparable<Key> {
-        @Override
-        public int compareTo(Key other) {
-            return rank != other.rank ? Long.compare(rank, other.rank) : Long.compare(orderId, other.orderId);
-        }
-    }
+record Book(
+        Table<Long, Order> orders, Table<Key, Boolean> bids, Table<Key, Boolean> asks, Table<Key, Boolean> bySession) {
+    /** The key of an index, which is sorted by rank and then by id. The values of an index are not used. */
+    record Key(long rank, long orderId) {}
 
     interface TradeListener {
         /** @param resting the order in the book, with the quantity that is open after the trade */
@@ -31,18 +26,18 @@ record Book(TreeMap<Long, Order> orders, TreeSet<Key> bids, TreeSet<Key> asks, T
     }
 
     static Book empty() {
-        return new Book(new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
+        return new Book(new Table<>(), new Table<>(), new Table<>(), new Table<>());
     }
 
     /** Trades the order against the other side, at the prices of the resting orders, and adds any remainder to the book. */
     Placed place(Order order, TradeListener trades) {
-        TreeSet<Key> opposite = order.side() == Side.BUY ? asks : bids;
+        Table<Key, Boolean> opposite = order.side() == Side.BUY ? asks : bids;
         int filled = 0;
         long value = 0;
         while (filled < order.quantity()
                 && !opposite.isEmpty()
-                && order.accepts(orderAt(opposite.first()).price())) {
-            Order resting = orderAt(opposite.first());
+                && order.accepts(orderAt(opposite.firstKey()).price())) {
+            Order resting = orderAt(opposite.firstKey());
             int traded = Math.min(order.quantity() - filled, resting.quantity());
             filled += traded;
             value += (long) traded * resting.price();
@@ -68,7 +63,7 @@ record Book(TreeMap<Long, Order> orders, TreeSet<Key> bids, TreeSet<Key> asks, T
 
     /** The ids of the orders that end with a session. */
     List<Long> endingWith(long session) {
-        return bySession.subSet(new Key(session, 0), new Key(session, Long.MAX_VALUE)).stream()
+        return bySession.navigableKeySet().subSet(new Key(session, 0), new Key(session, Long.MAX_VALUE)).stream()
                 .map(Key::orderId)
                 .toList();
     }
@@ -76,7 +71,11 @@ record Book(TreeMap<Long, Order> orders, TreeSet<Key> bids, TreeSet<Key> asks, T
     /** The id of a session's newest order at a price. */
     Optional<Long> newestOf(long session, Side side, int price) {
         long rank = rankOf(side, price);
-        return sideOf(side).subSet(new Key(rank, 0), new Key(rank, Long.MAX_VALUE)).reversed().stream()
+        return sideOf(side)
+                .navigableKeySet()
+                .subSet(new Key(rank, 0), new Key(rank, Long.MAX_VALUE))
+                .reversed()
+                .stream()
                 .filter(key -> orderAt(key).session() == session)
                 .map(Key::orderId)
                 .findFirst();
@@ -86,20 +85,20 @@ record Book(TreeMap<Long, Order> orders, TreeSet<Key> bids, TreeSet<Key> asks, T
         return new Depth(quotes(bids, maxPerSide), quotes(asks, maxPerSide));
     }
 
-    private List<Quote> quotes(TreeSet<Key> side, int max) {
-        return side.stream()
+    private List<Quote> quotes(Table<Key, Boolean> side, int max) {
+        return side.keySet().stream()
                 .limit(max)
                 .map(this::orderAt)
                 .map(order -> new Quote(order.id(), order.price(), order.quantity()))
                 .toList();
     }
 
-    private void addIfOpen(Order order) {
+    void addIfOpen(Order order) {
         if (order.quantity() > 0) {
             orders.put(order.id(), order);
-            sideOf(order.side()).add(priorityOf(order));
+            sideOf(order.side()).put(priorityOf(order), true);
             if (order.cancelOnDisconnect()) {
-                bySession.add(new Key(order.session(), order.id()));
+                bySession.put(new Key(order.session(), order.id()), true);
             }
         }
     }
@@ -108,7 +107,7 @@ record Book(TreeMap<Long, Order> orders, TreeSet<Key> bids, TreeSet<Key> asks, T
         return Objects.requireNonNull(orders.get(key.orderId()));
     }
 
-    private TreeSet<Key> sideOf(Side side) {
+    private Table<Key, Boolean> sideOf(Side side) {
         return side == Side.BUY ? bids : asks;
     }
 

@@ -12,12 +12,14 @@ import io.balsa.examples.orderbook.Request.Cancel;
 import io.balsa.examples.orderbook.Request.Place;
 import io.balsa.examples.orderbook.Request.Withdraw;
 import io.balsa.typed.Protocol;
+import io.balsa.typed.StateType;
 import io.balsa.typed.TypedStateMachine;
 import java.time.Duration;
 
 /** The state machine: a {@link Book} with expiry, cancel on disconnect, and messages to the owners of orders. */
 final class OrderBook extends TypedStateMachine<Request, OrderBook.Best, Reply, Book> {
     static final Protocol<Request, Best, Reply> PROTOCOL = Protocol.binary(Request.class, Best.class, Reply.class);
+    static final StateType<Book> STATE = StateType.of(EarlierBook.class).convertedTo(Book.class, EarlierBook::toBook);
 
     /** The most orders per side that a query returns. */
     static final int MAX_DEPTH = 1000;
@@ -28,7 +30,7 @@ final class OrderBook extends TypedStateMachine<Request, OrderBook.Best, Reply, 
     record Best(int perSide) {}
 
     OrderBook() {
-        super(PROTOCOL, Book.class, Book.empty());
+        super(PROTOCOL, STATE, Book.empty());
     }
 
     @Override

@@ -38,7 +38,8 @@ final class OrderLog {
             out.accept("gap from index " + feed.position() + "; the open orders after it are:");
             feed.restore(
                     OrderBook.PROTOCOL.snapshotReader(
-                            Book.class, book -> book.orders().values().forEach(order -> out.accept("open " + order))),
+                            OrderBook.STATE,
+                            book -> book.orders().values().forEach(order -> out.accept("open " + order))),
                     SNAPSHOT_TIMEOUT);
         }
     }
