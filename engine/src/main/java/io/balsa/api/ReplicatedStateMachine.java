@@ -411,4 +411,23 @@ public interface ReplicatedStateMachine {
     default CompletableFuture<ClusterOutcome> releaseUpgrade(Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " does not hold upgrades");
     }
+
+    /**
+     * How a client turns its calls into bytes, and bytes into replies. The typed layer's {@code Protocol} is one. Implement it to use the test
+     * kit's {@code TestDriver} with the types of a byte state machine.
+     *
+     * @param <C> commands
+     * @param <Q> queries
+     * @param <R> results and messages
+     */
+    interface Encoding<C, Q, R> {
+        byte[] encodeCommand(C command);
+
+        byte[] encodeQuery(Q query);
+
+        /** The decoded result. Throws if the call was rejected or not applied. */
+        R resultOf(Outcome outcome);
+
+        R decodeMessage(byte[] message);
+    }
 }

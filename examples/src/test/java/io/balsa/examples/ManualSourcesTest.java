@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The classes that the manual prints are the ones that this module builds and tests, without their package declarations. */
+/** The classes that the manual prints are the ones that this module builds and tests, without their packages and tiers. */
 class ManualSourcesTest {
     private static final Path ROOT = Path.of(System.getProperty("repository.root"));
     private static final String COUNTER_TEST = "test/java/io/balsa/examples/counter/CounterTest.java";
@@ -23,6 +23,7 @@ class ManualSourcesTest {
                 "main/java/io/balsa/examples/counter/OnceCounter.java",
                 "main/java/io/balsa/examples/ticker/Ticker.java",
                 "main/java/io/balsa/examples/ticker/PriceClient.java",
+                "test/java/io/balsa/examples/counter/CounterUnitTest.java",
                 COUNTER_TEST
             })
     void onePageShowsTheSource(String file) throws IOException {
@@ -42,7 +43,9 @@ class ManualSourcesTest {
 
     private static String shown(String file) throws IOException {
         String source = Files.readString(ROOT.resolve("examples/src").resolve(file));
-        return source.substring(source.indexOf("import "));
+        return source.substring(source.indexOf("import "))
+                .replace("import org.junit.jupiter.api.Tag;\n", "")
+                .replace("@Tag(\"thorough\")\n", "");
     }
 
     private static List<Path> pages() throws IOException {

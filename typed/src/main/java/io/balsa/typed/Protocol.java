@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param <Q> queries
  * @param <R> replies: the results of commands and queries, and messages
  */
-public final class Protocol<C, Q, R> {
+public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<C, Q, R> {
     private static final byte ACCEPTED = '+';
     private static final byte REJECTED = CommandStream.REJECTED;
 
@@ -255,13 +255,21 @@ public final class Protocol<C, Q, R> {
     }
 
     /** The bytes of a command, for the byte API or the simulator. */
+    @Override
     public byte[] encodeCommand(C command) {
         return commands.encode(command);
     }
 
     /** The bytes of a query, for the byte API or the simulator. */
+    @Override
     public byte[] encodeQuery(Q query) {
         return queries.encode(query);
+    }
+
+    /** Short for {@code decode(outcome).result()}. */
+    @Override
+    public R resultOf(Outcome outcome) {
+        return decode(outcome).result();
     }
 
     /**
@@ -282,6 +290,7 @@ public final class Protocol<C, Q, R> {
      *
      * @throws IllegalArgumentException if it is not a reply of this protocol
      */
+    @Override
     public R decodeMessage(byte[] message) {
         return replies.decode(message, 0, message.length);
     }

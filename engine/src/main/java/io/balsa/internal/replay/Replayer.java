@@ -3,10 +3,8 @@ package io.balsa.internal.replay;
 import io.balsa.api.Command;
 import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
-import io.balsa.api.StateSnapshot;
 import io.balsa.internal.statemachine.OfflineApplier;
 import io.balsa.internal.statemachine.Service;
-import io.balsa.internal.statemachine.ServiceSnapshot;
 import io.balsa.node.StateMachineException;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotHead;
@@ -14,7 +12,6 @@ import io.balsa.spi.SnapshotStore;
 import io.balsa.spi.TimeStamps;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -166,9 +163,7 @@ public final class Replayer implements Closeable {
     /** The hash by which replicas compare their states; 0 if the state machine offers none. */
     public long stateHash() {
         try (var _ = new ContextLoader(loader)) {
-            return inspector == null || inspector.hashFormat() == 0
-                    ? stateMachine.stateHash()
-                    : inspector.beginHash(() -> false).finish();
+            return OfflineApplier.stateHash(stateMachine);
         }
     }
 
@@ -184,18 +179,8 @@ public final class Replayer implements Closeable {
      * @throws IOException also if the state machine has no snapshots
      */
     public void writeSnapshot(SnapshotStore.Writing file) throws IOException {
-        try (var _ = new ContextLoader(loader);
-                ServiceSnapshot snapshot = service.snapshot()) {
-            if (snapshot == null) {
-                throw new IOException(stateMachine.getClass().getName() + " takes no snapshots");
-            }
-            snapshot.writeTo(file.state(), file);
-            StateSnapshot.Verifier verifier = snapshot.verifier();
-            try (InputStream written = verifier == null ? null : file.readBack()) {
-                if (verifier != null && written != null) {
-                    verifier.verify(written);
-                }
-            }
+        try (var _ = new ContextLoader(loader)) {
+            applier.writeSnapshot(file, stateMachine);
         }
     }
 

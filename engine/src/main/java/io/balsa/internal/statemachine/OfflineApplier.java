@@ -1,16 +1,22 @@
 package io.balsa.internal.statemachine;
 
+import io.balsa.api.StateInspector;
+import io.balsa.api.StateMachine;
+import io.balsa.api.StateSnapshot;
 import io.balsa.codec.EntryType;
 import io.balsa.internal.eventloop.LoopClock;
 import io.balsa.internal.eventloop.TimeBudget;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.platform.Interrupts;
+import io.balsa.internal.wire.ResultBlock;
 import io.balsa.internal.wire.UnknownEntryException;
 import io.balsa.node.LoopCounters;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
+import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
 
 /** Applies committed entries to a {@link Service} without a node, and can pause within a batch. One thread. */
 public final class OfflineApplier {
@@ -50,18 +56,19 @@ public final class OfflineApplier {
         }
     }
 
-    /** As {@link #apply}, but returns after one block of results. Pass the same entry again until {@link #index} is its last. */
-    public void step(EntryFrame entry, long toIndex) {
+    /** As {@link #apply}, but returns one block of results, or null for none. Pass the same entry again until {@link #index} is its last. */
+    public @Nullable ResultBlock step(EntryFrame entry, long toIndex) {
         if (index < entry.index()) {
             begin(entry);
         }
-        if (service.remaining() > 0) {
-            int most = (int) Math.min(toIndex - index, Integer.MAX_VALUE);
-            index += machine.next(entry, most, unlimited).count();
-        } else {
+        if (service.remaining() == 0) {
             // The entry was refused or is a retry, so none of its indexes changes anything.
             index = Math.min(entry.lastIndex(), toIndex);
+            return null;
         }
+        ResultBlock results = machine.next(entry, (int) Math.min(toIndex - index, Integer.MAX_VALUE), unlimited);
+        index += results.count();
+        return results;
     }
 
     private void begin(EntryFrame entry) {
@@ -89,6 +96,34 @@ public final class OfflineApplier {
     /** Whether the commands of the last entry reached the state machine. */
     public boolean isLastApplied() {
         return isLastApplied;
+    }
+
+    long stateHash() {
+        return stateHash(service.stateMachine());
+    }
+
+    /** The hash by which replicas compare their states; 0 if the state machine offers none. */
+    public static long stateHash(StateMachine of) {
+        StateInspector inspector = of.stateInspector();
+        return inspector == null || inspector.hashFormat() == 0
+                ? of.stateHash()
+                : inspector.beginHash(() -> false).finish();
+    }
+
+    /** Writes the present state, and verifies it as a node would. @param unwrapped is named if it takes no snapshots */
+    public void writeSnapshot(SnapshotStore.Writing file, StateMachine unwrapped) throws IOException {
+        try (ServiceSnapshot snapshot = service.snapshot()) {
+            if (snapshot == null) {
+                throw new IOException(unwrapped.getClass().getName() + " takes no snapshots");
+            }
+            snapshot.writeTo(file.state(), file);
+            StateSnapshot.Verifier verifier = snapshot.verifier();
+            try (InputStream written = verifier == null ? null : file.readBack()) {
+                if (verifier != null && written != null) {
+                    verifier.verify(written);
+                }
+            }
+        }
     }
 
     /** Describes the present state as a snapshot. */

@@ -162,10 +162,25 @@ public final class StoredSchemas {
             return;
         }
         noted = SchemaHistory.ofNote(opened.note(SchemaHistory.NOTE));
+        checkAtStart(own, restored == null ? 0 : restored.index());
+        journal = opened;
+        maxNoteLength = Math.max(maxCommandLength, MIN_NOTE_LENGTH);
+        advanceTo(history);
+    }
+
+    /** As {@link #start}, without a journal: the note is what the previous instance has applied. */
+    void startAfter(StoredSchemas previous, long snapshotIndex) {
+        if (own != null) {
+            noted = previous.history;
+            checkAtStart(own, snapshotIndex);
+        }
+    }
+
+    private void checkAtStart(StateMachineSchema own, long snapshotIndex) {
         SchemaHistory newest = newest();
         // Without its own schema among them, an older release cannot be told from one that has lost a command.
         boolean mayBeNewer = newest.contains(own.text());
-        for (SchemaHistory.Version stored : newest.after(restored == null ? 0 : restored.index())) {
+        for (SchemaHistory.Version stored : newest.after(snapshotIndex)) {
             try {
                 own.checkLog(stored.text(), mayBeNewer);
             } catch (IllegalStateException e) {
@@ -177,9 +192,6 @@ public final class StoredSchemas {
         } catch (IllegalStateException e) {
             throw new IncompatibleException(e);
         }
-        journal = opened;
-        maxNoteLength = Math.max(maxCommandLength, MIN_NOTE_LENGTH);
-        advanceTo(history);
     }
 
     /** @throws StateMachineException if the entry completes a schema that conflicts with this node's types */

@@ -1,0 +1,417 @@
+package io.balsa.internal.statemachine;
+
+import io.balsa.api.Identity;
+import io.balsa.api.Outcome;
+import io.balsa.api.StateInspector;
+import io.balsa.api.StateMachine;
+import io.balsa.api.StateMachineSchema;
+import io.balsa.codec.EntryType;
+import io.balsa.codec.SessionChange;
+import io.balsa.codec.SessionEntryEncoder;
+import io.balsa.codec.SessionTermsEncoder;
+import io.balsa.config.LimitsConfig;
+import io.balsa.config.SessionConfig;
+import io.balsa.internal.client.SessionMessage;
+import io.balsa.internal.platform.BoundedBuffer;
+import io.balsa.internal.wire.CallerCodec;
+import io.balsa.internal.wire.ResultBlock;
+import io.balsa.spi.CommandNumber;
+import io.balsa.spi.EntryFrame;
+import io.balsa.spi.SnapshotHead;
+import io.balsa.spi.SnapshotStore;
+import io.balsa.spi.TimeStamps;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** The replica behind the test kit's {@code TestDriver}. It writes the entries that a leader would, and applies each at once. One thread. */
+public final class DrivenReplica implements Outbox {
+    /** A session timeout beyond any cluster time, in place of keep-alives. */
+    private static final long NEVER_MS = 1L << 50;
+
+    private static final DirectBuffer NO_PAYLOAD = new UnsafeBuffer(new byte[0]);
+
+    private final EntryFrame.Writer writer = new EntryFrame.Writer();
+    private final Map<Long, Client> clients = new HashMap<>();
+    /** The entries after {@link #snapshot}. */
+    private final List<EntryFrame> log = new ArrayList<>();
+
+    private final LimitsConfig limits;
+    private final SessionConfig sessions;
+
+    private Supplier<? extends StateMachine> release;
+    private OfflineApplier applier;
+    private @Nullable Snapshot snapshot;
+    private @Nullable Client ownClient;
+    private @Nullable Identity definedCaller;
+    private @Nullable Throwable failure;
+    private Instant now = Instant.parse("2000-01-01T00:00:00Z");
+    private long term;
+
+    /** A client with one session. */
+    public static final class Client {
+        public final long id;
+        public final @Nullable Identity caller;
+        public final List<byte[]> messages = new ArrayList<>();
+        private long commands;
+
+        private Client(long id, @Nullable Identity caller) {
+            this.id = id;
+            this.caller = caller;
+        }
+    }
+
+    public DrivenReplica(Supplier<? extends StateMachine> release, LimitsConfig limits, SessionConfig sessions) {
+        this.release = release;
+        this.limits = limits;
+        this.sessions = sessions;
+        applier = attach(release.get());
+        beginTerm();
+    }
+
+    public Client ownClient() {
+        ownClient = ownClient == null ? open(null) : ownClient;
+        return ownClient;
+    }
+
+    public Client open(@Nullable Identity caller) {
+        // The id is the index of the entry, and the state machine may send messages while that is applied.
+        define(caller);
+        Client client = new Client(applier.index() + 1, caller);
+        clients.put(client.id, client);
+        changeSession(client, SessionChange.BEGIN_STRICT, 1, NEVER_MS);
+        return client;
+    }
+
+    public void close(Client client) {
+        requireOpen(client);
+        changeSession(client, SessionChange.CLOSE, client.commands + 1, 0);
+    }
+
+    /** Resumes the session with the shortest timeout, which the state machine does not notice. */
+    public void expire(Client client) {
+        requireOpen(client);
+        changeSession(client, SessionChange.RESUME, client.id, 1);
+        now = now.plusMillis(1);
+        append(EntryType.NO_OP, NO_PAYLOAD);
+    }
+
+    private void changeSession(Client client, SessionChange change, long command, long idleMs) {
+        var payload = new UnsafeBuffer(new byte[SessionEntryEncoder.BLOCK_LENGTH + SessionTermsEncoder.BLOCK_LENGTH]);
+        new SessionEntryEncoder()
+                .wrap(payload, 0)
+                .session(client.id)
+                .command(command)
+                .timeoutMs(NEVER_MS)
+                .change(change);
+        new SessionTermsEncoder()
+                .wrap(payload, SessionEntryEncoder.BLOCK_LENGTH)
+                .check(1)
+                .idleMs(idleMs)
+                .bound(sessions.maxOpen());
+        append(EntryType.SESSION, payload, 0, 0, define(client.caller));
+    }
+
+    public Outcome submit(Client client, byte[] command) {
+        requireOpen(client);
+        DirectBuffer payload = limited(command);
+        long number = ++client.commands;
+        ResultBlock result =
+                append(EntryType.ONCE, payload, client.id, CommandNumber.pack(number, number), define(client.caller));
+        return new Outcome.Applied(result.index(), term, copy(result.buffer(), result.offset(), result.length()));
+    }
+
+    public Outcome query(@Nullable Identity caller, byte[] query) {
+        requireRunning();
+        UnsafeBuffer payload = BoundedBuffer.make();
+        payload.wrap(limited(query), 0, query.length);
+        ResultBuffer result = new ResultBuffer(limits.maxResultLength()).reset();
+        applier.service.query(caller, payload, 0, query.length, result);
+        return new Outcome.Applied(applier.index(), term, copy(result.bytes(), 0, result.length()));
+    }
+
+    public Instant now() {
+        return now;
+    }
+
+    public void advance(Duration duration) {
+        requireRunning();
+        Instant latest = Instant.ofEpochMilli(TimeStamps.millis(Long.MAX_VALUE) - 1);
+        if (duration.isNegative() || duration.compareTo(Duration.between(now, latest)) > 0) {
+            throw new IllegalArgumentException(
+                    "cannot advance by " + duration + ": the cluster time only moves forward, up to " + latest);
+        }
+        Instant end = now.plus(duration);
+        while (applier.service.nextTimerMs() <= end.toEpochMilli()) {
+            now = Instant.ofEpochMilli(applier.service.nextTimerMs());
+            append(EntryType.NO_OP, NO_PAYLOAD);
+        }
+        now = end;
+    }
+
+    public void restart() {
+        Snapshot taken = takeSnapshot();
+        OfflineApplier restored = taken == null ? replay(release) : start(release, taken);
+        if (restored.stateHash() != applier.stateHash()) {
+            throw new AssertionError(
+                    "the state hash differs after a restore: the snapshot leaves out a part of the state");
+        }
+        continueWith(restored, taken);
+    }
+
+    public void upgrade(Supplier<? extends StateMachine> next) {
+        Snapshot taken = takeSnapshot();
+        OfflineApplier restored = taken == null ? replay(next) : start(next, taken);
+        OfflineApplier replayed = replay(next);
+        requireDistinct(restored, replayed.service.stateMachine());
+        if (restored.stateHash() != replayed.stateHash()
+                || restored.service.timers().hash() != replayed.service.timers().hash()) {
+            throw new AssertionError(
+                    "replicas would diverge: the release has another state or other timers after it replays the log"
+                        + " than after it restores the snapshot. A changed rule must depend on versionInForce(), and a"
+                        + " conversion must give the same state whether it runs before or after the earlier commands");
+        }
+        release = next;
+        continueWith(restored, taken);
+    }
+
+    public void hold(boolean isHeld) {
+        append(EntryType.UPGRADE, VersionInForce.hold(isHeld));
+        putInForce();
+    }
+
+    private OfflineApplier replay(Supplier<? extends StateMachine> stateMachines) {
+        OfflineApplier replayed = start(stateMachines, snapshot);
+        try {
+            log.forEach(entry -> replayed.apply(entry, Long.MAX_VALUE));
+        } catch (RuntimeException e) {
+            throw new AssertionError("the release cannot replay the log: " + e.getMessage(), e);
+        }
+        return replayed;
+    }
+
+    /** Null while a node would take none, because the upgrade of its state's type is held. */
+    private @Nullable Snapshot takeSnapshot() {
+        requireRunning();
+        if (applier.service.schemas().defersSnapshots()) {
+            return null;
+        }
+        Snapshot taken = new Snapshot(applier.head(0));
+        try {
+            applier.writeSnapshot(taken, applier.service.stateMachine());
+        } catch (IOException | RuntimeException e) {
+            throw new AssertionError("the snapshot failed: " + e.getMessage(), e);
+        }
+        return taken;
+    }
+
+    private OfflineApplier start(Supplier<? extends StateMachine> stateMachines, @Nullable Snapshot from) {
+        StateMachine stateMachine = stateMachines.get();
+        requireDistinct(applier, stateMachine);
+        OfflineApplier started = attach(stateMachine);
+        try {
+            if (from != null) {
+                started.restore(from.head, new Content(from.readBack(), from));
+            }
+            started.service.schemas().startAfter(applier.service.schemas(), started.index());
+        } catch (IOException | RuntimeException e) {
+            throw new AssertionError("a node would not start: " + e.getMessage(), e);
+        }
+        return started;
+    }
+
+    private OfflineApplier attach(StateMachine stateMachine) {
+        if (stateMachine.stateInspector() instanceof StateInspector inspector) {
+            inspector.enableTestChecks();
+        }
+        Service service = Service.of(stateMachine, sessions);
+        service.explainUpgradesWith(() -> service.version().isHeld() ? "the upgrade is held" : "");
+        return new OfflineApplier(service, limits.maxResultLength());
+    }
+
+    private void continueWith(OfflineApplier restored, @Nullable Snapshot taken) {
+        applier = restored;
+        if (taken != null) {
+            snapshot = taken;
+            log.clear();
+        }
+        beginTerm();
+    }
+
+    private void beginTerm() {
+        applier.service.sendTo(this);
+        term++;
+        append(EntryType.NO_OP, NO_PAYLOAD);
+        putInForce();
+    }
+
+    /** As a leader whose members all run its release. */
+    private void putInForce() {
+        VersionInForce version = applier.service.version();
+        if (!version.isHeld() && version.own() > version.inForce()) {
+            append(EntryType.UPGRADE, VersionInForce.raiseTo(version.own()));
+        }
+        StateMachineSchema own = applier.service.schemas().own();
+        String inForce = applier.service.schemas().inForce();
+        if (own == null || own.text().equals(inForce)) {
+            return;
+        }
+        String text = inForce != null && version.isHeld() ? whileHeld(own, inForce) : own.text();
+        if (!text.equals(inForce)) {
+            UnsafeBuffer payload = new UnsafeBuffer(new byte[1 + text.length()]);
+            payload.putByte(0, (byte) (StoredSchemas.FIRST_PART | StoredSchemas.LAST_PART));
+            payload.putStringWithoutLengthAscii(1, text);
+            append(EntryType.SCHEMA, payload);
+        }
+    }
+
+    private static String whileHeld(StateMachineSchema own, String inForce) {
+        return switch (own.changeFrom(inForce)) {
+            case NARROWS -> own.text();
+            case EXTENDS -> own.withoutRemoved(inForce, own.text());
+            case REPLACES ->
+                throw new IllegalStateException(
+                        "a breaking change takes no commands while the upgrade is held; release it");
+        };
+    }
+
+    /** @return the caller's id in the next entries */
+    private int define(@Nullable Identity caller) {
+        if (caller != null && !caller.equals(definedCaller)) {
+            append(EntryType.CALLER, new UnsafeBuffer(CallerCodec.encode(caller)), 0, 0, 1);
+            definedCaller = caller;
+        }
+        return caller == null ? 0 : 1;
+    }
+
+    private void append(EntryType type, DirectBuffer payload) {
+        append(type, payload, 0, 0, 0);
+    }
+
+    private ResultBlock append(EntryType type, DirectBuffer payload, long session, long sequence, int callerId) {
+        requireRunning();
+        UnsafeBuffer bytes = new UnsafeBuffer(new byte[EntryFrame.frameLength(payload.capacity())]);
+        writer.origin(session, sequence, now.toEpochMilli()).caller(callerId);
+        writer.write(bytes, 0, type, applier.index() + 1, term, payload);
+        log.add(new EntryFrame().wrap(bytes, 0));
+        try {
+            return Objects.requireNonNull(applier.step(log.getLast(), Long.MAX_VALUE));
+        } catch (RuntimeException | Error e) {
+            failure = e;
+            throw e;
+        } finally {
+            applier.interrupts.giveBack();
+        }
+    }
+
+    private DirectBuffer limited(byte[] request) {
+        if (request.length > limits.maxCommandLength()) {
+            throw new IllegalArgumentException("a request of " + request.length
+                    + " bytes is longer than balsa.limits.max-command-length = " + limits.maxCommandLength());
+        }
+        return new UnsafeBuffer(request);
+    }
+
+    private void requireRunning() {
+        if (failure != null) {
+            throw new IllegalStateException("the state machine has thrown, which stops a replica", failure);
+        }
+    }
+
+    private void requireOpen(Client client) {
+        if (applier.service.publicIdOf(client.id) == 0) {
+            throw new IllegalStateException("session " + client.id + " has ended; open another one");
+        }
+    }
+
+    private static void requireDistinct(OfflineApplier used, StateMachine supplied) {
+        if (used.service.stateMachine() == supplied) {
+            throw new IllegalArgumentException("the supplier must return a new state machine each time");
+        }
+    }
+
+    private static byte[] copy(DirectBuffer buffer, int offset, int length) {
+        byte[] bytes = new byte[length];
+        buffer.getBytes(offset, bytes);
+        return bytes;
+    }
+
+    /** All sessions here are kept alive, so {@link #keep} follows, with the id that the state machine knows. */
+    @Override
+    public void send(SessionMessage message) {}
+
+    @Override
+    public void keep(long session, SessionMessage message) {
+        Objects.requireNonNull(clients.get(session))
+                .messages
+                .add(copy(message.buffer(), message.offset(), message.length()));
+    }
+
+    @Override
+    public void onSessionsChanged() {}
+
+    private static final class Snapshot implements SnapshotStore.Writing {
+        final ByteArrayOutputStream state = new ByteArrayOutputStream();
+        final SnapshotHead head;
+        byte[] sessions = {};
+        byte[] timers = {};
+
+        Snapshot(SnapshotHead head) {
+            this.head = head;
+        }
+
+        @Override
+        public OutputStream state() {
+            return state;
+        }
+
+        @Override
+        public void keepSessions(byte[] bytes) {
+            sessions = bytes;
+        }
+
+        @Override
+        public void keepTimers(byte[] bytes) {
+            timers = bytes;
+        }
+
+        @Override
+        public InputStream readBack() {
+            return new ByteArrayInputStream(state.toByteArray());
+        }
+
+        @Override
+        public void finish() {}
+
+        @Override
+        public void close() {}
+    }
+
+    private record Content(InputStream state, Snapshot of) implements SnapshotStore.Content {
+        @Override
+        public byte[] sessions() {
+            return of.sessions;
+        }
+
+        @Override
+        public byte[] timers() {
+            return of.timers;
+        }
+
+        @Override
+        public void close() {}
+    }
+}
