@@ -455,6 +455,7 @@
               <sourceFileInclude>io/balsa/typed/annotation/*.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/simulator/*.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/simulator/check/*.java</sourceFileInclude>
+              <sourceFileInclude>io/balsa/simulator/upgrade/*.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/simulator/machine/FailedSync.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/simulator/machine/Link.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/simulator/machine/Message.java</sourceFileInclude>

@@ -9,6 +9,7 @@ import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import io.balsa.api.TimeReset;
 import io.balsa.internal.wire.Guards;
+import io.balsa.simulator.machine.Chance;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -78,15 +79,16 @@ final class Replica implements StateMachine {
         if (first == second) {
             throw new IllegalArgumentException("the maker of state machines must make a new one each time");
         }
-        this.format = formatOf(first);
+        this.format = formatOf(first, simulation.testsUpgrade);
         this.transcript = new Transcript(() -> appliedStateHash);
     }
 
-    private static long formatOf(StateMachine machine) {
+    /** @param isAlways whether {@code stateHash()} has a format too, which changes with the code version */
+    static long formatOf(StateMachine machine, boolean isAlways) {
         StateInspector inspector = machine.stateInspector();
         long hashFormat = inspector == null ? 0 : inspector.hashFormat();
         long versioned = hashFormat + machine.codeVersion() * 0x9E3779B97F4A7C15L;
-        return hashFormat == 0 ? 0 : (versioned & FORMAT_BITS) | Long.MIN_VALUE;
+        return hashFormat == 0 && !isAlways ? 0 : (versioned & FORMAT_BITS) | Long.MIN_VALUE;
     }
 
     private StateMachine create() {
@@ -99,14 +101,19 @@ final class Replica implements StateMachine {
     }
 
     private long hashOf(StateMachine machine) {
+        return hashOf(machine, format);
+    }
+
+    static long hashOf(StateMachine machine, long format) {
         if (format == 0) {
             return machine.stateHash();
         }
-        return format
-                | (Objects.requireNonNull(machine.stateInspector())
-                                .beginHash(() -> false)
-                                .finish()
-                        & ~FORMAT_BITS);
+        StateInspector inspector = machine.stateInspector();
+        if (inspector != null && inspector.hashFormat() != 0) {
+            return format | (inspector.beginHash(() -> false).finish() & ~FORMAT_BITS);
+        }
+        long hash = machine.stateHash();
+        return hash == 0 ? 0 : format | (Chance.mix(hash) & ~FORMAT_BITS);
     }
 
     @Override
@@ -270,7 +277,8 @@ final class Replica implements StateMachine {
 
     @Override
     public long codeVersion() {
-        return first.codeVersion();
+        // The nodes see only stateHash(), and must not compare hashes of different formats.
+        return simulation.testsUpgrade ? format : first.codeVersion();
     }
 
     /** The state behind what is expected of it when it is read: where it stands, the last command, and the hash after that. */
@@ -348,7 +356,7 @@ final class Replica implements StateMachine {
             if (fresh.getClass() == first.getClass()
                     && fresh.highestVersion() == first.highestVersion()
                     && fresh.codeVersion() == first.codeVersion()
-                    && formatOf(fresh) == format) {
+                    && formatOf(fresh, simulation.testsUpgrade) == format) {
                 second = fresh;
                 second.attach(Objects.requireNonNull(echoed).second());
             }
@@ -471,7 +479,7 @@ final class Replica implements StateMachine {
                             + " and look for a field that the snapshot leaves out"
                     : "";
             throw new NondeterminismError("the state machine of " + node + " had " + what + " index " + index + hint
-                    + "; " + simulation.where());
+                    + (simulation.testsUpgrade ? UpgradeAudit.ADVICE : "") + "; " + simulation.where());
         }
     }
 }

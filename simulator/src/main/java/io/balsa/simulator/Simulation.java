@@ -90,6 +90,9 @@ public final class Simulation implements AutoCloseable {
      */
     public final Divergences divergences = new Divergences(this);
 
+    /** Set by {@link UpgradeAudit}. */
+    boolean testsUpgrade;
+
     private long lastOperationId;
     private boolean hasSessions;
     private boolean isClosed;

@@ -25,6 +25,7 @@ public final class Comparison {
     private final Version second;
     private final Printer printer;
     private final Consumer<Replayer> onProgress;
+    private boolean comparesStates = true;
 
     /** Starts a replay with a new instance. */
     @FunctionalInterface
@@ -67,6 +68,11 @@ public final class Comparison {
         this.second = second;
         this.printer = printer;
         this.onProgress = onProgress;
+    }
+
+    /** For versions whose hash functions may differ. */
+    public void ignoreStates() {
+        comparesStates = false;
     }
 
     /** @param interval indexes between two checks of the first pass */
@@ -136,7 +142,7 @@ public final class Comparison {
             stateHash = 0;
             try {
                 boolean hasMore = replayer.advanceTo(index);
-                stateHash = replayer.stateHash();
+                stateHash = comparesStates ? replayer.stateHash() : 0;
                 return hasMore;
             } catch (StateMachineException e) {
                 failure = e;
