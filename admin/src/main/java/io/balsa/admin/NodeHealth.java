@@ -39,6 +39,9 @@ final class NodeHealth implements Health {
         if (status.divergence().state() == NodeStatus.Divergence.State.FENCED) {
             return "the node's state differs from the majority's, and is being replaced; see its log";
         }
+        if (node.statusDetails().gauges().code().isOutdated()) {
+            return "the state machine is too old for the log; upgrade this node";
+        }
         if (node.counters().get(Counter.MISSING_STATE_INDEX) > 0) {
             return "the node has lost its state, and waits for a snapshot from another member";
         }

@@ -34,6 +34,7 @@ import picocli.CommandLine.IVersionProvider;
             MemberCommand.class,
             LeaderCommand.class,
             TimeCommand.class,
+            UpgradeCommand.class,
             DisputeCommand.class,
             TailCommand.class,
             CursorCommand.class,

@@ -4,6 +4,7 @@ import io.balsa.server.console.Table;
 import io.balsa.server.survey.ClusterReport;
 import io.balsa.server.survey.HostsStatus;
 import io.balsa.server.survey.MemberReport;
+import io.balsa.server.survey.ReleaseReport;
 import io.balsa.server.survey.StorageReport;
 import io.balsa.server.survey.Survey;
 import io.balsa.server.survey.TlsReport;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -47,7 +49,8 @@ final class StatusCommand implements Callable<Integer> {
         hosts.print(
                 options.isJson()
                         ? new JsonMapper().writeValueAsString(status)
-                        : (HostTables.status(status) + tls(status.tls())).stripTrailing());
+                        : (HostTables.status(status) + releases(status.releases()) + tls(status.tls()))
+                                .stripTrailing());
         return status.isWell() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
@@ -81,7 +84,41 @@ final class StatusCommand implements Callable<Integer> {
             cells.add(member.isWell() ? "ok" : member.note());
             table.row(cells.toArray());
         }
-        return report.summary() + "\n\n" + table + storage(report.storage()) + tls(report.tls());
+        return report.summary() + "\n\n" + table + releases(report.releases()) + storage(report.storage())
+                + tls(report.tls());
+    }
+
+    private static String releases(List<ReleaseReport> members) {
+        if (members.stream().allMatch(member -> member.release().isEmpty())) {
+            return "";
+        }
+        Table table =
+                new Table("member", "release", "code version", "version", "in force", "schema", "in force", "upgrade");
+        for (ReleaseReport member : members) {
+            table.row(Stream.of(
+                            Integer.toString(member.id()),
+                            member.release(),
+                            member.codeVersion(),
+                            member.version(),
+                            member.versionInForce(),
+                            member.schema(),
+                            member.schemaInForce(),
+                            upgrade(member))
+                    .map(cell -> cell.isEmpty() ? "-" : cell)
+                    .toArray());
+        }
+        return "\n" + table;
+    }
+
+    private static String upgrade(ReleaseReport member) {
+        List<String> states = new ArrayList<>();
+        if (member.held() > 0) {
+            states.add(member.held() == 1 ? "held" : "held in " + member.held() + " groups");
+        }
+        if (!member.membersBehind().isEmpty()) {
+            states.add("waits for " + member.membersBehind());
+        }
+        return String.join("; ", states);
     }
 
     /** Empty if no member has found damage. */

@@ -13,6 +13,7 @@ import java.util.List;
  * @param members     by id
  * @param tls         of the members that answer, by id
  * @param storage     of the same members
+ * @param releases    of the same members
  */
 public record ClusterReport(
         boolean isWell,
@@ -22,10 +23,12 @@ public record ClusterReport(
         String summary,
         List<MemberReport> members,
         List<TlsReport> tls,
-        List<StorageReport> storage) {
+        List<StorageReport> storage,
+        List<ReleaseReport> releases) {
     public ClusterReport {
         members = List.copyOf(members);
         tls = List.copyOf(tls);
         storage = List.copyOf(storage);
+        releases = List.copyOf(releases);
     }
 }

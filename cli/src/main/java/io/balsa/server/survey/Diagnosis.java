@@ -110,14 +110,15 @@ final class Diagnosis {
                                     ? "accepts no more clients; "
                                     : "does not answer clients; ")
                             + unwell + " of " + members.size() + " members need attention";
-            return new ClusterReport(false, followed, term, commit, summary, reports, tls(), storage());
+            return new ClusterReport(false, followed, term, commit, summary, reports, tls(), storage(), releases());
         }
         int id = (int) leader.number("node_id");
         String others =
                 unwell == 0 ? "all members are healthy" : unwell + " of " + members.size() + " members need attention";
         String writes = leader.text("read_only").equals("yes") ? "commands are refused because disks are full, " : "";
         String summary = "node " + id + " leads in term " + leader.term() + ", " + writes + others;
-        return new ClusterReport(unwell == 0, id, leader.term(), commit, summary, reports, tls(), storage());
+        return new ClusterReport(
+                unwell == 0, id, leader.term(), commit, summary, reports, tls(), storage(), releases());
     }
 
     /** Id of a leader that works and does not answer this question; 0 for none. A majority has to name it, itself included. */
@@ -145,6 +146,10 @@ final class Diagnosis {
                 .map(TlsReport::of)
                 .sorted(Comparator.comparingInt(TlsReport::id))
                 .toList();
+    }
+
+    private List<ReleaseReport> releases() {
+        return ReleaseReport.of(answers.values().stream());
     }
 
     private List<StorageReport> storage() {
@@ -225,6 +230,7 @@ final class Diagnosis {
                                 fullDisk(own),
                                 holdingCursor(own),
                                 ClockNotes.of(own, leader),
+                                ReleaseReport.problemOf(own),
                                 DivergenceNotes.of(own))
                         .filter(text -> !text.isEmpty())
                         .collect(Collectors.joining("; "));

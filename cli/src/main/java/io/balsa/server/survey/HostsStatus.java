@@ -20,9 +20,16 @@ import org.jspecify.annotations.Nullable;
  * @param leader the host that leads the catalogue; 0 for none
  * @param hosts by id
  * @param tls of the hosts that answer, by id
+ * @param releases of the same hosts
  */
 public record HostsStatus(
-        boolean isWell, int leader, int groups, String summary, List<Host> hosts, List<TlsReport> tls) {
+        boolean isWell,
+        int leader,
+        int groups,
+        String summary,
+        List<Host> hosts,
+        List<TlsReport> tls,
+        List<ReleaseReport> releases) {
     private static final Groups NONE = new Groups(0, List.of());
 
     /**
@@ -65,7 +72,13 @@ public record HostsStatus(
                 + (unwell == 0 ? "all are healthy" : count(unwell, "host") + " with problems")
                 + (catalogue.leader() == 0 ? "; the catalogue has no leader" : "");
         return new HostsStatus(
-                unwell == 0 && catalogue.leader() != 0, catalogue.leader(), catalogue.groups(), summary, hosts, tls);
+                unwell == 0 && catalogue.leader() != 0,
+                catalogue.leader(),
+                catalogue.groups(),
+                summary,
+                hosts,
+                tls,
+                ReleaseReport.of(answers.values().stream().map(report -> new NodeInfo(report.values()))));
     }
 
     private static Host host(Member member, CatalogueView catalogue, Map<String, HostReport> answers) {
@@ -143,7 +156,7 @@ public record HostsStatus(
                 "disputed, see balsa dispute resolve --group and docs/disputes.md");
         advise(problems, report, HostReport.TIME_AHEAD, "cluster time ahead, see balsa time reset --group");
         NodeInfo catalogue = new NodeInfo(report.values());
-        Stream.of(DivergenceNotes.of(catalogue), ClockNotes.of(catalogue, null))
+        Stream.of(ReleaseReport.problemOf(catalogue), DivergenceNotes.of(catalogue), ClockNotes.of(catalogue, null))
                 .filter(note -> !note.isEmpty())
                 .forEach(problems::add);
         return problems;

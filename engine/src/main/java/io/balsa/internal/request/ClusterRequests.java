@@ -16,6 +16,7 @@ import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.Features;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -65,6 +66,11 @@ public final class ClusterRequests implements LoopPart {
     public Upgrades upgrades() {
         upgrades = upgrades == null ? new Upgrades(context, service, versions, answers) : upgrades;
         return upgrades;
+    }
+
+    /** As {@link Upgrades#membersBehind}. */
+    public List<Integer> membersBehind() {
+        return upgrades == null ? List.of() : upgrades.membersBehind();
     }
 
     boolean hasUpgrades() {

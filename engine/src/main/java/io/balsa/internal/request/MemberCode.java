@@ -1,6 +1,5 @@
 package io.balsa.internal.request;
 
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,11 +24,6 @@ record MemberCode(int version, long schemaHash, String schema) {
             hash = (hash ^ schema.charAt(i)) * 0x100000001B3L;
         }
         return hash;
-    }
-
-    /** A short name for a schema, for operators. */
-    static String nameOf(@Nullable String schema) {
-        return schema == null ? "none" : HexFormat.of().toHexDigits(Long.hashCode(hashOf(schema)));
     }
 
     boolean covers(MemberCode other) {

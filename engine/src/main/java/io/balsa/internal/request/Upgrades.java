@@ -137,7 +137,9 @@ public final class Upgrades {
 
     /** The strict order came with the same release, so a log that has it need not wait for a member that is down. */
     private boolean canAllReadHolds() {
-        return service.version().isInUse() || service.hasStrictOrder() || wire.areAllFrom(Features.UPGRADES, raft);
+        return service.version().isInUse()
+                || (service.hasStrictOrder() && !wire.isAnyBefore(Features.UPGRADES, raft))
+                || wire.areAllFrom(Features.UPGRADES, raft);
     }
 
     /** Answers the requests whose entries are applied, or whose leadership has ended. */

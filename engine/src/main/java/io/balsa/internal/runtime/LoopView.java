@@ -5,6 +5,7 @@ import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.node.Counters;
+import java.util.List;
 import java.util.Map;
 
 /** What the components of a host see of a group's {@link NodeLoop}. Only its replica turns, schedules or ends the loop. */
@@ -41,4 +42,7 @@ public interface LoopView {
 
     /** The named values of a {@code StatusReply}, in a new map. Between two turns. */
     Map<String, Object> statusValues();
+
+    /** The running members that are known to hold up an upgrade of the state machine. Loop thread. */
+    List<Integer> membersBehind();
 }

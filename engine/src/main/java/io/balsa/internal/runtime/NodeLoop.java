@@ -26,6 +26,7 @@ import io.balsa.spi.Arrivals;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
 import io.balsa.spi.Transport;
+import java.util.List;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -292,6 +293,11 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     @Override
     public long appliedIndex() {
         return parts.applier.reportedIndex();
+    }
+
+    @Override
+    public List<Integer> membersBehind() {
+        return parts.cluster.membersBehind();
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 /** The gauges of sessions, timers and cursors, for one replica or for all of a host. Filled on the loop's thread, and then only read. */
 public final class StateGauges {
     private final Map<String, Long> oldestUnreadMs = new TreeMap<>();
+    private final CodeGauges code = new CodeGauges();
     private long sessions;
     private long timers;
 
@@ -21,10 +22,15 @@ public final class StateGauges {
         service.feed().oldestUnreadMs().forEach((cursor, timeMs) -> oldestUnreadMs.merge(cursor, timeMs, Math::min));
     }
 
+    /** Filled separately, because a host leaves its catalogue out. */
+    public CodeGauges code() {
+        return code;
+    }
+
     /** Reads the system clock, because the cluster time stands still while nothing is logged. */
     public List<Metric> metrics() {
         long nowMs = System.currentTimeMillis();
-        List<Metric> metrics = new ArrayList<>();
+        List<Metric> metrics = new ArrayList<>(code.metrics());
         metrics.add(count("balsa.sessions.open", "Open sessions of clients and members.", sessions));
         metrics.add(count("balsa.timers.pending", "Timers that are scheduled and have not fired.", timers));
         oldestUnreadMs.forEach((cursor, timeMs) -> metrics.add(new Metric(

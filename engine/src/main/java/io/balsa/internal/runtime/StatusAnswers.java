@@ -118,6 +118,9 @@ final class StatusAnswers {
         }
         values.putAll(context.transport().statusValues());
         StatusValues.addPlainText(values, status.security());
+        CodeGauges code = new CodeGauges();
+        code.add(loop);
+        code.putInto(values);
         StatusValues.addStorage(values, context.counters());
         for (Counter counter : Counter.values()) {
             values.putIfAbsent(StatusValues.word(counter), context.counters().get(counter));

@@ -14,6 +14,7 @@ public record StatusDetails(boolean isRejected, boolean isCatchingUp, StateGauge
     static StatusDetails of(NodeLoop loop) {
         StateGauges gauges = new StateGauges();
         gauges.add(loop);
+        gauges.code().add(loop);
         return new StatusDetails(loop.parts.router.status.isRejected(), loop.parts.catchUp.isBehind(), gauges);
     }
 }

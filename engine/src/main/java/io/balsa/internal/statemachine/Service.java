@@ -56,6 +56,7 @@ public final class Service {
     private long begunWith = -1;
     private long lowestVersion;
     private boolean hasKeptLog;
+    private long codeVersion;
 
     /** Null while replicas are not compared. */
     @Nullable
@@ -83,6 +84,7 @@ public final class Service {
         stateMachine.attach(service.effects);
         service.schemas.onAttached();
         service.version().declare(stateMachine.highestVersion());
+        service.codeVersion = stateMachine.codeVersion();
         return service;
     }
 
@@ -224,6 +226,10 @@ public final class Service {
     /** What the state machine was attached to. */
     public Effects effects() {
         return effects;
+    }
+
+    public long codeVersion() {
+        return codeVersion;
     }
 
     public VersionInForce version() {

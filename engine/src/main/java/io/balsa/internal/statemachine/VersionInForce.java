@@ -102,7 +102,7 @@ public final class VersionInForce {
                 ? 0
                 : Integer.parseInt(Notes.read(NOTE, note).get(VERSION));
         requireKnown(committed);
-        journal = opened;
+        journal = note == null ? null : opened;
         onCommitted(inForce);
     }
 

@@ -235,6 +235,15 @@ class RestorePointTest {
                 .hasMessage("cannot read old");
     }
 
+    @Test
+    void theFirstStartChecksTheVersionOfTheKeptLog() throws IOException {
+        add(EntryType.UPGRADE, 0, 0, new byte[] {2, 0, 0, 0});
+        MemoryJournal journal = write(atIndex(source(), 1));
+
+        assertThatThrownBy(() -> Service.of(new Typed()).schemas().start(journal, null, MAX_COMMAND_LENGTH))
+                .hasMessageContaining("version 2 is in force");
+    }
+
     /** Can read nothing that was stored. */
     private static final class Typed implements StateMachine, StateMachineSchema {
         @Override

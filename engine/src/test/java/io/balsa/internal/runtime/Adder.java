@@ -62,6 +62,7 @@ final class Adder implements StateMachine {
     StateInspector inspector;
 
     long codeVersion;
+    int highestVersion;
 
     /** Bytes after the sum in the result of a query. */
     int queryPadding;
@@ -243,6 +244,11 @@ final class Adder implements StateMachine {
     @Override
     public @Nullable StateInspector stateInspector() {
         return inspector;
+    }
+
+    @Override
+    public int highestVersion() {
+        return highestVersion;
     }
 
     @Override

@@ -75,6 +75,9 @@ final class TurnedCluster {
     /** Of the nodes that start from now on. */
     SessionConfig sessionConfig = SessionConfig.DEFAULT;
 
+    /** Of the state machines that start from now on. */
+    int highestVersion;
+
     /** By how much the wall clocks of single nodes are ahead, by id. */
     final Map<Integer, Long> skewMs = new TreeMap<>();
 
@@ -110,6 +113,7 @@ final class TurnedCluster {
             this.id = id;
             this.journal = new MemoryJournal(disks.computeIfAbsent(id, unused -> new MemoryDisk()));
             this.transport = aroundTransports.apply(network.transport(id));
+            adder.highestVersion = highestVersion;
             Service service = Service.of(hearsSessions ? sessions : adder, sessionConfig);
             ReplicaAssembly assembly = new ReplicaAssembly(
                     new NodeIdentity("test", 0, id),

@@ -93,6 +93,7 @@ final class ReplicatedNode implements Replicated {
         Map<String, Object> facts = new LinkedHashMap<>(home.facts());
         facts.put("clock_skew_ms", node.counters().get(Counter.CLOCK_SKEW_MS));
         facts.put("cluster_time_ahead_ms", node.counters().get(Counter.CLUSTER_TIME_AHEAD_MS));
+        node.statusDetails().gauges().code().putInto(facts);
         StatusValues.addStorage(facts, node.counters());
         SecurityFacts.add(facts, credentials, node);
         return facts;

@@ -6,6 +6,7 @@ import static io.balsa.server.parity.Tally.ADD;
 import static io.balsa.server.parity.Tally.COUNT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.api.Identity.Role;
 import io.balsa.api.Outcome;
@@ -88,6 +89,35 @@ abstract class CommandSuite {
         });
         eventually(() -> expect(1, "leader transfer 9" + target, "nothing was changed: no member has that id"));
         eventually(() -> expect(1, "time reset" + target, "the cluster time is not ahead"));
+    }
+
+    @Test
+    @Tag("thorough")
+    @Covers({"upgrade hold", "upgrade release", "status"})
+    void anIdleClusterIsUpgradedAfterItsReleaseAndItsLastMember(@TempDir Path folder) throws IOException {
+        try (EmbeddedCluster own = new EmbeddedCluster(cluster.kind, folder, 3, "")) {
+            String file = " --config " + own.file(1);
+            own.startAll();
+            eventually(() -> expect(0, "upgrade hold" + file, "upgrades are held"));
+            for (int id : List.of(1, 2)) {
+                own.replica(id).close();
+                own.start(id, 7);
+            }
+            eventually(() -> assertThat(expect(0, "status" + file))
+                    .containsPattern("(?m)^1 .* 7 +0 +none +none +held; waits for 3"));
+
+            eventually(() -> expect(0, "upgrade release" + file + own.groupOption(), "upgrades are released"));
+            own.replica(3).close();
+            own.start(3, 7);
+
+            eventually(() -> assertThat(expect(0, "status" + file)).containsPattern("(?m)^3 .* 7 +7 +none +none +-"));
+            eventually(() -> assertThat(own.replica(3).metrics().values())
+                    .filteredOn(metric -> metric.name().equals("balsa.code.replicas"))
+                    .map(metric -> metric.tags().get("version_in_force"))
+                    .containsExactly("7"));
+            own.replica(3).close();
+            assertThatThrownBy(() -> own.start(3, 6).node()).hasStackTraceContaining("version 7 is in force");
+        }
     }
 
     @Test

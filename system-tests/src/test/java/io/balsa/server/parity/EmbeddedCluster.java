@@ -190,8 +190,13 @@ final class EmbeddedCluster implements AutoCloseable {
     }
 
     Replica start(int id) {
+        return start(id, 0);
+    }
+
+    Replica start(int id, int highestVersion) {
         BalsaConfig config = BalsaConfig.load(file(id));
         Replica replica = new Replica(id);
+        replica.tally.highestVersion = highestVersion;
         if (kind == Kind.NODES) {
             replica.node = RaftNode.builder(config)
                     .journal(ChronicleJournal::open)

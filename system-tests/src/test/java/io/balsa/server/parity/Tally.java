@@ -47,6 +47,7 @@ final class Tally implements StateMachine {
     private final int member;
     private Set<Long> subscribers = new TreeSet<>();
     private @Nullable Effects effects;
+    int highestVersion;
 
     Tally(int member) {
         this.member = member;
@@ -126,5 +127,10 @@ final class Tally implements StateMachine {
                 subscribers.add(state.getLong());
             }
         };
+    }
+
+    @Override
+    public int highestVersion() {
+        return highestVersion;
     }
 }

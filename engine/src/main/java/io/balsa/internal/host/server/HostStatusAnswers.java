@@ -111,6 +111,7 @@ final class HostStatusAnswers {
         Map<String, String> values = new LinkedHashMap<>();
         loop.statusValues().forEach((name, value) -> values.put(name, String.valueOf(value)));
         now.storage().putInto(values);
+        now.gauges().code().putInto(values);
         values.put(LogEnds.WIRE_VERSION, Integer.toString(MessageHeaderEncoder.SCHEMA_VERSION));
         nameUnhealthyGroups(values);
         // Tools would take it for balsa.cluster.group-id.

@@ -115,6 +115,9 @@ public record HostSummary(
             LoopView loop = replica.loop();
             if (loop != null && !replica.hasEnded()) {
                 gauges.add(loop);
+                if (!replica.isCatalogue()) {
+                    gauges.code().add(loop);
+                }
             }
         }
 

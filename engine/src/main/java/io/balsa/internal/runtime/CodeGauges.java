@@ -1,0 +1,98 @@
+package io.balsa.internal.runtime;
+
+import io.balsa.api.StateMachineSchema;
+import io.balsa.internal.statemachine.Service;
+import io.balsa.metrics.Metric;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the state machines of one replica, or of all groups of a host, can apply, and what is in force. Filled on the loop's thread, and
+ * then only read. There are no lambdas here, because linking one would hold up the event loop.
+ */
+public final class CodeGauges {
+    private static final String RELEASE =
+            Objects.requireNonNullElse(CodeGauges.class.getPackage().getImplementationVersion(), "unknown");
+
+    private static final List<String> NAMES =
+            List.of("code_version", "version", "schema", "version_in_force", "schema_in_force");
+
+    /** A status must fit one frame, however many kinds of groups a host has. */
+    private static final int MAX_LISTED = 8;
+
+    /** By the values of {@link #NAMES}. */
+    private final Map<List<String>, Integer> replicas = new LinkedHashMap<>();
+
+    private final Set<String> membersBehind = new TreeSet<>();
+    private int held;
+    private int outdated;
+
+    public void add(LoopView loop) {
+        Service service = loop.service();
+        StateMachineSchema own = service.schemas().own();
+        List<String> code = List.of(
+                Long.toString(service.codeVersion()),
+                Integer.toString(service.version().own()),
+                nameOf(own == null ? null : own.text()),
+                Integer.toString(service.version().committed()),
+                nameOf(service.schemas().committed()));
+        replicas.put(code, replicas.getOrDefault(code, 0) + 1);
+        held += service.version().isHeld() ? 1 : 0;
+        outdated += service.isOutdated() ? 1 : 0;
+        for (int member : loop.membersBehind()) {
+            membersBehind.add(Integer.toString(member));
+        }
+    }
+
+    private static String nameOf(@Nullable String schema) {
+        return schema == null ? "none" : HexFormat.of().toHexDigits(schema.hashCode());
+    }
+
+    public boolean isOutdated() {
+        return outdated > 0;
+    }
+
+    /** Adds the values of a status. Where the groups of a host differ, they are lists. */
+    public void putInto(Map<String, ? super String> values) {
+        values.put("release", RELEASE);
+        for (int i = 0; i < NAMES.size(); i++) {
+            Set<String> distinct = new TreeSet<>();
+            for (List<String> code : replicas.keySet()) {
+                distinct.add(distinct.size() < MAX_LISTED || distinct.contains(code.get(i)) ? code.get(i) : "others");
+            }
+            values.put(NAMES.get(i), String.join(",", distinct));
+        }
+        values.put("upgrade_held", Integer.toString(held));
+        values.put("members_behind", String.join(",", membersBehind));
+        values.put("outdated", Integer.toString(outdated));
+    }
+
+    List<Metric> metrics() {
+        List<Metric> metrics = new ArrayList<>();
+        metrics.add(gauge("balsa.release", "1, with the release of Balsa.", Map.of("release", RELEASE), 1));
+        for (Map.Entry<List<String>, Integer> code : replicas.entrySet()) {
+            Map<String, String> tags = new LinkedHashMap<>();
+            for (int i = 0; i < NAMES.size(); i++) {
+                tags.put(NAMES.get(i), code.getKey().get(i));
+            }
+            metrics.add(gauge(
+                    "balsa.code.replicas", "Replicas by their code, and by what is in force.", tags, code.getValue()));
+        }
+        metrics.add(gauge("balsa.upgrade.held", "Replicas whose upgrades are held.", Map.of(), held));
+        metrics.add(gauge(
+                "balsa.upgrade.members.behind", "Members that an upgrade waits for.", Map.of(), membersBehind.size()));
+        metrics.add(gauge("balsa.upgrade.outdated", "Replicas that are too old to apply the log.", Map.of(), outdated));
+        return metrics;
+    }
+
+    private static Metric gauge(String name, String help, Map<String, String> tags, int value) {
+        return new Metric(Metric.Kind.GAUGE, name, "", help, tags, value);
+    }
+}
