@@ -1,6 +1,7 @@
 package io.balsa.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.config.BalsaConfig;
 import io.balsa.harness.Program;
@@ -32,6 +33,7 @@ class TarballTest {
     static void unpack() throws Exception {
         Path tarball =
                 Path.of(System.getProperty("repository.root"), "distribution/target/balsa-" + VERSION + ".tar.gz");
+        assumeTrue(Files.exists(tarball), "mvn package builds the tarball");
         Path parent = Files.createDirectory(folder.resolve("with space"));
         Program.of("tar", "-xzf", tarball, "-C", parent).run(0);
         Path path = Files.createDirectory(folder.resolve("path"));
@@ -58,6 +60,7 @@ class TarballTest {
         assertThat(home().resolve("share/systemd/balsa.service")).content().containsPattern("SuccessExitStatus=.*143");
     }
 
+    @Tag("thorough")
     @Test
     void theVisualizerServesItsPage() throws Exception {
         Program visualizer = balsa("visualize", "--port", "0");
@@ -68,6 +71,7 @@ class TarballTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void theLauncherKnowsItsVersionAndWhatNeedsACheckout() throws Exception {
         assertThat(balsa("--version").assertExit(0)).startsWith("balsa " + VERSION + "\n");
@@ -75,6 +79,7 @@ class TarballTest {
         assertThat(balsa("bench", "jmh").assertExit(2)).contains("run ./balsa bench in a checkout");
     }
 
+    @Tag("thorough")
     @Test
     void aProgramOnTheTypedLayerRunsWithTheLibraries() throws Exception {
         Path program = Files.writeString(folder.resolve("Typed.java"), """
@@ -104,6 +109,7 @@ class TarballTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void bashCompletesCommands() throws Exception {
         String press = "source \"$0\"; COMP_WORDS=(balsa sta); COMP_CWORD=1; _complete_balsa 2>/dev/null;"
@@ -125,6 +131,7 @@ class TarballTest {
     }
 
     /** The tool checks that the program exists, and only warns of an unknown key. */
+    @Tag("thorough")
     @Test
     void systemdAcceptsTheUnit() throws Exception {
         String text = Files.readString(home().resolve("share/systemd/balsa.service"));

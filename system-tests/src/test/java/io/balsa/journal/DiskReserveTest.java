@@ -14,12 +14,14 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A journal on a real file system that another program fills. */
+@Tag("thorough")
 class DiskReserveTest {
     private static final int DISK_MIB = 32;
     private static final String COMMAND = "x".repeat(20_000);

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ class FullDiskTest {
 
     private final Directories.Payloads events = new Directories.Payloads();
 
+    @Tag("thorough")
     @ParameterizedTest
     @MethodSource("io.balsa.journal.Directories#configs")
     void aWriteThatDidNotAskStopsTheJournalOnceTheReserveIsGone(JournalConfig any) throws IOException {
@@ -56,6 +58,7 @@ class FullDiskTest {
     }
 
     /** The present file may be one that was made when there was none to be written again, and needs room of its own. */
+    @Tag("thorough")
     @Test
     void purgedFilesGiveWayToWhatOthersWrite() throws IOException {
         TestDisk tiny = TestDisk.inMemory(directory.resolve("disk"), 2);
@@ -82,6 +85,7 @@ class FullDiskTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void theReserveMakesRoomForAMissingMarkAndForNotes() throws IOException {
         TestDisk tiny = TestDisk.inMemory(directory.resolve("disk"), 2);

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A journal and its snapshots on ext4 and XFS without free blocks or inodes. Both have few inodes, so that a test can use them up. */
 @ParameterizedClass
 @ValueSource(strings = {"ext4 -b 4096 -N 256", "xfs -i maxpct=1,size=2048"})
+@Tag("thorough")
 class FullFileSystemTest {
     private static final int MIB = 1 << 20;
     private static final int RESERVE = 8 * MIB;

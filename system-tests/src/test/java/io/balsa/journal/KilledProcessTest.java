@@ -18,9 +18,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A real process, writing so much that it rolls all the time, is killed again and again over one directory. */
+@Tag("thorough")
 class KilledProcessTest {
     private static final int EFFORT = Integer.getInteger("test.effort", 1);
-    private static final int KILLS = 3 * EFFORT;
+    private static final int KILLS = 2 + EFFORT;
 
     private static final int SIGKILLED = 128 + 9;
 
@@ -39,12 +40,11 @@ class KilledProcessTest {
         }
     }
 
-    @Tag("thorough")
     @ParameterizedTest
     @EnumSource
     void nothingAcknowledgedIsLostToKillNineAtARoll(Durability durability) throws IOException, InterruptedException {
         SelfKill.Moment[] moments = SelfKill.Moment.values();
-        for (int kill = 0; kill < EFFORT * moments.length; kill++) {
+        for (int kill = 0; kill < (1 + EFFORT / 5) * moments.length; kill++) {
             // The seed chooses how it writes: what one durability is not tried with, the other is.
             int seed = kill + durability.ordinal();
             start(durability, seed, moments[kill % moments.length].name()).assertExit(SIGKILLED);

@@ -12,6 +12,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A page under the mapping is gone. A cut file raises the same SIGBUS as a bad sector or a full disk. The write that meets it fails with a
  * message, and the JVM goes on. In a process of its own, which would end otherwise.
  */
+@Tag("thorough")
 class LostPagesTest {
     private static final int PAGE = 4096;
     private static final int SEGMENT = 1 << 20;

@@ -13,6 +13,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,6 +83,7 @@ class UnreadableFilesTest {
         assertThatThrownBy(this::open).isInstanceOf(JournalException.class).hasMessageContaining(mark.toString());
     }
 
+    @Tag("thorough")
     @Test
     void aFileThatIsCutWhileItIsReadIsNoEndOfTheProcess() {
         Program.java(CutWhileReading.class, directory).run(0);

@@ -11,6 +11,7 @@ import io.balsa.spi.JournalException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ class VolumeTest {
         assertThat(Directories.inspect(volume).payloads()).containsExactly("first");
     }
 
+    @Tag("thorough")
     @Test
     void aMountPointIsFilledWithoutWritingBesideIt() throws IOException {
         TestDisk disk = TestDisk.inMemory(folder.resolve("volume"), 2);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.balsa.server.client.RedisClient;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
+import io.balsa.server.cluster.TestNodes;
 import io.balsa.spi.JournalException;
 import io.balsa.visualizer.recording.JournalFilm;
 import java.io.IOException;
@@ -43,7 +44,7 @@ class WatchedFailoverTest {
 
     @Test
     void journalsTellTheFailoverThatHappened() throws IOException, InterruptedException {
-        try (LocalCluster cluster = LocalCluster.create("watched", 3, "", List.of("-Xmx256m"))) {
+        try (LocalCluster cluster = LocalCluster.create("watched", 3, "", TestNodes.FLAGS)) {
             cluster.startAll();
             NodeProcess killed = cluster.awaitLeader(PATIENCE);
             write(killed, "before");

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -84,6 +85,7 @@ class ReadmeTest {
         assertThat(client.assertExit(0)).contains("added, which makes 20", "the counter is 20");
     }
 
+    @Tag("thorough")
     @Test
     void withoutTheFlagsOfTheJvmEachIsNamed() throws Exception {
         Path file =
@@ -93,6 +95,7 @@ class ReadmeTest {
         start("-Xmx64m", CounterClient.class, "127.0.0.1:9101").awaitOutput(missing);
     }
 
+    @Tag("thorough")
     @Test
     void aJvmThatDeniesUnsafeIsNamed() throws Exception {
         Path file =
@@ -135,6 +138,7 @@ class ReadmeTest {
 
     private static Program start(String flags, Class<?> main, String... arguments) {
         return Program.plainJava(flags, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", main.getName(), arguments)
+                .env("BALSA_LOG_LEVEL", "INFO")
                 .started();
     }
 }

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pcollections.TreePMap;
 
 /** Typed states on real nodes, with UDP sockets and snapshot files. */
+@Tag("thorough")
 class TypedStateTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int MILLION = 1_000_000;
@@ -143,7 +144,6 @@ class TypedStateTest {
     }
 
     @Test
-    @Tag("thorough")
     void oneWrongRowOfATableIsRepairedAndAReplicaThatStillHasAMapIsLeftAlone() throws IOException {
         List<Integer> ports = FreePorts.udp(5);
         Bank initial = Bank.of(50_000);
@@ -164,7 +164,6 @@ class TypedStateTest {
         assertThat(nodes.getFirst().status().divergence().state()).isEqualTo(State.NONE);
     }
 
-    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(strings = {"json", "binary"})
     void aMillionAccountsAreSnapshottedUnderLoadWithoutAnElection(String codec) throws Exception {
@@ -236,7 +235,6 @@ class TypedStateTest {
         }
     }
 
-    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(strings = {"json", "binary"})
     void aStateOfMoreThanHalfTheHeapIsStreamed(String codec) throws Exception {

@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ class BeyondCommandsTest {
         assertThat(readings()).isEqualTo(SIX_ALIKE);
     }
 
+    @Tag("thorough")
     @Test
     void soDoOnesWithoutTheBoundsChecksOfAgrona() throws Exception {
         Path found = directory.resolve("found");

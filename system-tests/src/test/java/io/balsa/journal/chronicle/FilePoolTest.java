@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ class FilePoolTest {
         return directory.resolve("disk/pool").toFile().list().length;
     }
 
+    @Tag("thorough")
     @Test
     void thePoolTakesNoMoreThanTheDiskHasFreeBesideIt() throws IOException {
         TestDisk disk = TestDisk.inMemory(directory.resolve("disk"), 2);
@@ -65,6 +67,7 @@ class FilePoolTest {
     }
 
     /** A life that ended before its first segment gives its numbers to the next. */
+    @Tag("thorough")
     @Test
     void aFileOfTheSameNameReplacesNone() throws IOException {
         TestDisk disk = TestDisk.inMemory(directory.resolve("disk"), 2);

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +49,7 @@ class FullSnapshotDiskTest {
         assertThat(store.list()).hasSize(2);
     }
 
+    @Tag("thorough")
     @Test
     void receivingGoesOnOnceThereIsRoom() throws IOException {
         mount();
@@ -74,6 +76,7 @@ class FullSnapshotDiskTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void aDiskThatIsReadOnlyIsNamed() throws IOException {
         mount();

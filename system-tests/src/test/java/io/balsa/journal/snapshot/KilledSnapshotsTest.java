@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real process is killed while it writes snapshots, and while it receives one. */
+@Tag("thorough")
 class KilledSnapshotsTest {
     private static final int KILLS = 5;
 
@@ -48,7 +49,6 @@ class KilledSnapshotsTest {
         program.kill();
     }
 
-    @Tag("thorough")
     @Test
     void everyFinishedSnapshotOutlivesItsWriter() throws IOException, InterruptedException {
         Random random = new Random(5);
@@ -70,7 +70,6 @@ class KilledSnapshotsTest {
         }
     }
 
-    @Tag("thorough")
     @Test
     void receivingGoesOnWhereItsProcessEnded() throws IOException, InterruptedException {
         int length = 64 << 20;

@@ -29,6 +29,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Dashboard and alerts in a real Prometheus. */
+@Tag("thorough")
 class MonitoringTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Path SERVER = Path.of(System.getProperty("repository.root"), "server");
@@ -51,7 +52,6 @@ class MonitoringTest {
         assertThat(answer.exitCode()).isZero();
     }
 
-    @Tag("thorough")
     @Test
     void everyPanelAndEveryAlertGetsDataFromARunningCluster() throws Exception {
         Program.assumeInstalled("prometheus");

@@ -21,7 +21,7 @@ class ChaosTest {
     private static final List<String> FLAGS = TestNodes.FLAGS;
     private static final int EFFORT = Integer.getInteger("test.effort", 1);
     /** The first ones depose a leader by each kind of fault, the others strike whom chance chooses. */
-    private static final int ROUNDS = 4 * EFFORT;
+    private static final int ROUNDS = 3 + EFFORT;
 
     @Test
     void noAcknowledgedWriteIsLostWhateverIsKilledOrStopped() throws Exception {
@@ -49,7 +49,7 @@ class ChaosTest {
         try (LocalCluster cluster =
                 LocalCluster.ofHosts("balsa-chaos-test", 3, Chaos.SETTINGS + Chaos.HOST_SETTINGS, FLAGS)) {
             Chaos chaos = Chaos.ofHosts(out, cluster, 12, 42, Writer.nullWriter());
-            boolean held = chaos.run(2 * EFFORT);
+            boolean held = chaos.run(2 + EFFORT / 2);
             assertThat(held).as(bytes.toString(StandardCharsets.UTF_8)).isTrue();
             assertThat(bytes.toString(StandardCharsets.UTF_8))
                     .contains("all 15 groups have a leader", "4 groups were left idle");

@@ -15,6 +15,7 @@ import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +61,7 @@ class CertCommandTest {
         return member.verify(keys.chain().toArray(Certificate[]::new)).toString();
     }
 
+    @Tag("thorough")
     @Test
     void oneRunMakesEverythingAndPrintsLinesThatWork() throws IOException, CertificateException {
         String output = cert("--member", "1=*.db.example,10.0.0.1", "--client", "shop:write");

@@ -6,6 +6,7 @@ import io.balsa.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ class CompletionTest {
                         .toList());
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @CsvSource({
         "balsa sta, status",

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The operator's commands against nodes that are embedded in this process, and so have only their Raft ports. */
+@Tag("thorough")
 class EmbeddedCommandsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -92,7 +93,6 @@ class EmbeddedCommandsTest {
     }
 
     @Test
-    @Tag("thorough")
     void eachAddressThatDoesNotAnswerGetsItsReason() throws IOException {
         plan(2);
         TestCertificates authority = new TestCertificates(folder, "app");

@@ -57,6 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Four hosts with groups of three are backed up under load, and restored. Real journals, real UDP. */
 @Timeout(180)
+@Tag("thorough")
 class HostBackupTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final byte[] ADD = {1};
@@ -212,7 +213,6 @@ class HostBackupTest {
         assertThat(node(2, "g4").status().term()).isLessThan(restored.status().term());
     }
 
-    @Tag("thorough")
     @Test
     void hostsThatWereRestoredFromDifferentBackupsRejectEachOther() throws IOException {
         restore(2, 1, backup(1), backup(2));
@@ -246,7 +246,6 @@ class HostBackupTest {
         assertThat(restore(2, 2, later, backup(1))).contains("are backups of different clusters");
     }
 
-    @Tag("thorough")
     @Test
     void aFeedDoesNotContinueAcrossARestore() throws IOException {
         restore(1, 1, backup(1), backup(2));

@@ -55,6 +55,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The commands for hosts, over UDP against embedded hosts. */
 @Timeout(240)
+@Tag("thorough")
 class HostCommandsTest {
     private static final byte[] VALUE = {7};
 
@@ -113,7 +114,6 @@ class HostCommandsTest {
     }
 
     @Test
-    @Tag("thorough")
     void anIdleClientFindsItsGroupOnAHostThatJoinedLater() throws IOException {
         startWithGroups(1);
         host(1).createGroup("moved", "kv", List.of(3)).join();
@@ -169,7 +169,6 @@ class HostCommandsTest {
     }
 
     @Test
-    @Tag("thorough")
     void aHostWithAnEmptyDiskOrAnOldCopyIsReadmitted() throws IOException {
         startWithGroups(3);
         Path data = directory.resolve("data3");
@@ -193,7 +192,6 @@ class HostCommandsTest {
     }
 
     @Test
-    @Tag("thorough")
     void oneSurvivorGoesOnWithoutAnySnapshot() throws IOException {
         startWithGroups(3);
         host(1).createGroup("elsewhere", "kv", List.of(2, 3)).join();
@@ -229,7 +227,6 @@ class HostCommandsTest {
     }
 
     @Test
-    @Tag("thorough")
     void statusSaysWhyNoReplicasMoveToAHost() throws IOException {
         founders = 1;
         start(1);
@@ -290,7 +287,6 @@ class HostCommandsTest {
     }
 
     @Test
-    @Tag("thorough")
     void aHostThatIsRemovedHandsItsReplicasToTheOthers() throws IOException {
         startWithGroups(3);
         expect(2, "host remove 3", "Add a host and try again");
@@ -304,7 +300,6 @@ class HostCommandsTest {
     }
 
     @Test
-    @Tag("thorough")
     void threeHostsGrowToFourAndShrinkBackUnderLoad() throws IOException {
         int groups = 12;
         startWithGroups(groups);
@@ -354,7 +349,6 @@ class HostCommandsTest {
     }
 
     @Test
-    @Tag("thorough")
     void aReplacementThatIsStuckSaysWhyAndGoesOnLater() throws IOException {
         startWithGroups(3);
         expect(0, "group create --type kv --hosts 3 alone", "alone");
@@ -378,7 +372,6 @@ class HostCommandsTest {
     }
 
     @Test
-    @Tag("thorough")
     void hostsAreAddedAndRemovedAndStatusNeedsNoMajority() throws IOException {
         startWithGroups(1);
         start(4);

@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The script {@code balsa}, with a Maven that says how it was called and builds nothing. */
+@Tag("thorough")
 class LauncherTest {
     private static final Path LAUNCHER = Path.of(System.getProperty("repository.root"), "balsa");
 

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Changes of members and leaders as an operator makes them, with real node processes. */
+@Tag("thorough")
 class MemberCommandTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final List<String> FLAGS = TestNodes.FLAGS;
 
-    @Tag("thorough")
     @Test
     void threeMachinesAreReplacedByThreeOthers() throws Exception {
         try (LocalCluster cluster = LocalCluster.create("balsa-members", 3, "", FLAGS)) {
@@ -51,7 +51,6 @@ class MemberCommandTest {
         }
     }
 
-    @Tag("thorough")
     @Test
     void aNodeWithoutItsDataIsReadmittedAndItsOldDirectoryIsNot() throws Exception {
         try (LocalCluster cluster = LocalCluster.create("balsa-readmit", 3, "", FLAGS)) {
@@ -85,7 +84,6 @@ class MemberCommandTest {
         }
     }
 
-    @Tag("thorough")
     @Test
     void aLearnerServesAndVotesOnceItIsPromoted() throws Exception {
         try (LocalCluster cluster = LocalCluster.create("balsa-learner", 1, "", FLAGS)) {
@@ -118,7 +116,6 @@ class MemberCommandTest {
         }
     }
 
-    @Tag("thorough")
     @Test
     void leadershipIsHandedOverAndWhatCannotBeIsRefused() throws Exception {
         try (LocalCluster cluster = LocalCluster.create("balsa-leaders", 3, "", FLAGS)) {

@@ -41,6 +41,7 @@ import picocli.CommandLine.ExitCode;
 
 /** A node and a host are restored from the data directories and continuous backups of ones with other ids. Real journals. */
 @Timeout(180)
+@Tag("thorough")
 class RestoreToPointTest {
     private static final byte[] ADD = {1};
     private static final Instant CURRENT_AT = Instant.parse("2021-03-01T13:05:00Z");
@@ -261,7 +262,6 @@ class RestoreToPointTest {
         assertThat(nextCounts()).isEqualTo(Map.of("a", 5L, "b", 7L, "later", 2L));
     }
 
-    @Tag("thorough")
     @Test
     void oneGroupStopsAtAnIndexAndAnotherIsReplaced() throws IOException {
         Path file = folder.resolve("five.backup");

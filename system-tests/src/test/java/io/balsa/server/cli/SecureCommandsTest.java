@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** The command line against nodes and hosts with TLS. */
+@Tag("thorough")
 class SecureCommandsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -104,6 +104,7 @@ class StatusCommandTest {
         }
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(strings = {"status", "top --count 1"})
     void fullDisksAreNamedWhenNoNodeAnswers(String command, @TempDir Path folder) throws Exception {

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code balsa tail} and {@code balsa cursor}, with real node processes. */
+@Tag("thorough")
 class TailCommandTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final Pattern VALUE = Pattern.compile("value<(\\d+)>");
@@ -128,7 +129,6 @@ class TailCommandTest {
     }
 
     /** The second run from the copy has the history id and the terms of the first. */
-    @Tag("thorough")
     @Test
     void nothingResumesAfterTheDataDirectoryWasSetBack() throws Exception {
         try (LocalCluster cluster = LocalCluster.create("balsa-tail-copy", 1, "", TestNodes.FLAGS)) {
@@ -165,7 +165,6 @@ class TailCommandTest {
         }
     }
 
-    @Tag("thorough")
     @Test
     void endsWhenItsClusterIsGone() throws Exception {
         try (LocalCluster cluster = LocalCluster.create("balsa-tail-gone", 1, "", TestNodes.FLAGS)) {
@@ -188,7 +187,6 @@ class TailCommandTest {
         return tail(file, "--output", "json", "--checkpoints").replaceFirst("(?s).*\"checkpoint\":\"([^\"]+).*", "$1");
     }
 
-    @Tag("thorough")
     @Test
     void aGapEndsItUnlessItIsSkippedOrBridgedByASnapshot() throws Exception {
         try (LocalCluster cluster = LocalCluster.create("balsa-gap", 1, "", TestNodes.FLAGS)) {
@@ -220,7 +218,6 @@ class TailCommandTest {
     }
 
     /** The writer's node stays up and retries through its session, so every command is acknowledged, and some are in the log twice. */
-    @Tag("thorough")
     @Test
     void aStockTailerSeesExactlyTheAcknowledgedCommandsThroughKills() throws Exception {
         String settings = "balsa.limits.submit-timeout = 60s\nbalsa.snapshots.min-log-bytes = 64KiB";

@@ -21,10 +21,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Stored schemas with a real journal and the command line, for a node and a host in this process. */
+@Tag("thorough")
 class TypedToolsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Protocol<Request, String, Long> PROTOCOL =

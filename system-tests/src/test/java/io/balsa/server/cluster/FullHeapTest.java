@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Processes with little heap: what does not fit is refused, and where that was switched off the process ends. */
+@Tag("thorough")
 class FullHeapTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String VALUE = "x".repeat(200_000);
@@ -37,7 +38,6 @@ class FullHeapTest {
         }
     }
 
-    @Tag("thorough")
     @Test
     void aProcessWithoutMemoryEndsAndSaysSo() throws Exception {
         String unlimited = SMALL + "balsa.server.max-memory = 1GiB\n";

@@ -9,8 +9,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class LocalClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int SIGTERM = 128 + 15;

@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,6 +125,7 @@ class NodeCommandTest {
         assertThat(outcome.err).startsWith("balsa: " + message).hasLineCount(1);
     }
 
+    @Tag("thorough")
     @Test
     void aRedisPortInUseIsNamed() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -141,11 +143,13 @@ class NodeCommandTest {
                 .doesNotExist();
     }
 
+    @Tag("thorough")
     @Test
     void aPeerPortInUseIsNamed() throws IOException {
         startWithPeerPortInUse("node");
     }
 
+    @Tag("thorough")
     @Test
     void aHostsPeerPortInUseIsNamed() throws IOException {
         startWithPeerPortInUse("host");
@@ -159,6 +163,7 @@ class NodeCommandTest {
         }
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @CsvSource({"node", "host"})
     void anAdminPortInUseEndsWithACodeThatIsRestarted(String command) throws IOException {
@@ -177,6 +182,7 @@ class NodeCommandTest {
                 .isInstanceOf(UserError.class);
     }
 
+    @Tag("thorough")
     @Test
     void theDirectoryOfAnotherNodeIsRefused() throws IOException {
         // The first run fails for its port after it has made the directory its own.
@@ -187,6 +193,7 @@ class NodeCommandTest {
         assertThat(verify.exitCode).isZero();
     }
 
+    @Tag("thorough")
     @Test
     void theDirectoryOfARunningNodeIsRefused() throws IOException {
         aPeerPortInUseIsNamed();
@@ -206,6 +213,7 @@ class NodeCommandTest {
         fails(valid() + "balsa.journal.directory = \"" + file.resolve("data") + "\"\n", file.toString());
     }
 
+    @Tag("thorough")
     @Test
     void aNodeThatFailsEndsWithOneAndItsJournalIsReadable() throws IOException {
         // The first sync belongs to the opening, the second to the vote for itself.
@@ -224,6 +232,7 @@ class NodeCommandTest {
                 .doesNotContain("term 1 vote 1");
     }
 
+    @Tag("thorough")
     @Test
     void missingFlagsOfTheJvmAreNamed() throws Exception {
         String output = Program.plainJava("io.balsa.server.Main", "node", "--config", write(valid()))
@@ -238,6 +247,7 @@ class NodeCommandTest {
         assertThat(outcome.exitCode).isEqualTo(2);
     }
 
+    @Tag("thorough")
     @Test
     void whoNamesNoJournalIsToldWhereOneIs() throws IOException {
         Path none = folder.resolve("none");

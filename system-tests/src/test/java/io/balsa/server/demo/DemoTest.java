@@ -18,10 +18,10 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class DemoTest {
     private static final int COMMANDS = 40_000;
 
-    @Tag("thorough")
     @Test
     void aSmallDemoHoldsAndLeavesNothingBehind() throws Exception {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -46,7 +46,6 @@ class DemoTest {
         assertThat(Files.exists(folder)).isFalse();
     }
 
-    @Tag("thorough")
     @Test
     void aNodeThatEndsUnderTheLoadEndsTheDemoWithItsLog() throws Exception {
         try (LocalCluster cluster = LocalCluster.create("balsa-demo-test", 1, "", TestNodes.FLAGS)) {
@@ -68,7 +67,6 @@ class DemoTest {
     }
 
     /** As a terminal does, this signals the nodes too. SIGTERM stands in for SIGINT, which a background job ignores. */
-    @Tag("thorough")
     @Test
     void aSignalDuringTheLoadEndsTheDemoWithItsSummary() {
         Program demo = Program.balsa("demo", "--commands", 10_000_000, "--durability", "page-cache");

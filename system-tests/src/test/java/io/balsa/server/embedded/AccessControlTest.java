@@ -53,6 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes and hosts that require TLS, over real UDP and real journals, and peers with wrong certificates or too small a role. */
 @Timeout(300)
+@Tag("thorough")
 class AccessControlTest {
     private static final String CLUSTER = "guarded";
     private static final String GROUP = "names";
@@ -166,7 +167,6 @@ class AccessControlTest {
     }
 
     @Test
-    @Tag("thorough")
     void strangersChangeAndReadNothingOnANode() {
         RaftNode first = startNodes();
         assertThat(first.submit(ANYTHING).join().isApplied()).isTrue();
@@ -189,7 +189,6 @@ class AccessControlTest {
     }
 
     @Test
-    @Tag("thorough")
     void strangersChangeAndReadNothingOnAHost() {
         RaftHost first = startHosts();
         assertThat(first.node(GROUP).join().submit(ANYTHING).join().isApplied()).isTrue();

@@ -35,6 +35,7 @@ import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ import org.slf4j.LoggerFactory;
 
 /** One client and many groups, over real UDP and real journals. */
 @Timeout(180)
+@Tag("thorough")
 class HostClientTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final byte[] ONE = {1};

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Hosts with real journals and real UDP, whose files are damaged. */
 @Timeout(180)
+@Tag("thorough")
 class HostRepairTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> GROUPS = List.of("group-a", "group-b", "group-c");
@@ -92,7 +93,6 @@ class HostRepairTest {
     }
 
     @Test
-    @Tag("thorough")
     void theScrubWakesASleepingGroupToPatchItsHole() throws IOException {
         write(3, "balsa.scrub { rate = 64MiB, interval = 200ms }");
         RaftHost host = hosts.getFirst();
@@ -110,7 +110,6 @@ class HostRepairTest {
     }
 
     @Test
-    @Tag("thorough")
     void theOnlyHostStopsJustTheGroupThatLostAnEntryUntilTheFileIsPutBack() throws Exception {
         write(1, "");
         stopAll();
@@ -130,7 +129,6 @@ class HostRepairTest {
     }
 
     @Test
-    @Tag("thorough")
     void aDamagedSurvivorIsSalvagedAndRecovered() throws IOException {
         write(3, "");
         stopAll();

@@ -27,10 +27,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with real journals and real UDP, whose files are damaged. */
+@Tag("thorough")
 class JournalRepairTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int COMMANDS = 12;

@@ -32,10 +32,12 @@ import org.agrona.DirectBuffer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three real nodes that scrub all the time, and whose files are damaged. No operator steps in. */
+@Tag("thorough")
 class ScrubbedNodesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final byte[] COMMAND = new byte[20_000];

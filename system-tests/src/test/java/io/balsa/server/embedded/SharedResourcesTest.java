@@ -51,6 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Busy application threads, deleted groups and failing optional steps do not stop replication. Over real UDP and journals. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("thorough")
 class SharedResourcesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final byte[] COMMAND = new byte[8 * 1024];
@@ -137,7 +138,6 @@ class SharedResourcesTest {
     }
 
     @Test
-    @Tag("thorough")
     void aReplicaMovesAndReleasesItsStateWhileVirtualThreadsAreBusy() throws Exception {
         RaftHost first = host(config(1, 2));
         host(config(2, 2));
@@ -203,7 +203,6 @@ class SharedResourcesTest {
         assertThat(kept.submit(COMMAND).join()).isEqualTo(new Outcome.NotAppended(Reason.CLOSED));
     }
 
-    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aClientForWhichOnlyTheLeaderHasNoRoomIsToldWhy(boolean ofHosts) {

@@ -60,6 +60,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** The warm-up over real UDP and journals. To be independent of speed, a test interrupts a long warm-up when it has seen enough. */
+@Tag("thorough")
 class WarmUpTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Protocol<Add, Get, Long> PROTOCOL = Protocol.binary(Add.class, Get.class, Long.class);
@@ -177,7 +178,6 @@ class WarmUpTest {
         }
     }
 
-    @Tag("thorough")
     @ParameterizedTest
     @CsvSource({"false, true", "true, false"})
     void aClientWarmsUpThroughAWholeClusterWithItsTlsMode(boolean ofHosts, boolean usesTls) throws Exception {
@@ -193,7 +193,6 @@ class WarmUpTest {
         assertNothingIsLeft();
     }
 
-    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -257,7 +256,6 @@ class WarmUpTest {
     }
 
     @Test
-    @Tag("thorough")
     void aFailingStateMachineDoesNotKeepAHostDown() {
         RaftHost.Builder builder = RaftHost.builder(config(""))
                 .journal(ChronicleJournal::open)
@@ -281,7 +279,6 @@ class WarmUpTest {
     }
 
     @Test
-    @Tag("thorough")
     void aFailingStateMachineDoesNotKeepANodeDown() {
         assertStartsAndWarns(node(config(""), new Sum()).warmUp(WarmUp.of(Failing::new, COMMANDS)), "a bug");
     }

@@ -46,7 +46,7 @@ class InterruptedChangeTest {
         REMOVE,
         REPLACE;
 
-        /** 27 rounds have each kind at each step with each victim, and the first three have each kind. */
+        /** 27 rounds have each kind at each step with each victim. */
         private static Kind of(int round) {
             return values()[(round + round / (VICTIMS * Step.values().length)) % values().length];
         }
@@ -80,16 +80,7 @@ class InterruptedChangeTest {
 
     @Test
     void aChangeEndsOrIsUndoneWhoeverIsKilled() throws Exception {
-        interrupt(VICTIMS);
-    }
-
-    @Test
-    @Tag("thorough")
-    void manyChangesEndOrAreUndone() throws Exception {
-        interrupt(Kind.values().length * Step.values().length * VICTIMS);
-    }
-
-    private void interrupt(int rounds) throws Exception {
+        int rounds = Kind.values().length * Step.values().length * VICTIMS;
         try (LocalCluster cluster = LocalCluster.create("balsa-interrupted", 3, "", TestNodes.FLAGS)) {
             cluster.startAll();
             cluster.awaitLeader(PATIENCE);

@@ -16,9 +16,11 @@ import java.time.Duration;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three data directories that nodes of the first release wrote. They are never made anew: they stand for those of users. */
+@Tag("thorough")
 class ReleasedStoreTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int KEYS = 300;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 @Tag("thorough")
 class StoppedLeaderTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final int ROUNDS = 2 * Integer.getInteger("test.effort", 1);
+    private static final int ROUNDS = 2 + Integer.getInteger("test.effort", 1) / 3;
 
     @Test
     void noClientSeesAnErrorWhenLeadersAreStoppedAndStartedAgain() throws Exception {

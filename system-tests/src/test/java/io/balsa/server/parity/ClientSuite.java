@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a {@link RaftClient} does besides calls. */
@@ -118,7 +117,6 @@ abstract class ClientSuite {
     }
 
     @Test
-    @Tag("thorough")
     void aClientThatHasBeenIdleForLongStillEndsItsSession() {
         RaftClient idle = cluster.client(_ -> {});
         long session = idle.session(TIMEOUT).join().id();

@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,7 +66,6 @@ abstract class CommandSuite {
     }
 
     @Test
-    @Tag("thorough")
     @Covers("status")
     void statusFailsAndNamesAMemberThatIsDown() {
         cluster.replica(3).close();
@@ -92,7 +90,6 @@ abstract class CommandSuite {
     }
 
     @Test
-    @Tag("thorough")
     @Covers({"upgrade hold", "upgrade release", "status"})
     void anIdleClusterIsUpgradedAfterItsReleaseAndItsLastMember(@TempDir Path folder) throws IOException {
         try (EmbeddedCluster own = new EmbeddedCluster(cluster.kind, folder, 3, "")) {
@@ -263,7 +260,6 @@ abstract class CommandSuite {
     }
 
     @Test
-    @Tag("thorough")
     @Covers("member readmit")
     void aMemberWithAnEmptyDiskIsReadmitted(@TempDir Path folder) throws IOException {
         try (EmbeddedCluster own = new EmbeddedCluster(cluster.kind, folder, 3, "")) {
@@ -286,7 +282,6 @@ abstract class CommandSuite {
     }
 
     @Test
-    @Tag("thorough")
     @Covers({"status", "backup", "dispute resolve"})
     void aDisputeAndTheCertificatesAreShownAndAnOperatorEndsIt(@TempDir Path folder) throws IOException {
         TestCertificates authority = new TestCertificates(folder, "parity");
@@ -351,7 +346,6 @@ abstract class CommandSuite {
     }
 
     @Test
-    @Tag("thorough")
     @Covers("dispute resolve")
     void aDisputeIsEndedWhileAMemberIsDown(@TempDir Path folder) throws IOException {
         try (EmbeddedCluster own = new EmbeddedCluster(cluster.kind, folder, 3, "")) {
@@ -380,7 +374,6 @@ abstract class CommandSuite {
     }
 
     @Test
-    @Tag("thorough")
     @Covers({"status", "backup"})
     void aFencedMemberIsShownAndNotBackedUp(@TempDir Path folder) throws IOException {
         try (EmbeddedCluster own =

@@ -21,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,7 +53,6 @@ abstract class ReplicaSuite {
     }
 
     @Test
-    @Tag("thorough")
     void aBusyLeaderReportsAMemberThatGoesAndReturns() {
         Replica follower = cluster.follower();
         cluster.replicas().forEach(replica -> replica.events.clear());

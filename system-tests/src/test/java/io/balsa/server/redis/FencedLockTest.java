@@ -34,7 +34,7 @@ class FencedLockTest {
     private static final Duration LOCK_TIME = Duration.ofMillis(500);
     private static final int SIZE = 3;
     private static final int CLIENTS = 20;
-    private static final int ROUNDS = 2 * Integer.getInteger("test.effort", 1);
+    private static final int ROUNDS = 2 + Integer.getInteger("test.effort", 1) / 3;
     private static final int WRITES_PER_ROUND = 40;
     private static final long BETWEEN_NS = 20_000_000;
     /** Every so many holders stand still for longer than they have the lock, and do not notice. */

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The client libraries of Node.js with their defaults; they are there after {@code npm ci} in {@code src/test/node}. */
+@Tag("thorough")
 class NodeClientsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Path FOLDER = Path.of("src/test/node");
@@ -37,7 +38,6 @@ class NodeClientsTest {
     }
 
     /** Their cluster clients, which are given one node that then stops. */
-    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(strings = {"redis", "ioredis"})
     void followsToAnotherNode(String library) throws Exception {
@@ -55,7 +55,6 @@ class NodeClientsTest {
         }
     }
 
-    @Tag("thorough")
     @Test
     @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void keepsTheSessionsOfExpressUntilTheyExpire() throws Exception {

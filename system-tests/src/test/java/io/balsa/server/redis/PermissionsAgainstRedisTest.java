@@ -18,10 +18,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** For every command that both know, a real Redis and this server must agree on its categories and on what it needs of its keys. */
+@Tag("thorough")
 class PermissionsAgainstRedisTest {
     /** The user may read the key 1 and write the key 2. A key that is a number can also be the count of the keys that follow. */
     private static final String RULES = "on nopass allcommands allchannels %R~1 %W~2 ~3";

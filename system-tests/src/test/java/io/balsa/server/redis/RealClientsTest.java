@@ -42,6 +42,7 @@ class RealClientsTest {
         useWith(RedisProtocol.RESP3);
     }
 
+    @Tag("thorough")
     @Test
     void jedisPipelines() throws Exception {
         try (Served served = new Served();
@@ -57,6 +58,7 @@ class RealClientsTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void transactionsOfSeveralClientsCountWithoutLoss() throws Exception {
         try (Served served = new Served()) {
@@ -100,6 +102,7 @@ class RealClientsTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void redisBenchmarkWorks() throws Exception {
         try (Served served = new Served()) {

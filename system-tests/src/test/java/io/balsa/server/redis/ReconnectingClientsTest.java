@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.redisson.Redisson;
 import org.redisson.api.RBucket;
@@ -24,6 +25,7 @@ import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 
 /** Client libraries with their defaults: they connect, use what there is, and go on when their node comes back. */
+@Tag("thorough")
 class ReconnectingClientsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

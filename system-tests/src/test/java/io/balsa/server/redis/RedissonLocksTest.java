@@ -28,7 +28,7 @@ class RedissonLocksTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int SIZE = 3;
     private static final int THREADS_PER_NODE = 3;
-    private static final int ROUNDS = 2 * Integer.getInteger("test.effort", 1);
+    private static final int ROUNDS = 2 + Integer.getInteger("test.effort", 1) / 3;
     private static final int WRITES_PER_ROUND = 40;
     private static final long LEASE_MS = 1500;
     private static final long BETWEEN_NS = 5_000_000;

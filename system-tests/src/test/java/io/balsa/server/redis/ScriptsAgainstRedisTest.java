@@ -17,10 +17,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends the scripts of {@code differential.txt} to a real Redis and to this server, in both protocols. The replies must be the same bytes. */
+@Tag("thorough")
 class ScriptsAgainstRedisTest {
     /** Returns the types and all digits of an expression's values, or its error. */
     private static final String SHOW = "local function show(v, depth) "

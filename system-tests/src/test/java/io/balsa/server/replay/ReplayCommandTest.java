@@ -30,12 +30,14 @@ import java.util.function.LongSupplier;
 import javax.tools.ToolProvider;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code balsa replay}. The parity suite runs it on clusters of nodes and of hosts. */
+@Tag("thorough")
 class ReplayCommandTest {
     private static final String SUM = " --class " + Sum.class.getName();
 

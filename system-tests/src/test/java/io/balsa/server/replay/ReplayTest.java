@@ -36,10 +36,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
+import org.agrona.IoUtil;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("thorough")
 class ReplayTest {
     private final OneNode one;
 
@@ -87,12 +90,9 @@ class ReplayTest {
 
     @Test
     void itStopsAtAnIndexOrAConditionWithinABatch() throws IOException {
-        long first = writeABatch();
+        long first = await().atMost(TIMEOUT).until(this::writeABatch, this::beginsALongBatch);
 
         try (LogSource log = StoredLog.open(one.directory)) {
-            try (LogSource.Entries entries = log.read(first + 1)) {
-                assertThat(entries.next()).matches(batch -> batch.index() == first && batch.lastIndex() > first + 4);
-            }
             Sum byIndex = new Sum();
             Replay.Result result = whole(log).toIndex(first + 2).run(byIndex);
             Sum byCondition = new Sum();
@@ -107,8 +107,20 @@ class ReplayTest {
         }
     }
 
+    /** A pause of a millisecond between two submits splits their batch. */
+    private boolean beginsALongBatch(long first) {
+        try (LogSource log = StoredLog.open(one.directory);
+                LogSource.Entries entries = log.read(first + 1)) {
+            var batch = entries.next();
+            return batch != null && batch.index() == first && batch.lastIndex() > first + 4;
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
     /** Ten commands that add 1 arrive while the loop is held in another. @return the index of the first */
     private long writeABatch() {
+        IoUtil.delete(one.directory.toFile(), false);
         CompletableFuture<Void> isHeld = new CompletableFuture<>();
         CompletableFuture<Void> isFree = new CompletableFuture<>();
         try (RaftNode node = one.start(new Sum() {

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * follower received must be synced before the reply that acknowledges it leaves, and what a client wrote must be synced on the
  * leader before the client hears of it.
  */
+@Tag("thorough")
 class SyncBeforeAnswerTest {
     /** Sent one at a time. */
     private static final int SINGLE = 40;
@@ -55,7 +56,6 @@ class SyncBeforeAnswerTest {
     }
 
     /** So that the other test is known to see what it looks for. */
-    @Tag("thorough")
     @Test
     void withPageCacheNoAnswerIsCovered() throws Exception {
         Traced traced = trace("page-cache");

@@ -14,10 +14,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code balsa status} must learn as much of an embedded node as of a server. */
+@Tag("thorough")
 class SameValuesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Set<String> OF_THE_STORE =

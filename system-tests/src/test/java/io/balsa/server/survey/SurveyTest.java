@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What real nodes tell who asks them. */
+@Tag("thorough")
 class SurveyTest {
     @TempDir
     private Path folder;
@@ -83,7 +84,6 @@ class SurveyTest {
     }
 
     /** As one that was stopped does: the system takes its connections. */
-    @Tag("thorough")
     @Test
     void aMemberWhoseProcessStandsStillIsNotOneThatEnded() throws IOException {
         try (RunningNode first = alone(1);

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The same seed is the same run in another JVM: one that compiles, collects, hashes and formats otherwise. */
+@Tag("thorough")
 class OtherJvmTest {
     private static final long SEEDS = 3;
 
@@ -41,7 +42,6 @@ class OtherJvmTest {
         assertThat(hashesOfAnother(flags, scratch.resolve("hashes"))).isEqualTo(hashes());
     }
 
-    @Tag("thorough")
     @Test
     void theInterpreterHasTheSameTraceHash(@TempDir Path scratch) throws IOException {
         String flags = "-Xint -XX:+UseSerialGC -Xmx160m -Duser.language=tr -Duser.timezone=Asia/Kathmandu"

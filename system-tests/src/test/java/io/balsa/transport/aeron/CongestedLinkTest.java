@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Real datagrams through a {@link SlowLink} that delays and drops them. */
 @Timeout(60)
+@Tag("thorough")
 class CongestedLinkTest {
     private static final int LONG = 500_000;
     private static final int MTU = AeronConfig.defaults().udp().mtu();
@@ -47,7 +48,6 @@ class CongestedLinkTest {
     }
 
     /** The first burst is sent before anybody knows of the queue. Without congestion control ten times the frame is sent. */
-    @Tag("thorough")
     @ParameterizedTest
     @EnumSource(names = {"EMBEDDED", "DEDICATED"})
     void aLongFrameIsNotSentAgainAndAgain(DriverMode mode) throws IOException {
@@ -122,7 +122,6 @@ class CongestedLinkTest {
     }
 
     @Test
-    @Tag("thorough")
     void underLoadLittleIsSentTwice() throws IOException {
         try (Pair pair = new Pair(config(DriverMode.EMBEDDED, ""), SlowLink.Path.CONGESTED)) {
             List<byte[]> frames = new Random(1)

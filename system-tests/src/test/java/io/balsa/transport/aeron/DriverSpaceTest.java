@@ -46,6 +46,7 @@ class DriverSpaceTest {
                 .isLessThan(16 << 20);
     }
 
+    @Tag("thorough")
     @Test
     void whereMemoryRunsOutLinksGoOn() {
         assertThat(runInSmallMemory(SmallMemory.class, "")).contains("no room for the buffers of one more link");

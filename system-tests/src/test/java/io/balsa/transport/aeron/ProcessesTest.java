@@ -9,6 +9,7 @@ import io.balsa.spi.Transport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The other member is a process, and is stopped and killed. */
 @Timeout(120)
 @EnabledOnOs({OS.LINUX, OS.MAC})
+@Tag("thorough")
 class ProcessesTest {
     @TempDir
     Path parent;

@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ class ReservationsTest {
         return path;
     }
 
+    @Tag("thorough")
     @Test
     void whereRoomIsScarceTheCallerWaitsForAllBlocks() throws Exception {
         Path path = holes("a");
@@ -48,6 +50,7 @@ class ReservationsTest {
         assertThat(kibibytesOnDisk(path)).isGreaterThanOrEqualTo(LENGTH / 1024);
     }
 
+    @Tag("thorough")
     @Test
     void whereThereIsPlentyAnotherThreadReservesAndWhatWasWrittenStays() throws Exception {
         Path path = holes("a");
@@ -81,6 +84,7 @@ class ReservationsTest {
     }
 
     /** A link goes on when somebody deletes the directory of its driver. */
+    @Tag("thorough")
     @Test
     void aFileThatLosesItsNameMeanwhileGetsAllItsBlocks() throws Exception {
         Path path = holes("a");
