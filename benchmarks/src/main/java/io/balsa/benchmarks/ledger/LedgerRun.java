@@ -29,6 +29,8 @@ final class LedgerRun {
     private static final long INTERVAL_NS = SECOND_NS / 10;
     private static final Pace PEAK = Pace.closed(4096);
     private static final int OPEN_WINDOW = 16;
+    private static final int OPENS_BEFORE_SNAPSHOT = 1000;
+    private static final Pace KEEP_ALIVE = Pace.open(20);
     private static final int RESTART_RATE = 100;
     private static final int RESTART_POLL_MS = 20;
     private static final List<String> PERCENTILES = List.of("50", "99", "99.9");
@@ -52,7 +54,7 @@ final class LedgerRun {
         try (LoadClient client = new LoadClient(cluster, Accounts.COMMAND_BYTES, connector)) {
             openAccounts(client.sender());
             firstTerm = max(LedgerRequest.TERM);
-            warmUp(client);
+            client.run(PEAK, options.warmupS() * SECOND_NS);
             measurePeak(client);
         }
         measureSnapshot();
@@ -65,27 +67,27 @@ final class LedgerRun {
         findings.find("heap, MiB", leader().memory().heap() / (double) (1 << 20));
     }
 
-    private void openAccounts(Sender sender) {
-        for (int i = 0; i < transfers.opens(); i++) {
+    /** Takes a first snapshot on the way, while that is cheap, so that the measured one runs compiled code. */
+    private void openAccounts(Sender sender) throws IOException {
+        openUpTo(Math.min(transfers.opens(), OPENS_BEFORE_SNAPSHOT), sender);
+        FutureTask<Long> snapshot = new FutureTask<>(() -> max(LedgerRequest.AWAIT_SNAPSHOT));
+        Thread.startVirtualThread(snapshot);
+        while (!snapshot.isDone()) {
+            sender.run(KEEP_ALIVE, INTERVAL_NS);
+        }
+        if (snapshot.state() == Future.State.FAILED) {
+            throw new IOException("the snapshot failed", snapshot.exceptionNow());
+        }
+        openUpTo(transfers.opens(), sender);
+    }
+
+    private void openUpTo(int commands, Sender sender) {
+        while (transfers.sent() < commands) {
             sender.sendOne(OPEN_WINDOW);
         }
         sender.awaitAll();
         if (transfers.failed() > 0) {
             throw new IllegalStateException("the accounts could not be opened: " + transfers.lastFailure());
-        }
-    }
-
-    /** With a first snapshot, so that the measured one runs compiled code. */
-    private void warmUp(LoadClient client) throws InterruptedException, IOException {
-        client.run(PEAK, options.warmupS() * SECOND_NS);
-        FutureTask<Long> snapshot = new FutureTask<>(() -> max(LedgerRequest.AWAIT_SNAPSHOT));
-        Thread.startVirtualThread(snapshot);
-        // Not client.run, which sends requests to the processes too.
-        while (!snapshot.isDone()) {
-            client.sender().run(Pace.open(options.ratePerSec), INTERVAL_NS);
-        }
-        if (snapshot.state() == Future.State.FAILED) {
-            throw new IOException("the snapshot failed", snapshot.exceptionNow());
         }
     }
 

@@ -1,7 +1,11 @@
 package io.balsa.benchmarks.peer;
 
+import java.time.Duration;
+
 /** A node that runs the ledger. One thread. */
 public interface LedgerNode extends Node {
+    Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(10);
+
     /** Takes a snapshot and waits until it is complete. Must be called on every node. */
     void awaitSnapshot();
 

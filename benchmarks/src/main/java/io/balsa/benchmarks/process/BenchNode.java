@@ -73,11 +73,11 @@ public final class BenchNode extends ChildProcess {
     /** Sends a line to its process, and returns the line that answers it. */
     public String ask(String question) throws IOException, InterruptedException {
         tell(question);
-        return awaitAnswer();
+        return awaitAnswer(PATIENCE_S);
     }
 
-    String awaitAnswer() throws IOException, InterruptedException {
-        for (int waited = 0; waited < PATIENCE_S; waited++) {
+    String awaitAnswer(long timeoutS) throws IOException, InterruptedException {
+        for (int waited = 0; waited < timeoutS; waited++) {
             String answer = answers.poll(1, TimeUnit.SECONDS);
             if (answer != null) {
                 return answer;

@@ -31,7 +31,7 @@ public enum LedgerRequest {
         }
         List<Long> answers = new ArrayList<>();
         for (BenchNode node : cluster.nodes()) {
-            answers.add(Long.parseLong(node.awaitAnswer()));
+            answers.add(Long.parseLong(node.awaitAnswer(LedgerNode.SNAPSHOT_TIMEOUT.toSeconds())));
         }
         return answers;
     }

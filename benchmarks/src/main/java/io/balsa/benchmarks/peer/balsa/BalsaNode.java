@@ -21,8 +21,6 @@ import java.util.function.Function;
 
 /** One node of Balsa whose others run elsewhere. Its id is one more than its number. */
 final class BalsaNode implements LedgerNode {
-    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(2);
-
     private final RaftNode node;
     private final Tape tape;
     private final Leadership leadership;
