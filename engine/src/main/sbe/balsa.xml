@@ -285,6 +285,16 @@
         <field name="lastIndex" id="1" type="int64" description="Up to which the sender's state and log may reach"/>
     </sbe:message>
 
+    <sbe:message name="PauseRequest" id="88" sinceVersion="14" description="The sender wants to stop applying while it writes a snapshot">
+        <field name="round" id="1" type="int64"/>
+        <field name="snapshotIndex" id="2" type="int64" description="Of its newest snapshot; the lowest goes first"/>
+    </sbe:message>
+
+    <sbe:message name="PauseReply" id="89" sinceVersion="14">
+        <field name="round" id="1" type="int64" description="Of the request"/>
+        <field name="agrees" id="2" type="BooleanType" description="False while the sender pauses, or goes first"/>
+    </sbe:message>
+
     <!-- From clients to nodes, and from followers to the leader -->
 
     <sbe:message name="Requests" id="10" description="A batch of requests; Replies answers each by its correlation id">

@@ -29,6 +29,9 @@ public interface StateInspector {
         return List.of();
     }
 
+    /** A node takes the snapshots directly, with no wrapper that could hide {@link StateSnapshot#pausing}. */
+    default void enablePauses() {}
+
     /** From now on, mistakes that a node would tolerate or detect later throw an {@link AssertionError}. For the simulator. */
     void enableTestChecks();
 

@@ -132,7 +132,7 @@ public interface StateMachine {
     }
 
     /**
-     * Called once, when the node starts.
+     * Returns the same object each time.
      *
      * @hidden Internal, not part of the API.
      */

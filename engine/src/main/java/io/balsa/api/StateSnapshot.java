@@ -25,6 +25,26 @@ public interface StateSnapshot extends AutoCloseable {
     }
 
     /**
+     * A way to write a snapshot of mutable state without blocking the event loop; null for none. A node prefers it to {@link #writeTo}. It
+     * closes the snapshot unwritten if it cannot pause yet, and takes another one later.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default @Nullable Pausing pausing() {
+        return null;
+    }
+
+    /**
+     * Reads the live state on a thread that may block. Meanwhile the node applies, queries, hashes and replaces no state.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    interface Pausing {
+        /** @param resume ends the pause before this method returns, once it no longer reads the live state */
+        void writeTo(OutputStream out, Runnable resume) throws IOException;
+    }
+
+    /**
      * What checks this snapshot after it is written, and before it replaces an older one or any of the log; null for no check.
      *
      * @hidden Internal, not part of the API.

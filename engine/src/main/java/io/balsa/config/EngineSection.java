@@ -189,7 +189,9 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                 in.durationNs("interval", 0, YEAR),
                 in.bytes("transfer-rate", 64 * KIB, Long.MAX_VALUE / 2),
                 in.bytes("min-free-space", 0, Long.MAX_VALUE / 2),
-                in.bytes("max-cursor-lag", 0, Long.MAX_VALUE / 2));
+                in.bytes("max-cursor-lag", 0, Long.MAX_VALUE / 2),
+                in.integer("cpu-percent", 1, 100),
+                in.durationNs("max-pause-wait", 0, YEAR));
     }
 
     private static SessionConfig sessions(SectionReader in) {

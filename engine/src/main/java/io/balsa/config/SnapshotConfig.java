@@ -9,6 +9,8 @@ package io.balsa.config;
  * @param transferRate maximum bytes of snapshots that a node sends per second
  * @param minFreeBytes snapshots are taken earlier when less than this would be free after another snapshot; 0 for never
  * @param maxCursorLagBytes bytes of applied log that a named cursor of the feed may keep from being purged
+ * @param cpuPercent share of one processor for writing and verifying a snapshot while commands are applied
+ * @param maxPauseWaitNs how long a snapshot that pauses applying waits for the pauses of other members
  */
 public record SnapshotConfig(
         long minLogBytes,
@@ -16,7 +18,11 @@ public record SnapshotConfig(
         long intervalNs,
         long transferRate,
         long minFreeBytes,
-        long maxCursorLagBytes) {
+        long maxCursorLagBytes,
+        int cpuPercent,
+        long maxPauseWaitNs) {
+    private static final int DEFAULT_CPU_PERCENT = 50;
+    private static final long DEFAULT_PAUSE_WAIT_NS = 120_000_000_000L;
     private static final long DEFAULT_CURSOR_LAG_BYTES = 4L << 30;
 
     /** Log that a snapshot has to cover while room is short, where min-log-bytes does not say less. */
@@ -33,7 +39,28 @@ public record SnapshotConfig(
                 .require(transferRate > 0, "must be positive", "transfer-rate")
                 .require(minFreeBytes >= 0, "must not be negative", "min-free-space")
                 .require(maxCursorLagBytes >= 0, "must not be negative", "max-cursor-lag")
+                .require(cpuPercent > 0 && cpuPercent <= 100, "must be from 1 to 100", "cpu-percent")
+                .require(maxPauseWaitNs >= 0, "must not be negative", "max-pause-wait")
                 .enforce();
+    }
+
+    /** With the default share of a processor, and the default wait for a pause. */
+    public SnapshotConfig(
+            long minLogBytes,
+            int logToStatePercent,
+            long intervalNs,
+            long transferRate,
+            long minFreeBytes,
+            long maxCursorLagBytes) {
+        this(
+                minLogBytes,
+                logToStatePercent,
+                intervalNs,
+                transferRate,
+                minFreeBytes,
+                maxCursorLagBytes,
+                DEFAULT_CPU_PERCENT,
+                DEFAULT_PAUSE_WAIT_NS);
     }
 
     /** With the default lag of cursors. */

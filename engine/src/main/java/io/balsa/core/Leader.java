@@ -135,7 +135,7 @@ final class Leader extends Role {
     @Override
     Role onTick() {
         long nowNs = state.nowNs();
-        if (hasLeftCluster() || givesUpFenced(nowNs)) {
+        if (hasLeftCluster() || givesUpFenced(nowNs) || state.isPauseStalled) {
             return roles.follower.stepDown(0);
         }
         space.onTick(transfer);

@@ -273,6 +273,11 @@ public final class Members {
         state.onSilence(isSilent);
     }
 
+    /** Applying is paused for a snapshot that has waited so long for the disk; 0 otherwise (Rule 74). */
+    public void onPauseStalled(long stalledNs) {
+        state.isPauseStalled = stalledNs > state.config.journalStallNs();
+    }
+
     /** A member, which may be this one, was fenced or repaired (Rule 49). {@code isFenced} is kept, and answers for each member. */
     public void onFenced(IntPredicate isFenced) {
         state.onFenced(isFenced);

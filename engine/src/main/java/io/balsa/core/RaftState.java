@@ -75,6 +75,9 @@ final class RaftState {
     /** The state machine waits for another member's snapshot (Rule 52). */
     boolean isStateLost;
 
+    /** Applying waits for a snapshot whose disk hangs. The journal need not show that, and as leader it would answer nobody. */
+    boolean isPauseStalled;
+
     /** As of the last turn; 0 while the state machine is lost, fenced or ahead of the log. */
     long usableIndex;
 
@@ -265,6 +268,7 @@ final class RaftState {
                 && floor() == null
                 && bootstrap.isAllowed()
                 && !isStateLost
+                && !isPauseStalled
                 && isNeeded()
                 && log.takes(EntryFrame.frameLength(openingLength));
     }

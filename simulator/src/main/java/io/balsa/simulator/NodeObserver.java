@@ -38,6 +38,13 @@ public interface NodeObserver {
     /** The state machine has the state of a snapshot that was taken after that index; commands go on behind it. */
     default void onRestore(Node node, long index) {}
 
+    /**
+     * The state machine has handed out a snapshot that pauses applying, or that snapshot was closed.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default void onPause(Node node, boolean isOpen) {}
+
     /** A timer of the state machine fires, before the entry of that index is applied. */
     default void onTimer(Node node, long timer, long index) {}
 

@@ -80,6 +80,10 @@ final class Observers {
         tell(node, observer -> observer.onRestore(node, index));
     }
 
+    void onPause(Node node, boolean isOpen) {
+        tell(node, observer -> observer.onPause(node, isOpen));
+    }
+
     void onTimer(Node node, long timer, long index) {
         tell(node, observer -> observer.onTimer(node, timer, index));
     }

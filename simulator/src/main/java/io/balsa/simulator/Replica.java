@@ -64,6 +64,7 @@ final class Replica implements StateMachine {
     private final boolean isUnderTest;
     private boolean isSecondRestored;
     private boolean isDiscarded;
+    private boolean isPaused;
     private long lastCommand;
     private long appliedStateHash;
     private @Nullable AssertionError failure;
@@ -300,6 +301,18 @@ final class Replica implements StateMachine {
                 .putLong(lastCommand)
                 .putLong(hashOf(first))
                 .array();
+        setPaused(state.pausing() != null);
+        return withPrefix(expected, state);
+    }
+
+    private void setPaused(boolean paused) {
+        if (paused != isPaused) {
+            isPaused = paused;
+            simulation.observers().onPause(node, paused);
+        }
+    }
+
+    private StateSnapshot withPrefix(byte[] expected, StateSnapshot state) {
         return new StateSnapshot() {
             @Override
             public void writeTo(OutputStream out) throws IOException {
@@ -314,7 +327,13 @@ final class Replica implements StateMachine {
             }
 
             @Override
+            public @Nullable Pausing pausing() {
+                return state.pausing() == null ? null : (out, _) -> writeTo(out);
+            }
+
+            @Override
             public void close() {
+                setPaused(false);
                 state.close();
             }
         };
@@ -335,7 +354,11 @@ final class Replica implements StateMachine {
 
     private static ByteArrayOutputStream written(StateSnapshot state) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        state.writeTo(bytes);
+        if (state.pausing() instanceof StateSnapshot.Pausing pausing) {
+            pausing.writeTo(bytes, () -> {});
+        } else {
+            state.writeTo(bytes);
+        }
         StateSnapshot.Verifier verifier = state.verifier();
         if (verifier != null) {
             verifier.verify(new ByteArrayInputStream(bytes.toByteArray()));
@@ -412,6 +435,7 @@ final class Replica implements StateMachine {
         Runnable ofFirst = failingTheTest("restore a snapshot", () -> first.restore(stateIn(bytes)));
         Runnable ofSecond = failingTheTest("restore a snapshot", () -> second.restore(stateIn(bytes)));
         return () -> {
+            requireNoPause("an install");
             ofFirst.run();
             ofSecond.run();
             symptom = symptomOf(faultAndIndex >>> FAULT_SHIFT);
@@ -446,12 +470,22 @@ final class Replica implements StateMachine {
 
     @Override
     public void discardState() {
+        requireNoPause("a discard");
         isDiscarded = true;
         first.discardState();
         second.discardState();
     }
 
+    private void requireNoPause(String forWhat) {
+        if (isPaused) {
+            failure = new NondeterminismError("the state machine of " + node + " was called for " + forWhat
+                    + " while a snapshot read its state; " + simulation.where());
+            throw failure;
+        }
+    }
+
     private void requireState(String forWhat) {
+        requireNoPause(forWhat);
         if (isDiscarded) {
             failure = new NondeterminismError("the state machine of " + node + " was called for " + forWhat
                     + " after it had discarded its state; " + simulation.where());

@@ -39,6 +39,11 @@ public final class ProgramCluster {
         return node.started();
     }
 
+    /** As {@link LocalCluster#addNode()}. */
+    public String addNode() throws IOException {
+        return files.addNode();
+    }
+
     public Program node(int id) {
         return Objects.requireNonNull(nodes.get(id));
     }

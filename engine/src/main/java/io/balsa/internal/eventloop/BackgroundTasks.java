@@ -1,5 +1,6 @@
 package io.balsa.internal.eventloop;
 
+import io.balsa.internal.platform.WaitingThreads;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -28,10 +29,18 @@ public final class BackgroundTasks {
      * @param failed takes what the work threw instead
      */
     public <T> void submit(Callable<T> work, Consumer<T> then, Consumer<Throwable> failed) {
-        executor.execute(() -> {
-            results.add(outcome(work, then, failed));
-            wakeup.run();
-        });
+        executor.execute(() -> post(outcome(work, then, failed)));
+    }
+
+    /** Runs an action in a later turn. Any thread. */
+    public void post(Runnable action) {
+        results.add(action);
+        wakeup.run();
+    }
+
+    /** Whether a task would have to wait for a thread. */
+    public boolean isSaturated() {
+        return WaitingThreads.isSaturated(executor);
     }
 
     private static <T> Runnable outcome(Callable<T> work, Consumer<T> then, Consumer<Throwable> failed) {

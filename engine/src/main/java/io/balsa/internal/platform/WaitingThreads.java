@@ -38,6 +38,13 @@ public final class WaitingThreads {
         return new Bounded(ReplicationThreads.named(name), threads);
     }
 
+    /** Whether a task would have to wait for a thread of an executor from this class. */
+    public static boolean isSaturated(Executor executor) {
+        return executor instanceof Bounded bounded
+                && bounded.threads.get() >= bounded.maxThreads
+                && !bounded.tasks.hasWaitingConsumer();
+    }
+
     private static final class Bounded implements Executor {
         private final LinkedTransferQueue<Runnable> tasks = new LinkedTransferQueue<>();
         private final AtomicInteger threads = new AtomicInteger();

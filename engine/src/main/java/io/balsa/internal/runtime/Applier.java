@@ -159,10 +159,10 @@ final class Applier implements LoopPart {
     /** A fenced state machine only finishes the entry that it has begun, so that a snapshot can keep its state. */
     private boolean isStopped() {
         if (!service.isHalted()) {
-            return service.isDiscarded();
+            return service.isDiscarded() || service.isPaused();
         }
         abandonUpTo(Long.MAX_VALUE);
-        return service.isDiscarded() || service.isBetweenEntries();
+        return service.isDiscarded() || service.isPaused() || service.isBetweenEntries();
     }
 
     /** Applies what is committed, at most {@code balsa.limits.applies-per-turn}, as far as the turn has time for it. @return how much there was to do */

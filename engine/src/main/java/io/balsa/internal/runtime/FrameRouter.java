@@ -10,6 +10,8 @@ import io.balsa.codec.CodeReportDecoder;
 import io.balsa.codec.FeedPageDecoder;
 import io.balsa.codec.FeedRequestDecoder;
 import io.balsa.codec.GoodbyeDecoder;
+import io.balsa.codec.PauseReplyDecoder;
+import io.balsa.codec.PauseRequestDecoder;
 import io.balsa.codec.ReadIndexReplyDecoder;
 import io.balsa.codec.ReadIndexRequestDecoder;
 import io.balsa.codec.ReadmissionDecoder;
@@ -135,6 +137,7 @@ final class FrameRouter implements FrameReceiver {
             case SnapshotRequestDecoder.TEMPLATE_ID, SnapshotChunkDecoder.TEMPLATE_ID -> onSnapshot(frame);
             case SnapshotWantedDecoder.TEMPLATE_ID, SnapshotUnavailableDecoder.TEMPLATE_ID -> onSnapshot(frame);
             case BackfillRequestDecoder.TEMPLATE_ID, BackfillReplyDecoder.TEMPLATE_ID -> onSnapshot(frame);
+            case PauseRequestDecoder.TEMPLATE_ID, PauseReplyDecoder.TEMPLATE_ID -> onSnapshot(frame);
             case ReadmissionDecoder.TEMPLATE_ID, ReadmissionReplyDecoder.TEMPLATE_ID ->
                 raft.members().onReadmission(received, frame);
             case AppendReplyDecoder.TEMPLATE_ID, VoteReplyDecoder.TEMPLATE_ID -> {
@@ -201,6 +204,8 @@ final class FrameRouter implements FrameReceiver {
                 snapshots.onLostState(received, frame);
             case BackfillRequestDecoder.TEMPLATE_ID, BackfillReplyDecoder.TEMPLATE_ID ->
                 snapshots.onBackfill(received, frame);
+            case PauseRequestDecoder.TEMPLATE_ID, PauseReplyDecoder.TEMPLATE_ID ->
+                snapshots.taker.onPauseFrame(received, frame, context.clock().nowNs());
             default -> snapshots.onChunk(received.sender(), snapshotChunk.wrap(frame, body, block, received.version()));
         }
     }

@@ -22,6 +22,7 @@ import io.balsa.internal.snapshot.Backfill;
 import io.balsa.internal.snapshot.DivergedSnapshots;
 import io.balsa.internal.snapshot.FullDiskSnapshots;
 import io.balsa.internal.snapshot.LostState;
+import io.balsa.internal.snapshot.PauseTurns;
 import io.balsa.internal.snapshot.SnapshotFetch;
 import io.balsa.internal.snapshot.SnapshotOffers;
 import io.balsa.internal.snapshot.SnapshotRequests;
@@ -40,13 +41,13 @@ import io.balsa.spi.SnapshotStore;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Snapshots in the turn of a node: when one is taken, what of the log may go, and who needs one or gives one. Loop thread. */
-final class NodeSnapshots implements SnapshotFetch.Target, SnapshotOffers.Permission, Snapshots, LoopPart {
+final class NodeSnapshots
+        implements SnapshotFetch.Target, SnapshotTaker.Owner, SnapshotOffers.Permission, Snapshots, LoopPart {
     /** Election timeouts after which a member that sends a snapshot and falls silent is given up for another. */
     private static final int PATIENCE = 20;
     /** A leader waits for so much more log than is due. */
@@ -72,8 +73,6 @@ final class NodeSnapshots implements SnapshotFetch.Target, SnapshotOffers.Permis
     private final DiskReport disk;
     private final boolean sharesDisk;
     final FeedSnapshots readers;
-    // One object for all turns, so that a turn allocates nothing.
-    private final Supplier<SnapshotHead> position = this::position;
     private final UsableSnapshots usable;
     private long purgedBefore = 1;
     /** Null unless this node has no state. */
@@ -106,7 +105,7 @@ final class NodeSnapshots implements SnapshotFetch.Target, SnapshotOffers.Permis
         long heartbeatNs = context.raftConfig().heartbeatIntervalNs();
         tasks = new BackgroundTasks(setup.elsewhere());
         usable = new UsableSnapshots(store, tasks);
-        taker = new SnapshotTaker(store, service, tasks, setup.config(), usable);
+        taker = new SnapshotTaker(store, service, tasks, setup.config(), usable, this);
         source = new SnapshotSource(
                 store,
                 tasks,
@@ -252,9 +251,10 @@ final class NodeSnapshots implements SnapshotFetch.Target, SnapshotOffers.Permis
         if (context.raft().isTermDurable() && backfill == null) {
             // A snapshot may be durable before the log that it reflects, but never before the term of its last entry
             // (Rule 1).
-            taker.poll(nowNs, turnPercent(), applier.appliedIndex(), position);
+            taker.poll(nowNs, turnPercent(), applier.appliedIndex());
         }
         requests.complete(taker);
+        context.raft().members().onPauseStalled(taker.stalledNs(nowNs));
         source.poll(nowNs);
         pollFetch(nowNs);
         if (!service.isFenced()) {
@@ -356,10 +356,15 @@ final class NodeSnapshots implements SnapshotFetch.Target, SnapshotOffers.Permis
         whileFull.poll(nowNs, applier.appliedIndex());
     }
 
-    /** Whether no snapshot is being sent, fetched or replaced. One that is being written needs no turn until it is done. */
+    /** Whether no snapshot is being sent, fetched or replaced, or waits to pause. One that is being written needs no turn until it is done. */
     @Override
     public boolean isIdle() {
-        return source.isIdle() && fetch.isIdle() && lost == null && backfill == null && !taker.isReplacing();
+        return source.isIdle()
+                && fetch.isIdle()
+                && lost == null
+                && backfill == null
+                && !taker.isReplacing()
+                && !taker.awaitsPause();
     }
 
     /** Nodes write one after the other, so that most of them are undisturbed at any time, and the leader last. */
@@ -371,7 +376,30 @@ final class NodeSnapshots implements SnapshotFetch.Target, SnapshotOffers.Permis
         return 100 + self % TURNS * (LEADER_PERCENT - 100) / TURNS;
     }
 
-    private SnapshotHead position() {
+    @Override
+    public PauseTurns newPauseTurns(long maxWaitNs) {
+        Raft raft = context.raft();
+        return new PauseTurns(
+                raft,
+                context.links(),
+                context.raftConfig(),
+                member -> versions.of(member, raft),
+                maxWaitNs,
+                ids.getAsLong());
+    }
+
+    @Override
+    public long nowNs() {
+        return context.clock().nowNs();
+    }
+
+    @Override
+    public void afterPause(Runnable action) {
+        taker.afterPause(action);
+    }
+
+    @Override
+    public SnapshotHead position() {
         Raft raft = context.raft();
         long index = applier.appliedIndex();
         return raft.headAt(index, applier.clusterTimeMs(), applier.divergence.newSnapshotId(index, ids.getAsLong()));

@@ -2,6 +2,7 @@ package io.balsa.internal.runtime;
 
 import io.balsa.codec.EntryType;
 import io.balsa.internal.statemachine.VersionInForce;
+import io.balsa.internal.snapshot.SnapshotTaker;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.TimeStamps;
@@ -10,11 +11,12 @@ import java.lang.System.Logger.Level;
 import java.time.Instant;
 
 /** Logs the snapshots and the changes of schema and version of a replica, each with the index and the cluster time that a restore accepts. Loop thread. */
-public final class StateLog {
+public final class StateLog implements SnapshotTaker.Listener {
     private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.node");
 
     private final String name;
     private final Level routine;
+    private boolean hasLoggedPause;
 
     private StateLog(String name, Level routine) {
         this.name = name;
@@ -30,11 +32,24 @@ public final class StateLog {
         StateLog log = new StateLog(name, routine);
         loop.parts.service.schemas().onChange(log::onSchema);
         if (loop.parts.snapshots != null) {
-            loop.parts.snapshots.taker.onWritten(log::onSnapshot);
+            loop.parts.snapshots.taker.reportTo(log);
         }
     }
 
-    private void onSnapshot(SnapshotHead head, long bytes) {
+    @Override
+    public void onResumed(long pausedNs) {
+        if (!hasLoggedPause) {
+            hasLoggedPause = true;
+            Thread.startVirtualThread(() -> LOG.log(
+                    Level.WARNING,
+                    name + " paused commands and queries for " + pausedNs / 1_000_000 + " ms to take a snapshot of a"
+                            + " large mutable state. Keep large collections in io.balsa.typed.Table, which needs no"
+                            + " pause (docs/typed-state.md). Further pauses are not logged"));
+        }
+    }
+
+    @Override
+    public void onWritten(SnapshotHead head, long bytes) {
         log(routine, "took a snapshot of " + bytes + " bytes", head.index(), head.clusterTimeMs());
     }
 

@@ -88,6 +88,9 @@ public final class SnapshotFetch {
         /** Whether a snapshot of this node's own state is being written. */
         boolean isWritingSnapshot();
 
+        /** Runs an action as soon as the present pause for a snapshot has ended. */
+        void afterPause(Runnable action);
+
         /** The state machine takes the state over with {@code state}, and the log goes on behind the snapshot. */
         void install(SnapshotHead head, Runnable state);
 
@@ -262,6 +265,10 @@ public final class SnapshotFetch {
     }
 
     private void install(Fetched present, Runnable restored) {
+        if (service.isPaused()) {
+            target.afterPause(() -> install(present, restored));
+            return;
+        }
         unrestored = null;
         pauseNs = 0;
         giveUp();

@@ -6,26 +6,26 @@ import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.platform.ProcessErrors;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.statemachine.ServiceSnapshot;
+import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.metrics.FlightEvents;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import io.balsa.spi.WarmUpAwareLogger;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.List;
-import java.util.function.ObjLongConsumer;
-import java.util.function.Supplier;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes snapshots of the state machine: decides when, and has them written elsewhere while commands go on being applied. Loop
- * thread.
+ * Takes snapshots of the state machine: decides when, and has them written elsewhere while commands go on being applied, or
+ * while applying pauses if the snapshot reads the live state. Loop thread.
  */
 public final class SnapshotTaker {
     private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.snapshot.SnapshotTaker");
     /** After one that failed. */
-    private static final long PAUSE_NS = 10_000_000_000L;
+    private static final long RETRY_NS = 10_000_000_000L;
 
     private static final String DEFERRED =
             "this node takes no snapshot, and keeps its log, until its schema is in force:"
@@ -37,11 +37,12 @@ public final class SnapshotTaker {
     private final SnapshotConfig config;
     private final Room room;
     private final UsableSnapshots usable;
+    private final Owner owner;
     private long logBytes;
     private long newestBytes;
     private long newestAtNs;
-    private long pausedUntilNs;
-    private boolean isPaused;
+    private long retryAtNs;
+    private boolean awaitsRetry;
     private boolean isDeferring;
     private boolean isStarted;
     private volatile boolean isWanted;
@@ -51,21 +52,55 @@ public final class SnapshotTaker {
     private long writtenCount;
     private long failedCount;
     private @Nullable Throwable lastFailure;
-    private ObjLongConsumer<SnapshotHead> onWritten = (_, _) -> {};
+    private Listener listener = (_, _) -> {};
+
+    /** Null until a member wants to pause. */
+    private @Nullable PauseTurns turns;
+
+    /** Null unless a snapshot is being written or verified. */
+    private @Nullable SnapshotOutput output;
+
+    private @Nullable Runnable afterPause;
+
+    /** The replica whose snapshots these are. */
+    public interface Owner {
+        /** Where the state machine stands. */
+        SnapshotHead position();
+
+        PauseTurns newPauseTurns(long maxWaitNs);
+
+        /** The time of this turn. */
+        long nowNs();
+    }
+
+    /** Loop thread. */
+    public interface Listener {
+        /** A snapshot has become durable, with a state of that length. */
+        void onWritten(SnapshotHead head, long bytes);
+
+        /** Applying continues after a pause. */
+        default void onResumed(long pausedNs) {}
+    }
 
     /** What one snapshot became. */
     private record Written(SnapshotHead head, long bytes) {}
 
     /** A snapshot that is written, but not yet verified and durable. */
     private record Draft(
-            Written written, ServiceSnapshot state, SnapshotStore.Writing file, FlightEvents.Taking event) {}
+            Written written,
+            ServiceSnapshot state,
+            SnapshotStore.Writing file,
+            FlightEvents.Taking event,
+            Pacer pace) {}
 
     public SnapshotTaker(
             SnapshotStore store,
             Service service,
             BackgroundTasks tasks,
             SnapshotConfig config,
-            UsableSnapshots usable) {
+            UsableSnapshots usable,
+            Owner owner) {
+        this.owner = owner;
         this.store = store;
         this.service = service;
         this.tasks = tasks;
@@ -74,14 +109,16 @@ public final class SnapshotTaker {
         this.room = new Room(store, tasks, config);
     }
 
-    /** @param listener gets each snapshot that has become durable, and the length of its state */
-    public void onWritten(ObjLongConsumer<SnapshotHead> listener) {
-        onWritten = listener;
+    public void reportTo(Listener given) {
+        listener = given;
     }
 
     /** So many bytes of log were applied. */
     public void onApplied(long bytes) {
         logBytes += bytes;
+        if (output != null && bytes > 0) {
+            output.pacer.onApplied();
+        }
     }
 
     /** The next turn takes a snapshot, whatever is due. Any thread. */
@@ -89,10 +126,10 @@ public final class SnapshotTaker {
         isWanted = true;
     }
 
-    /** As {@link #want}, also if the newest snapshot is of the same index, and without the pause after a failure. */
+    /** As {@link #want}, also if the newest snapshot is of the same index, and without the delay after a failure. */
     void wantAnother() {
         isWanted = true;
-        isPaused = false;
+        awaitsRetry = false;
         mayRepeatIndex = true;
     }
 
@@ -104,9 +141,8 @@ public final class SnapshotTaker {
      * Once a turn, after commands were applied.
      *
      * @param percent  of the log that is due, for nodes that take turns: 100 or more
-     * @param position where the state machine stands; asked only when a snapshot is taken
      */
-    public void poll(long nowNs, int percent, long appliedIndex, Supplier<SnapshotHead> position) {
+    public void poll(long nowNs, int percent, long appliedIndex) {
         if (!isStarted) {
             isStarted = true;
             newestAtNs = nowNs;
@@ -120,17 +156,17 @@ public final class SnapshotTaker {
         }
         if (isDeferring) {
             isDeferring = false;
-            if (isPaused) {
+            if (awaitsRetry) {
                 isWanted = true;
             }
         }
-        if (isWriting || isWithout || !service.isBetweenEntries() || isPaused && nowNs - pausedUntilNs < 0) {
+        if (isWriting || isWithout || !service.isBetweenEntries() || awaitsRetry && nowNs - retryAtNs < 0) {
             return;
         }
-        isPaused = false;
-        if (isWanted || isDue(nowNs, logBytes * 100 / percent)) {
+        awaitsRetry = false;
+        if (awaitsPause() ? mayPause(nowNs) : isWanted || isDue(nowNs, logBytes * 100 / percent)) {
             isWanted = false;
-            take(nowNs, position);
+            take(nowNs);
         }
     }
 
@@ -144,8 +180,8 @@ public final class SnapshotTaker {
             isWanted = false;
             failedCount++;
             lastFailure = new IllegalStateException(DEFERRED);
-            isPaused = true;
-            pausedUntilNs = nowNs;
+            awaitsRetry = true;
+            retryAtNs = nowNs;
         }
     }
 
@@ -154,16 +190,28 @@ public final class SnapshotTaker {
                 || config.isDueWhileShort(bytes, newestBytes) && room.isShort(nowNs, bytes, newestBytes);
     }
 
-    private void take(long nowNs, Supplier<SnapshotHead> position) {
-        SnapshotHead head = position.get();
+    private void take(long nowNs) {
+        SnapshotHead head = owner.position();
         long leastIndex = mayRepeatIndex ? newestIndex() : newestIndex() + 1;
+        boolean mayRepeat = mayRepeatIndex;
+        boolean hasTurn = awaitsPause();
         mayRepeatIndex = false;
+        if (hasTurn) {
+            turns().endWait();
+        }
         if (head.index() < leastIndex) {
             return;
         }
         ServiceSnapshot state;
         try {
             state = service.snapshot();
+            if (state != null && state.isPausing() && !hasTurn) {
+                state.close();
+                isWanted = true;
+                mayRepeatIndex = mayRepeat;
+                turns().beginWait(nowNs, newestIndex());
+                return;
+            }
         } catch (Throwable e) {
             ProcessErrors.rethrow(e);
             failed(e, nowNs);
@@ -174,14 +222,66 @@ public final class SnapshotTaker {
             tell(System.Logger.Level.INFO, "the state machine has no snapshots: the whole log is kept", null);
             return;
         }
+        begin(head, state, nowNs);
+    }
+
+    private void begin(SnapshotHead head, ServiceSnapshot state, long nowNs) {
         isWriting = true;
         logBytes = 0;
         room.forget();
         newestAtNs = nowNs;
-        if (state.isWrittenByLoop()) {
-            writeHere(head, state, nowNs);
+        SnapshotOutput out =
+                new SnapshotOutput(new Pacer(config.cpuPercent(), System::nanoTime, LockSupport::parkNanos));
+        output = out;
+        service.setPaused(state.isPausing());
+        if (state.isWrittenByLoop() && !state.isPausing()) {
+            writeHere(head, state, out, nowNs);
         } else {
-            tasks.submit(() -> finish(write(head, state)), this::written, e -> failed(e, nowNs));
+            tasks.submit(() -> finish(write(head, state, out)), this::written, e -> failed(e, nowNs));
+        }
+    }
+
+    private PauseTurns turns() {
+        turns = turns == null ? owner.newPauseTurns(config.maxPauseWaitNs()) : turns;
+        return turns;
+    }
+
+    /** Whether a snapshot waits until this member may pause, which takes turns of the loop. */
+    public boolean awaitsPause() {
+        return turns != null && turns.isWaiting() && !isDeferring;
+    }
+
+    /** A group does not pause only to queue behind the other groups of its host. */
+    private boolean mayPause(long nowNs) {
+        boolean isAgreed = turns().poll(nowNs);
+        return (isAgreed && !tasks.isSaturated()) || turns().isOverdue(nowNs);
+    }
+
+    /** A {@code PauseRequest} or a {@code PauseReply}. */
+    public void onPauseFrame(ReceivedFrame received, DirectBuffer frame, long nowNs) {
+        turns().onFrame(received, frame, service.isPaused(), nowNs);
+    }
+
+    /** How long a pause has been waiting for the disk without progress. Once a turn. */
+    public long stalledNs(long nowNs) {
+        return output != null && service.isPaused() ? output.stalledNs(nowNs) : 0;
+    }
+
+    /** Runs one action as soon as the present pause has ended. */
+    public void afterPause(Runnable action) {
+        afterPause = action;
+    }
+
+    private void resume() {
+        if (!service.isPaused()) {
+            return;
+        }
+        service.setPaused(false);
+        listener.onResumed(owner.nowNs() - newestAtNs);
+        Runnable action = afterPause;
+        afterPause = null;
+        if (action != null) {
+            action.run();
         }
     }
 
@@ -191,9 +291,9 @@ public final class SnapshotTaker {
         return newest == null ? 0 : newest.index();
     }
 
-    private void writeHere(SnapshotHead head, ServiceSnapshot state, long nowNs) {
+    private void writeHere(SnapshotHead head, ServiceSnapshot state, SnapshotOutput out, long nowNs) {
         try {
-            Draft draft = write(head, state);
+            Draft draft = write(head, state, out);
             if (state.verifier() == null) {
                 written(finish(draft));
             } else {
@@ -205,14 +305,14 @@ public final class SnapshotTaker {
         }
     }
 
-    private Draft write(SnapshotHead head, ServiceSnapshot state) throws IOException {
+    private Draft write(SnapshotHead head, ServiceSnapshot state, SnapshotOutput out) throws IOException {
         FlightEvents.Taking event = new FlightEvents.Taking(head.index());
         SnapshotStore.Writing file = null;
         try {
             file = store.write(head);
-            CountingStream out = new CountingStream(file.state());
-            state.writeTo(out, file);
-            return new Draft(new Written(head, out.count()), state, file, event);
+            out.open(file.state());
+            state.writeTo(out, file, () -> tasks.post(this::resume));
+            return new Draft(new Written(head, out.count()), state, file, event, out.pacer);
         } catch (Throwable e) {
             try (state;
                     SnapshotStore.Writing _ = file) {
@@ -225,7 +325,8 @@ public final class SnapshotTaker {
         try (ServiceSnapshot state = draft.state;
                 SnapshotStore.Writing file = draft.file) {
             StateSnapshot.Verifier verifier = state.verifier();
-            boolean isVerified = verifier != null && verify(verifier, file.readBack());
+            boolean isVerified =
+                    verifier != null && verify(in -> verifier.verify(draft.pace.pacing(in)), file.readBack());
             // Once this one is listed, the log is purged up to the one before, which must still be there.
             usable.probe();
             file.finish();
@@ -259,17 +360,20 @@ public final class SnapshotTaker {
 
     private void written(Written written) {
         isWriting = false;
+        output = null;
         writtenCount++;
         newestBytes = written.bytes();
-        onWritten.accept(written.head(), written.bytes());
+        listener.onWritten(written.head(), written.bytes());
     }
 
     private void failed(Throwable cause, long nowNs) {
         isWriting = false;
+        output = null;
+        resume();
         failedCount++;
         lastFailure = cause;
-        isPaused = true;
-        pausedUntilNs = nowNs + PAUSE_NS;
+        awaitsRetry = true;
+        retryAtNs = nowNs + RETRY_NS;
         isWanted = true;
         tell(System.Logger.Level.WARNING, "a snapshot was not written, and is tried again: " + cause, cause);
     }
@@ -291,12 +395,12 @@ public final class SnapshotTaker {
 
     /** Whether a snapshot is being written, or is wanted and not put off after a failure. */
     public boolean isTaking() {
-        return isWriting || (isWanted && !isPaused && !isWithout);
+        return isWriting || (isWanted && !awaitsRetry && !isWithout);
     }
 
-    /** Whether the last snapshot failed, and the pause before the next attempt lasts. */
+    /** Whether the last snapshot failed, and the delay before the next attempt lasts. */
     public boolean awaitsRetry() {
-        return isPaused;
+        return awaitsRetry;
     }
 
     /** False once the state machine has declined to give one. */
@@ -331,36 +435,5 @@ public final class SnapshotTaker {
     public long neededFrom() {
         List<SnapshotHead> kept = store.list();
         return kept.size() < 2 || !usable.areReadable(kept) ? 1 : kept.getLast().index() + 1;
-    }
-
-    /** Counts what passes. */
-    private static final class CountingStream extends OutputStream {
-        private final OutputStream out;
-        private long count;
-
-        CountingStream(OutputStream out) {
-            this.out = out;
-        }
-
-        long count() {
-            return count;
-        }
-
-        @Override
-        public void write(int b) throws IOException {
-            out.write(b);
-            count++;
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) throws IOException {
-            out.write(bytes, offset, length);
-            count += length;
-        }
-
-        @Override
-        public void flush() throws IOException {
-            out.flush();
-        }
     }
 }

@@ -4,6 +4,7 @@ import io.balsa.api.Command;
 import io.balsa.api.Effects;
 import io.balsa.api.Identity;
 import io.balsa.api.ResultWriter;
+import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.api.StateSnapshot;
@@ -53,6 +54,7 @@ public final class Service {
     private long era;
     private boolean isDiscarded;
     private boolean isFenced;
+    private boolean isPaused;
     private long begunWith = -1;
     private long lowestVersion;
     private boolean hasKeptLog;
@@ -153,9 +155,18 @@ public final class Service {
         isFenced = fenced;
     }
 
+    /** Whether another thread reads the live state for a snapshot (Rule 74). Nothing else may touch it: even a query can change a cache. */
+    public boolean isPaused() {
+        return isPaused;
+    }
+
+    public void setPaused(boolean paused) {
+        isPaused = paused;
+    }
+
     /** Whether the state is that after a whole command, so that a read may see it. */
     public boolean isReadable() {
-        return !isDiscarded && !isFiring();
+        return !isDiscarded && !isPaused && !isFiring();
     }
 
     /** Whether the state is that after a whole entry, so that a snapshot may see it (Rule 38). */
@@ -532,6 +543,9 @@ public final class Service {
 
     /** All of it as it is now; null when the state machine has no snapshots. */
     public @Nullable ServiceSnapshot snapshot() {
+        if (stateMachine.stateInspector() instanceof StateInspector inspector) {
+            inspector.enablePauses();
+        }
         StateSnapshot state = stateMachine.snapshot();
         return state == null
                 ? null

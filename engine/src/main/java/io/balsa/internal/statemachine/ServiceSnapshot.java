@@ -23,13 +23,28 @@ public final class ServiceSnapshot implements AutoCloseable {
         return state.isWrittenByLoop();
     }
 
+    /** Whether another thread can write it while the service is paused. */
+    public boolean isPausing() {
+        return state.pausing() != null;
+    }
+
     public StateSnapshot.@Nullable Verifier verifier() {
         return state.verifier();
     }
 
     /** Writes the state to {@code out}, which leads to that file, and the rest beside it. A thread that may wait. */
     public void writeTo(OutputStream out, SnapshotStore.Writing file) throws IOException {
-        state.writeTo(out);
+        writeTo(out, file, () -> {});
+    }
+
+    /** @param resume runs at least once, when a pausing snapshot no longer reads the live state */
+    public void writeTo(OutputStream out, SnapshotStore.Writing file, Runnable resume) throws IOException {
+        if (state.pausing() instanceof StateSnapshot.Pausing pausing) {
+            pausing.writeTo(out, resume);
+            resume.run();
+        } else {
+            state.writeTo(out);
+        }
         out.flush();
         if (sessions.length > 0) {
             file.keepSessions(sessions);

@@ -70,6 +70,9 @@ public final class Features {
     /** The entry {@code RESTORED}, which follows the log that a restore has kept. */
     public static final int KEPT_LOG = 12;
 
+    /** {@code PauseRequest}. */
+    public static final int PAUSE_TURNS = 14;
+
     /** {@code MembershipQuery}. */
     public static final int REMOVAL_PROOFS = 14;
 

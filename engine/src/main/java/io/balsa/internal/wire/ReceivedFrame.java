@@ -16,6 +16,8 @@ import io.balsa.codec.IntroductionDecoder;
 import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.codec.MessagesDecoder;
 import io.balsa.codec.MessagesDecoder.MessageDecoder;
+import io.balsa.codec.PauseReplyDecoder;
+import io.balsa.codec.PauseRequestDecoder;
 import io.balsa.codec.ReadIndexReplyDecoder;
 import io.balsa.codec.ReadIndexRequestDecoder;
 import io.balsa.codec.ReadmissionDecoder;
@@ -275,6 +277,8 @@ public final class ReceivedFrame {
             case SnapshotChunkDecoder.TEMPLATE_ID -> SnapshotChunkDecoder.BLOCK_LENGTH;
             case SnapshotWantedDecoder.TEMPLATE_ID -> SnapshotWantedDecoder.BLOCK_LENGTH;
             case SnapshotUnavailableDecoder.TEMPLATE_ID -> SnapshotUnavailableDecoder.BLOCK_LENGTH;
+            case PauseRequestDecoder.TEMPLATE_ID -> PauseRequestDecoder.BLOCK_LENGTH;
+            case PauseReplyDecoder.TEMPLATE_ID -> PauseReplyDecoder.BLOCK_LENGTH;
             case BackfillRequestDecoder.TEMPLATE_ID -> BackfillRequestDecoder.BLOCK_LENGTH;
             case BackfillReplyDecoder.TEMPLATE_ID -> BackfillReplyDecoder.BLOCK_LENGTH;
             case IntroductionDecoder.TEMPLATE_ID -> IntroductionDecoder.BLOCK_LENGTH;

@@ -16,6 +16,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,7 @@ final class Adder implements StateMachine {
     Runnable hashing = () -> {};
 
     boolean declinesSnapshots;
+    UnaryOperator<StateSnapshot> aroundSnapshots = UnaryOperator.identity();
 
     private long sum;
     private long lastIndex;
@@ -199,12 +201,12 @@ final class Adder implements StateMachine {
         }
         long sumThen = sum;
         long indexThen = lastIndex;
-        return out -> {
+        return aroundSnapshots.apply(out -> {
             DataOutputStream data = new DataOutputStream(out);
             data.writeLong(sumThen);
             data.writeLong(indexThen);
             data.write(new byte[padding]);
-        };
+        });
     }
 
     @Override

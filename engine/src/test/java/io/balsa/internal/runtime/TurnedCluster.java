@@ -43,6 +43,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
@@ -61,6 +62,8 @@ final class TurnedCluster {
     /** Wraps the transport of each node that starts from now on. */
     UnaryOperator<Transport> aroundTransports = UnaryOperator.identity();
 
+    /** Runs the work on snapshots of each node that starts from now on. */
+    Executor background = Runnable::run;
     /** Makes the listener of each node that starts from now on, by its id. */
     IntFunction<RaftListener> listeners = id -> new RaftListener() {
         @Override
@@ -125,7 +128,7 @@ final class TurnedCluster {
                     service,
                     skewed(id, clock.clocks(31L * id + 1009L * lives++)));
             if (snapshots != null) {
-                assembly.restoreFrom(store(id), snapshots, Runnable::run);
+                assembly.restoreFrom(store(id), snapshots, background);
             }
             if (pool.isElastic()) {
                 assembly.bufferPool(pool).sharedDisk().sharedLatencies(latencies);

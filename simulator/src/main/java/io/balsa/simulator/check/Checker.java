@@ -58,6 +58,9 @@ abstract class Checker {
     /** The state machine takes over the state after that index. */
     void onRestore(NodeView node, long index) {}
 
+    /** A snapshot that pauses applying is handed out, or closed. */
+    void onPause(NodeView node, boolean isOpen) {}
+
     void onVote(NodeView node, long term, int votedFor) {}
 
     void onApply(NodeView node, Command command) {}

@@ -64,6 +64,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             JointChanges::new,
             ChangesKeepMajority::new,
             TransferEnds::new,
+            PausesApart::new,
             MajorityTime::new,
             RemovedStayOut::new,
             VotersKept::new,
@@ -86,6 +87,7 @@ public final class Checkers implements StepObserver, NodeObserver {
     private final List<Checker> ofTurnEnds;
     private final List<Checker> ofOperations;
     private final SentFrame frame = new SentFrame();
+    private boolean hasPauseChanged;
 
     /**
      * Attaches every checker.
@@ -235,6 +237,13 @@ public final class Checkers implements StepObserver, NodeObserver {
         view.restored(index);
     }
 
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public void onPause(Node node, boolean isOpen) {
+        hasPauseChanged = true;
+        checkers.forEach(checker -> checker.onPause(viewOf(node), isOpen));
+    }
+
     @Override
     public void onVote(Node node, long term, int votedFor, long position) {
         NodeView view = cluster.node(node.id());
@@ -283,7 +292,8 @@ public final class Checkers implements StepObserver, NodeObserver {
         Node turned = step.turned();
         if (turned != null) {
             NodeView view = cluster.node(turned.id());
-            if (!isIdle(view, turned, step)) {
+            if (hasPauseChanged || !isIdle(view, turned, step)) {
+                hasPauseChanged = false;
                 onTurn(view, turned, step);
             }
             view.stepped(turned.storage().failedWrites());

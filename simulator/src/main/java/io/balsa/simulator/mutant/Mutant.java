@@ -60,6 +60,9 @@ public record Mutant(
     /** In place of a plan: drawn ones with a dispute that the operator ends. */
     public static final String DISPUTES = "with-disputes";
 
+    /** In place of a plan: drawn ones whose snapshots pause applying. */
+    public static final String PAUSES = "with-pauses";
+
     /** After the name in {@code checked-by}: the plans are played on hosts. */
     public static final String ON_HOSTS = "@hosts";
 
@@ -91,6 +94,7 @@ public record Mutant(
             case CHANGES -> Nemesis.drawLastingSessions(seed);
             case EXPIRY, BATCHES -> Nemesis.draw(seed);
             case DISPUTES -> Nemesis.drawWithDispute(seed);
+            case PAUSES -> Nemesis.drawWithPauses(seed);
             case IDENTITIES -> Nemesis.drawWithIdentities(seed);
             default -> Plan.parse("seed=" + seed + " " + plan);
         };

@@ -17,6 +17,7 @@ public final class Nemesis {
     private static final int SNAPSHOTS = 1 << 8;
     private static final int LOST_SNAPSHOTS = SNAPSHOTS + 64;
     private static final int SNAPSHOT_LOSS = SNAPSHOTS + 65;
+    private static final int PAUSES = SNAPSHOTS + 73;
     private static final int MEMBERS = 1 << 9;
     private static final int SESSIONS = 1 << 10;
     private static final int LEASES = 1 << 11;
@@ -81,6 +82,11 @@ public final class Nemesis {
         Plan plan = draw(seed);
         boolean hasOne = plan.actions().stream().anyMatch(timed -> timed.action() instanceof LifeAction.ResolveDispute);
         return hasOne ? plan : DisputeTrouble.addTo(new Chance(seed).branch(DISPUTES), plan);
+    }
+
+    /** The plan of a seed whose snapshots, if it has any, pause applying. */
+    public static Plan drawWithPauses(long seed) {
+        return SnapshotTrouble.withPauses(new Chance(seed).branch(PAUSES), draw(seed));
     }
 
     private static Plan drawUnchecked(long seed, int nodes) {

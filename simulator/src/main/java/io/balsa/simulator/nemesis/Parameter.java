@@ -113,6 +113,8 @@ public enum Parameter {
     FIRST_CALL_MS(0, 0, 4_000),
     /** 1: the cluster goes from plain text to required TLS; 2: it requires TLS from the start. Clients change certificates. Never drawn. */
     IDENTITIES(0, 0, 2),
+    /** 1: applying pauses while a snapshot is written. Never drawn. */
+    SNAPSHOT_PAUSES(0, 0, 1),
     /** Of the turns: the node or client releases its buffers afterwards. 0: loops are not elastic. Never drawn. */
     RELEASE_PERCENT(0, 0, 100);
 
@@ -133,6 +135,7 @@ public enum Parameter {
         APART.add(PROVISIONING);
         APART.add(RECOVERY);
         APART.add(DISCARDS_STATE);
+        APART.add(SNAPSHOT_PAUSES);
         APART.add(CHECK_MS);
         APART.add(OLD_NODES);
         APART.add(FEED);

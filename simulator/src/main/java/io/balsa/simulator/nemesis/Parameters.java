@@ -154,7 +154,9 @@ public final class Parameters {
     }
 
     private StateMachine stateMachine() {
-        return get(Parameter.DISCARDS_STATE) == 0 ? plainStateMachine() : new OneStateOnly(plainStateMachine());
+        boolean discards = get(Parameter.DISCARDS_STATE) != 0;
+        boolean pauses = get(Parameter.SNAPSHOT_PAUSES) != 0;
+        return discards || pauses ? new LargeState(plainStateMachine(), discards, pauses) : plainStateMachine();
     }
 
     private StateMachine plainStateMachine() {

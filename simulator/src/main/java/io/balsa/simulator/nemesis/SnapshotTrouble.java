@@ -62,6 +62,22 @@ final class SnapshotTrouble {
                 .and(deletions);
     }
 
+    /** Snapshots pause applying, and now and then the operator asks all nodes for one at once. */
+    static Plan withPauses(Chance chance, Plan plan) {
+        Parameters parameters = plan.parameters();
+        if (parameters.get(Parameter.SNAPSHOT_LOG_BYTES) == 0) {
+            return plan;
+        }
+        List<Plan.Timed> requests = new ArrayList<>();
+        long endMs = endOf(parameters, plan.actions());
+        for (long atMs = chance.between(1, MAX_GAP_MS); atMs < endMs; atMs += chance.between(1, MAX_GAP_MS)) {
+            for (int node = 1; node <= parameters.get(Parameter.NODES); node++) {
+                requests.add(new Plan.Timed(atMs, new DiskAction.TakeSnapshot(node)));
+            }
+        }
+        return plan.with(parameters.with(Parameter.SNAPSHOT_PAUSES, 1)).and(requests);
+    }
+
     /** Whether all nodes acknowledge only what a power cut leaves. */
     static boolean mayLosePower(Parameters parameters, List<Plan.Timed> others) {
         return parameters.get(Parameter.PAGE_CACHE) == 0

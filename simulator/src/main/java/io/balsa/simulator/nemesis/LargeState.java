@@ -9,14 +9,32 @@ import io.balsa.api.StateSnapshot;
 import io.balsa.api.TimeReset;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A state machine that claims to have no room for a second state. The simulation checks that nothing calls it while it has none. */
-record OneStateOnly(StateMachine machine) implements StateMachine {
+/**
+ * A state machine that behaves as if its state were large. The simulation checks that nothing calls it while it has no state, or pauses.
+ *
+ * @param discards whether it has no room for a second state
+ * @param pauses whether its snapshots pause applying
+ */
+record LargeState(StateMachine machine, boolean discards, boolean pauses) implements StateMachine {
+    private record Paused(StateSnapshot state) implements StateSnapshot {
+        @Override
+        public void writeTo(OutputStream out) throws IOException {
+            state.writeTo(out);
+        }
+
+        @Override
+        public Pausing pausing() {
+            return (out, _) -> state.writeTo(out);
+        }
+    }
+
     @Override
     public boolean canRestoreBeside(long snapshotBytes) {
-        return false;
+        return !discards;
     }
 
     @Override
@@ -76,7 +94,8 @@ record OneStateOnly(StateMachine machine) implements StateMachine {
 
     @Override
     public @Nullable StateSnapshot snapshot() {
-        return machine.snapshot();
+        StateSnapshot state = machine.snapshot();
+        return pauses && state != null ? new Paused(state) : state;
     }
 
     @Override
