@@ -7,9 +7,12 @@ import io.balsa.typed.internal.state.IterationOrder;
 import io.balsa.typed.internal.state.Part;
 import io.balsa.typed.internal.state.ReadBack;
 import io.balsa.typed.internal.state.Sharing;
+import io.balsa.typed.internal.state.SizeProbe;
 import io.balsa.typed.internal.state.StateHash;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.Collection;
@@ -21,11 +24,14 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the snapshots and hashes of a {@link TypedStateMachine}. Event loop. */
+/** Takes the snapshots and hashes of a {@link TypedStateMachine}. Event loop, or another thread while applying pauses. */
 final class StateKeeper<S> implements StateInspector {
     private static final System.Logger LOG = System.getLogger("io.balsa.typed");
     /** A state up to this part of the heap may be in memory three times: as it is, encoded, and read back. */
     private static final long LARGE_BYTES = Math.min(Runtime.getRuntime().maxMemory() / 16, 256 << 20);
+
+    /** About 65,000 values, which the loop copies, or hashes and encodes, within a few milliseconds. */
+    private static final long LOOP_BYTES = 2 << 20;
 
     private final DualCodec<S> codec;
     private final Supplier<S> state;
@@ -34,6 +40,8 @@ final class StateKeeper<S> implements StateInspector {
 
     private final boolean hasOwnHash;
     private boolean isUnderTest;
+    private boolean canPause;
+    private boolean hasOutgrownLoop;
     private volatile boolean isCopyRefused;
     private volatile boolean isStreamingRefused;
 
@@ -56,7 +64,7 @@ final class StateKeeper<S> implements StateInspector {
     private void checkInitialState() throws IOException {
         codec.write(state.get(), OutputStream.nullOutputStream());
         if (root != null) {
-            ReadBack readBack = new ReadBack(root, Long.MAX_VALUE);
+            ReadBack readBack = new ReadBack(root, Long.MAX_VALUE, !codec.writesBinary);
             readBack.expect(state.get());
             if (readBack.hasUnusualCollection()) {
                 readBack.compare(codec.read(new ByteArrayInputStream(codec.encode(state.get()))));
@@ -77,6 +85,11 @@ final class StateKeeper<S> implements StateInspector {
     @Override
     public Collection<Object> mutableParts() {
         return root == null ? List.of() : Sharing.mutableParts(root, state.get());
+    }
+
+    @Override
+    public void enablePauses() {
+        canPause = !isStreamingRefused;
     }
 
     @Override
@@ -107,9 +120,8 @@ final class StateKeeper<S> implements StateInspector {
     }
 
     StateSnapshot snapshot(Supplier<@Nullable S> copier, long largeBytes) {
-        S copy = isCopyRefused ? null : copier.get();
         try {
-            return root == null ? ofUnknownTypes(copy) : ofKnownTypes(root, copy, new ReadBack(root, largeBytes));
+            return root == null ? ofUnknownTypes(copier.get()) : ofKnownTypes(root, copier, largeBytes);
         } catch (IOException | RuntimeException e) {
             return _ -> {
                 throw new IOException("the state cannot be encoded: " + e.getMessage(), e);
@@ -117,52 +129,117 @@ final class StateKeeper<S> implements StateInspector {
         }
     }
 
-    private StateSnapshot ofUnknownTypes(@Nullable S copy) {
-        return new Verified(copy == null ? encodeNow() : out -> codec.write(copy, out), false, codec::read);
+    private StateSnapshot ofUnknownTypes(@Nullable S copy) throws IOException {
+        if (copy != null || !canPause) {
+            return new Verified(copy == null ? encodeNow() : out -> codec.write(copy, out), null, codec::read);
+        }
+        ByteArrayOutputStream small = hasOutgrownLoop ? null : encodeIfSmall();
+        return small == null
+                ? ofLiveState((out, _) -> codec.write(state.get(), out), codec::read)
+                : new Verified(small::writeTo, null, codec::read);
     }
 
-    private StateSnapshot ofKnownTypes(Part part, @Nullable S copy, ReadBack readBack) throws IOException {
-        S live = state.get();
-        StateSnapshot.Verifier check = written -> {
-            if (readBack.isLarge()) {
-                readBack.compareInPieces(codec.partReader(written));
-            } else {
-                readBack.compare(codec.read(written));
+    /** Only its codec knows how large a state of unknown types is. */
+    private @Nullable ByteArrayOutputStream encodeIfSmall() throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try {
+            codec.write(state.get(), new OutputStream() {
+                @Override
+                public void write(int b) throws IOException {
+                    write(new byte[] {(byte) b}, 0, 1);
+                }
+
+                @Override
+                public void write(byte[] more, int offset, int length) throws IOException {
+                    if ((long) bytes.size() + length > LOOP_BYTES) {
+                        hasOutgrownLoop = true;
+                        throw new IOException("too large for the event loop");
+                    }
+                    bytes.write(more, offset, length);
+                }
+            });
+        } catch (IOException | RuntimeException e) {
+            if (!hasOutgrownLoop) {
+                throw e;
             }
+        }
+        return hasOutgrownLoop ? null : bytes;
+    }
+
+    private StateSnapshot ofKnownTypes(Part part, Supplier<@Nullable S> copier, long largeBytes) throws IOException {
+        S live = state.get();
+        ReadBack readBack = new ReadBack(part, largeBytes, !codec.writesBinary);
+        StateSnapshot.Verifier check = written -> verify(readBack, written);
+        StateSnapshot direct = out -> {
+            readBack.expect(live);
+            codec.write(live, out);
         };
+        if (canPause && SizeProbe.mutablePartsExceed(part, live, LOOP_BYTES)) {
+            return ofLiveState(
+                    (out, resume) -> {
+                        StateSnapshot copy = detach(part, copier, readBack);
+                        if (copy != null) {
+                            resume.run();
+                        }
+                        Objects.requireNonNullElse(copy, direct).writeTo(out);
+                    },
+                    check);
+        }
+        StateSnapshot detached = detach(part, copier, readBack);
+        if (detached != null) {
+            return new Verified(detached, null, check);
+        }
+        if (!isStreamingRefused && SizeProbe.exceeds(part, live, canPause ? LOOP_BYTES : largeBytes)) {
+            return ofLiveState((out, _) -> direct.writeTo(out), check);
+        }
+        readBack.expect(live);
+        return new Verified(encodeNow(), null, check);
+    }
+
+    /** A snapshot that later commands do not change; null if only encoding gives one. Visits all mutable parts. */
+    private @Nullable StateSnapshot detach(Part part, Supplier<@Nullable S> copier, ReadBack readBack) {
+        S live = state.get();
         if (Sharing.isImmutable(part, live)) {
-            return new Verified(out -> writeFrozen(live, readBack, out), false, check);
+            return out -> writeFrozen(live, readBack, out);
         }
         S frozen = FrozenCopy.of(part, live);
         if (frozen != null) {
             readBack.expectCopyOf(live);
-            return new Verified(out -> writeTables(frozen, readBack, out), false, check);
+            return out -> writeTables(frozen, readBack, out);
         }
+        S copy = isCopyRefused ? null : copier.get();
         if (copy != null) {
             String shared = Sharing.findShared(part, live, copy);
             if (shared == null) {
                 readBack.expectCopyOf(live);
-                return new Verified(out -> writeFrozen(copy, readBack, out), false, check);
+                return out -> writeFrozen(copy, readBack, out);
             }
             refuseCopy("copyForSnapshot() returns the mutable " + shared + " of the state, or a view of it");
         }
-        readBack.expect(live);
-        return readBack.isLarge() && !isStreamingRefused
-                ? new Verified(streamFromLoop(live), true, check)
-                : new Verified(encodeNow(), false, check);
+        return null;
+    }
+
+    private void verify(ReadBack readBack, InputStream written) throws IOException {
+        if (readBack.isLarge()) {
+            readBack.compareInPieces(codec.partReader(written));
+        } else {
+            readBack.compare(codec.read(written));
+        }
+        readBack.requireRoom(this);
     }
 
     /** A state machine that wraps this snapshot in its own may have another thread write it, while commands change the state. */
-    private StateSnapshot streamFromLoop(S live) {
+    private StateSnapshot ofLiveState(StateSnapshot.Pausing writer, StateSnapshot.Verifier check) {
         Thread loop = Thread.currentThread();
-        return out -> {
+        StateSnapshot onLoop = out -> {
             if (!Thread.currentThread().equals(loop)) {
                 isStreamingRefused = true;
                 throw new IOException("the snapshot that wraps this typed state does not forward isWrittenByLoop(),"
                         + " so from now on the state is encoded in memory");
             }
-            codec.write(live, out);
+            writer.writeTo(out, () -> {});
         };
+        return new Verified(onLoop, writer, check);
     }
 
     /** Only the encoding happens on the event loop; another thread waits for the disk. */
@@ -203,10 +280,15 @@ final class StateKeeper<S> implements StateInspector {
         // A logger may wait for a disk, and the loop must not.
         Thread.startVirtualThread(() -> LOG.log(
                 System.Logger.Level.ERROR,
-                message + ". The copy is refused, and from now on the event loop pauses to encode each snapshot"));
+                message + ". The copy is refused, and from now on applying pauses for each snapshot"));
     }
 
-    private record Verified(StateSnapshot content, boolean isWrittenByLoop, Verifier check) implements StateSnapshot {
+    private record Verified(StateSnapshot content, @Nullable Pausing pausing, Verifier check) implements StateSnapshot {
+        @Override
+        public boolean isWrittenByLoop() {
+            return pausing != null;
+        }
+
         @Override
         public void writeTo(OutputStream out) throws IOException {
             content.writeTo(out);

@@ -110,9 +110,10 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
 
     /**
      * A copy of the state that later commands do not change, so that another thread can encode the snapshot. A copy that shares a
-     * mutable part with the state is refused. A state that keeps its large parts in a {@link Table} needs no copy.
+     * mutable part with the state is refused. A state that keeps its large parts in a {@link Table} needs no copy. For a large state,
+     * another thread calls this method while commands and queries wait.
      *
-     * @return null (the default) to encode a mutable state on the event loop, which suits a state of up to a few megabytes
+     * @return null (the default) to make commands wait until a mutable state is encoded
      */
     protected @Nullable S copyForSnapshot() {
         return null;

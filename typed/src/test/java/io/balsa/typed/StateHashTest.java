@@ -14,6 +14,7 @@ import io.balsa.typed.internal.state.Part;
 import io.balsa.typed.internal.state.StateHash;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -108,8 +109,9 @@ class StateHashTest {
 
                 assertThat(hash(machine.state)).as("seed %d", seed).isEqualTo(hash(state));
                 for (byte[] wrong : List.of(other, Arrays.copyOf(bytes, bytes.length - 1))) {
-                    StateSnapshot.Verifier verifier = Objects.requireNonNull(
-                            snapshot(format, state, largeBytes).verifier());
+                    StateSnapshot taken = snapshot(format, state, largeBytes);
+                    taken.writeTo(OutputStream.nullOutputStream());
+                    StateSnapshot.Verifier verifier = Objects.requireNonNull(taken.verifier());
                     assertThatIOException().isThrownBy(() -> verifier.verify(new ByteArrayInputStream(wrong)));
                 }
             }

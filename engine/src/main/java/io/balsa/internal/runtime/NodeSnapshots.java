@@ -263,16 +263,20 @@ final class NodeSnapshots
         if (lost != null) {
             lost.poll(nowNs);
         }
-        context.counters().set(Counter.SNAPSHOTS_DAMAGED, usable.lostCount());
-        context.counters().set(Counter.SNAPSHOTS_REPAIRED, usable.repairedCount());
-        context.counters().set(Counter.SNAPSHOTS, taker.writtenCount());
-        context.counters().set(Counter.SNAPSHOT_FAILURES, taker.failedCount());
+        publishCounts();
         purge();
         disk.update(
                 service.feed(),
                 whileFull != null && taker.isSupported() ? applier.appliedIndex() + 1 : taker.neededFrom(),
                 nowNs);
         return work;
+    }
+
+    private void publishCounts() {
+        context.counters().set(Counter.SNAPSHOTS_DAMAGED, usable.lostCount());
+        context.counters().set(Counter.SNAPSHOTS_REPAIRED, usable.repairedCount());
+        context.counters().set(Counter.SNAPSHOTS, taker.writtenCount());
+        context.counters().set(Counter.SNAPSHOT_FAILURES, taker.failedCount());
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.balsa.internal.runtime;
 
 import io.balsa.codec.EntryType;
-import io.balsa.internal.statemachine.VersionInForce;
 import io.balsa.internal.snapshot.SnapshotTaker;
+import io.balsa.internal.statemachine.VersionInForce;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.TimeStamps;

@@ -168,7 +168,8 @@ class PausingSnapshotsTest {
             finish(leader.id);
         }
         cluster.network.heal();
-        cluster.until("the fetched snapshot", () -> !cluster.store(behind.id).list().isEmpty());
+        cluster.until(
+                "the fetched snapshot", () -> !cluster.store(behind.id).list().isEmpty());
         cluster.turns(100);
         assertThat(behind.adder.sum()).isOne();
 

@@ -4,7 +4,7 @@ import io.balsa.typed.internal.schema.Definition;
 import io.balsa.typed.internal.state.Part;
 import io.balsa.typed.internal.state.PartReader;
 import java.io.InputStream;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads a binary state piece by piece. */
 public final class BinaryPartReader implements PartReader {
     private final Coders factory = new Coders();
-    private final Map<Part, Coder> coders = new HashMap<>();
+    private final Map<Part, Coder> coders = new IdentityHashMap<>();
     private final Input in;
 
     public BinaryPartReader(InputStream stream) {
@@ -23,7 +23,12 @@ public final class BinaryPartReader implements PartReader {
 
     @Override
     public @Nullable Object read(Part part) {
-        return coders.computeIfAbsent(part, unknown -> factory.of(unknown.type)).readNullable(in);
+        Coder coder = coders.get(part);
+        if (coder == null) {
+            coder = factory.of(part.type);
+            coders.put(part, coder);
+        }
+        return coder.readNullable(in);
     }
 
     @Override

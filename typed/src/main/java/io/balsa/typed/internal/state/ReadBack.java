@@ -3,6 +3,7 @@ package io.balsa.typed.internal.state;
 import io.balsa.typed.internal.model.DefaultValue;
 import io.balsa.typed.internal.table.Tables;
 import java.io.IOException;
+import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -24,15 +25,21 @@ public final class ReadBack {
     private final Set<String> unusualRestored = new TreeSet<>();
     private final StateHash written;
     private final StateHash restored = new StateHash(unusualRestored, Long.MAX_VALUE);
+    private final RestoredSize size = new RestoredSize();
+    private final boolean omitsIgnored;
     private @Nullable StateHash original;
 
-    /** @param largeBytes the estimated heap size up to which a value is decoded whole */
-    public ReadBack(Part root, long largeBytes) {
+    /**
+     * @param largeBytes the estimated heap size up to which a value is decoded whole
+     * @param omitsIgnored whether the codec leaves out the components that JSON ignores
+     */
+    public ReadBack(Part root, long largeBytes, boolean omitsIgnored) {
+        this.omitsIgnored = omitsIgnored;
         this.root = root;
         this.written = new StateHash(unusual, largeBytes);
     }
 
-    /** Notes the state itself, if a copy of it is written. Event loop. */
+    /** Notes the state itself, if a copy of it is written, while it cannot change. */
     public void expectCopyOf(Object state) {
         original = new StateHash(unusual, Long.MAX_VALUE).addDeferring(root, state);
     }
@@ -43,6 +50,8 @@ public final class ReadBack {
         for (StateHash.Large large : written.large.values()) {
             if (large.part().kind == Part.Kind.RECORD) {
                 tryConstructor(large.part(), large.value());
+            } else {
+                KeyCheck.checkOriginal(large.part(), large.value());
             }
         }
     }
@@ -76,10 +85,12 @@ public final class ReadBack {
         }
     }
 
-    private static Object rebuild(Part part, Object record) throws IOException {
+    private Object rebuild(Part part, Object record) throws IOException {
         Class<?> type = part.type.raw();
         List<@Nullable Object> components = new ArrayList<>();
-        part.items(record).forEachRemaining(components::add);
+        for (int i = 0; i < part.slots.size(); i++) {
+            components.add(omitsIgnored && part.ignores(i) ? absent(part, i) : part.component(record, i));
+        }
         try {
             Constructor<?> canonical = type.getDeclaredConstructor(Arrays.stream(type.getRecordComponents())
                     .map(RecordComponent::getType)
@@ -92,9 +103,24 @@ public final class ReadBack {
         }
     }
 
+    /** What a constructor gets for a component that was not written. */
+    private static @Nullable Object absent(Part record, int position) {
+        Class<?> type = record.child(position).type.raw();
+        if (record.slots.get(position).absent() instanceof DefaultValue value) {
+            return value.create();
+        }
+        return type.isPrimitive() ? Array.get(Array.newInstance(type, 1), 0) : null;
+    }
+
+    /** After a comparison: throws unless that state, and those of the other state machines in this process, fit the heap. */
+    public void requireRoom(Object stateMachine) throws IOException {
+        size.requireRoom(stateMachine);
+    }
+
     /** Compares a state that was decoded whole. */
     public void compare(Object decoded) throws IOException {
         restored.add(root, decoded, StateHash.ROOT);
+        size.add(root, decoded);
         requireSame();
     }
 
@@ -107,19 +133,29 @@ public final class ReadBack {
 
     private void read(PartReader reader, Part part, long place) {
         if (!written.large.containsKey(place) || !readItems(reader, part, place)) {
-            restored.add(part, reader.read(part), place);
+            readWhole(reader, part, place);
         }
+    }
+
+    private @Nullable Object readWhole(PartReader reader, Part part, long place) {
+        Object value = reader.read(part);
+        restored.add(part, value, place);
+        size.add(part, value);
+        return value;
     }
 
     private boolean readItems(PartReader reader, Part part, long place) {
         if (part.isTable()) {
             return readRows(reader, part, place);
         }
+        KeyCheck keys = KeyCheck.of(part, omitsIgnored);
         BitSet present = new BitSet();
         boolean isRead = reader.readItems(part, position -> {
             present.set(position);
             if (part.ignores(position)) {
-                reader.read(part.child(position));
+                size.add(part.child(position), reader.read(part.child(position)));
+            } else if (keys != null && keys.isKey(position)) {
+                keys.check(readWhole(reader, part.child(position), StateHash.placeOf(place, position)));
             } else {
                 read(reader, part.child(position), StateHash.placeOf(place, position));
             }
@@ -127,6 +163,7 @@ public final class ReadBack {
         if (!isRead) {
             return false;
         }
+        size.addWithoutItems(part, present.length());
         restored.addPresence(part, place);
         for (int i = 0; i < part.slots.size(); i++) {
             if (!present.get(i) && !part.ignores(i)) {
@@ -138,15 +175,21 @@ public final class ReadBack {
     }
 
     private boolean readRows(PartReader reader, Part table, long place) {
+        boolean[] isPacked = {RestoredSize.packedBytes(table, 0) > 0, RestoredSize.packedBytes(table, 1) > 0};
         var rows = new IntConsumer() {
             @Nullable
             Object key;
 
             long hashes;
+            long items;
 
             @Override
             public void accept(int position) {
                 Object item = reader.read(table.child(position));
+                items++;
+                if (!isPacked[position % 2]) {
+                    size.add(table.child(position), item);
+                }
                 if (position % 2 == 0) {
                     key = item;
                 } else {
@@ -157,6 +200,7 @@ public final class ReadBack {
         if (!reader.readItems(table, rows)) {
             return false;
         }
+        size.addWithoutItems(table, rows.items);
         restored.addPresence(table, place);
         restored.addRows(rows.hashes, place);
         return true;

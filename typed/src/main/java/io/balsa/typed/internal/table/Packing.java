@@ -62,6 +62,10 @@ final class Packing {
         return value == null ? NONE : PACKINGS.get(value.getClass());
     }
 
+    static int widthOf(Class<?> type) {
+        return PACKINGS.get(type).width;
+    }
+
     private static Packing create(Class<?> type) {
         Class<?> primitive = methodType(type).unwrap().returnType();
         if (primitive.isPrimitive()) {

@@ -1,0 +1,5 @@
+/** Large typed states in node processes. */
+@NullMarked
+package io.balsa.largestate;
+
+import org.jspecify.annotations.NullMarked;

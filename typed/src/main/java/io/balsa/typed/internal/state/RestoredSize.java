@@ -1,0 +1,173 @@
+package io.balsa.typed.internal.state;
+
+import io.balsa.typed.internal.table.Tables;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.LocalDateTime;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.WeakHashMap;
+import org.agrona.UnsafeApi;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Estimates the heap that a snapshot needs when it is restored. That can be far more than the state takes now, because an object comes
+ * back once for each reference to it.
+ */
+final class RestoredSize {
+    /** The collector and the engine need the rest. */
+    private static final int HEAP_PERCENT = 85;
+
+    private static final int REFERENCE = UnsafeApi.arrayIndexScale(Object[].class);
+    private static final int ARRAY_HEADER = UnsafeApi.arrayBaseOffset(byte[].class);
+    private static final int HEADER = ARRAY_HEADER - Integer.BYTES;
+    private static final long MAP_ENTRY = object(5L * REFERENCE + Integer.BYTES);
+    private static final int COMPACT_DIGITS = 18;
+
+    /** The sizes of the accepted snapshots, by state machine. The groups of a host must fit together. */
+    private static final Map<Object, Long> ACCEPTED = new WeakHashMap<>();
+
+    private final IdentityHashMap<Part, Long> records = new IdentityHashMap<>();
+    private long bytes;
+
+    /** A persistent collection is copied from a plain one. */
+    private long temporaryBytes;
+
+    private long mostItems = -1;
+    private String largestPath = "the state";
+
+    /** Adds a decoded value with all that it holds. */
+    void add(Part part, @Nullable Object value) {
+        if (value == null || part.type.raw().isPrimitive()) {
+            return;
+        }
+        switch (part.kind) {
+            case LEAF -> bytes += ofLeaf(value);
+            case SEALED -> add(part.child(part.variantOf(value)), value);
+            default -> {
+                addWithoutItems(part, part.itemCount(value));
+                boolean hasPackedKeys = packedBytes(part, 0) > 0;
+                boolean hasPackedValues = packedBytes(part, 1) > 0;
+                Iterator<?> items = part.items(value);
+                for (int i = 0; !(hasPackedKeys && hasPackedValues) && items.hasNext(); i++) {
+                    Object item = items.next();
+                    if (!(i % 2 == 0 ? hasPackedKeys : hasPackedValues) && !part.ignores(i)) {
+                        add(part.child(i), item);
+                    }
+                }
+            }
+        }
+    }
+
+    /** The bytes of a table's key or value that is stored without an object; else 0. */
+    static int packedBytes(Part part, int position) {
+        return part.isTable() ? Tables.packedBytes(part.child(position).type.raw(), position == 0) : 0;
+    }
+
+    void addWithoutItems(Part part, long items) {
+        if (part.kind != Part.Kind.RECORD && items > mostItems) {
+            mostItems = items;
+            largestPath = part.path;
+        }
+        bytes += switch (part.kind) {
+            case LEAF, SEALED -> 0;
+            case RECORD -> records.computeIfAbsent(part, RestoredSize::ofRecord);
+            case OPTIONAL -> items * object(REFERENCE);
+            case ARRAY -> array(items * widthOf(part.child(0)));
+            case COLLECTION -> ofContainer(part, items);
+            case MAP -> ofContainer(part, items / 2);
+        };
+    }
+
+    private long ofContainer(Part part, long size) {
+        return switch (Objects.requireNonNull(part.container)) {
+            case LIST, DEQUE -> object(12) + array(Math.max(10, size * 5 / 4) * REFERENCE);
+            case SORTED_SET, SORTED_MAP -> (size + 1) * MAP_ENTRY;
+            case SET, MAP, LINKED_SET, LINKED_MAP -> (size + 2) * MAP_ENTRY + array(Math.max(16, 2 * size) * REFERENCE);
+            case TABLE ->
+                6 * MAP_ENTRY
+                        + size
+                                * (1
+                                        + Math.max(REFERENCE, packedBytes(part, 0))
+                                        + Math.max(REFERENCE, packedBytes(part, 1)));
+            case PERSISTENT_LIST -> (size + 1) * MAP_ENTRY;
+            case PERSISTENT_SET, PERSISTENT_MAP -> {
+                temporaryBytes = Math.max(temporaryBytes, size * MAP_ENTRY);
+                yield (size + 1) * MAP_ENTRY;
+            }
+        };
+    }
+
+    private static long ofRecord(Part record) {
+        long fields = 0;
+        for (int i = 0; i < record.slots.size(); i++) {
+            fields += widthOf(record.child(i));
+        }
+        return object(fields);
+    }
+
+    private static int widthOf(Part part) {
+        return UnsafeApi.arrayIndexScale(part.type.raw().arrayType());
+    }
+
+    private static long ofLeaf(Object value) {
+        return switch (value) {
+            case Enum<?> _, Boolean _, Byte _ -> 0;
+            case Long _, Integer _, Short _ ->
+                isCached(((Number) value).longValue()) ? 0 : object(value instanceof Long ? Long.BYTES : Integer.BYTES);
+            case Double _, Float _, Character _ -> object(Long.BYTES);
+            case String text -> object(REFERENCE + 6L) + array((isLatin1(text) ? 1L : 2L) * text.length());
+            case byte[] array -> array(array.length);
+            case BigInteger number -> object(24) + array(number.bitLength() / Byte.SIZE + 1L);
+            case BigDecimal number ->
+                object(24) + (number.precision() > COMPACT_DIGITS ? ofLeaf(number.unscaledValue()) : 0);
+            case LocalDateTime _ -> 3 * object(Long.BYTES);
+            default -> object(2L * Long.BYTES);
+        };
+    }
+
+    private static boolean isCached(long number) {
+        return number == (byte) number;
+    }
+
+    private static boolean isLatin1(String text) {
+        int bits = 0;
+        for (int i = 0; i < text.length(); i++) {
+            bits |= text.charAt(i);
+        }
+        return bits <= 0xFF;
+    }
+
+    private static long object(long fieldBytes) {
+        return (HEADER + fieldBytes + 7) & ~7L;
+    }
+
+    private static long array(long contentBytes) {
+        return object(Integer.BYTES + contentBytes);
+    }
+
+    /** Whatever needs no more than the process uses now is accepted, so the estimate's error refuses no state that shares nothing. */
+    void requireRoom(Object stateMachine) throws IOException {
+        Runtime runtime = Runtime.getRuntime();
+        long limit = Math.max(runtime.maxMemory() / 100 * HEAP_PERCENT, runtime.totalMemory() - runtime.freeMemory());
+        synchronized (ACCEPTED) {
+            long before = ACCEPTED.getOrDefault(stateMachine, 0L);
+            long others = ACCEPTED.values().stream().mapToLong(Long::longValue).sum() - before;
+            if (others + bytes + temporaryBytes > limit) {
+                throw new IOException(
+                        ("a restart would need about %d MiB for it and %d MiB for other groups, in a heap of %d MiB. A"
+                            + " shared object comes back once for each reference: in %s, refer to shared records by a"
+                            + " key, or raise -Xmx")
+                                .formatted(
+                                        (bytes + temporaryBytes) >> 20,
+                                        others >> 20,
+                                        runtime.maxMemory() >> 20,
+                                        largestPath));
+            }
+            ACCEPTED.put(stateMachine, bytes);
+        }
+    }
+}
