@@ -188,6 +188,19 @@ class StoredSchemaTest {
     }
 
     @Test
+    void aRollbackUnderAHoldBringsRemovedCommandsBack() {
+        begin(1, first);
+        settle();
+        simulation.leader().holdUpgrade(Duration.ofSeconds(1));
+        restartAll(second);
+        simulation.leader().holdUpgrade(Duration.ofSeconds(1));
+        snapshotAll();
+        restartAll(first);
+
+        assertThat(submit(first, new First.Pay(BigDecimal.TEN)).result()).isEqualTo(10);
+    }
+
+    @Test
     void aHeldSchemaWaitsForItsRelease() {
         begin(1, first);
         settle();

@@ -47,6 +47,8 @@ final class SchemaEntries {
     /** Whether a term began, or a member reported its code, since removed commands were last looked for. */
     private boolean hasNews;
 
+    private boolean hasWarned;
+
     SchemaEntries(LoopContext context, Service service, MemberVersions versions, Upgrades upgrades) {
         this.context = context;
         this.raft = context.raft();
@@ -131,8 +133,12 @@ final class SchemaEntries {
         if (change == Change.NARROWS && !versions.isAnyBefore(Features.UPGRADES, raft)) {
             return append(own.text());
         }
-        if (!upgrades.isHeld() && upgrades.reports().isSchemaCommon()) {
+        if (!upgrades.isSchemaHeld() && upgrades.reports().isSchemaCommon()) {
             return append(own.text());
+        }
+        if (change == Change.REPLACES && !hasWarned && hasWaited()) {
+            hasWarned = true;
+            upgrades.warnOfBreakingChange();
         }
         return change == Change.REPLACES || awaitsReports() ? Raft.NOT_LEADER : dropRemovedCommands(own, lastSchema);
     }

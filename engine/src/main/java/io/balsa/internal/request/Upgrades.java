@@ -88,12 +88,10 @@ public final class Upgrades {
     void afterApplying() {
         answerHolds();
         if (service.isOutdated() && reports().onOutdated()) {
-            String message = "node " + raft.envelope().nodeId() + " of group "
-                    + raft.envelope().groupId()
-                    + " still votes and stores the log, but applies nothing until it is upgraded: "
-                    + service.version().outdatedReason();
-            // A logger may wait for a disk, and the loop must not.
-            Thread.startVirtualThread(() -> LOG.log(System.Logger.Level.ERROR, message));
+            log(
+                    System.Logger.Level.ERROR,
+                    "still votes and stores the log, but applies nothing until it is upgraded: "
+                            + service.version().outdatedReason());
         }
     }
 
@@ -107,6 +105,22 @@ public final class Upgrades {
     /** On a leader that has applied the earlier terms: whether the log may end with a hold. */
     boolean isHeld() {
         return service.version().isHeld() || !holds.isEmpty();
+    }
+
+    /** As {@link #isHeld}, for this node's schema. */
+    boolean isSchemaHeld() {
+        return service.schemas().isOwnHeldBack() || !holds.isEmpty();
+    }
+
+    void warnOfBreakingChange() {
+        log(System.Logger.Level.WARNING, "takes no commands until its breaking change is in force: " + obstacle());
+    }
+
+    private void log(System.Logger.Level level, String event) {
+        String message = "node " + raft.envelope().nodeId() + " of group "
+                + raft.envelope().groupId() + " " + event;
+        // A logger may wait for a disk, and the loop must not.
+        Thread.startVirtualThread(() -> LOG.log(level, message));
     }
 
     /** Appends an {@code UPGRADE} entry, and returns as {@link Raft#append} does. */

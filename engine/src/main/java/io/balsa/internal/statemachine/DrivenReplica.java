@@ -269,7 +269,8 @@ public final class DrivenReplica implements Outbox {
         if (own == null || own.text().equals(inForce)) {
             return;
         }
-        String text = inForce != null && version.isHeld() ? whileHeld(own, inForce) : own.text();
+        String text =
+                inForce != null && applier.service.schemas().isOwnHeldBack() ? whileHeld(own, inForce) : own.text();
         if (!text.equals(inForce)) {
             UnsafeBuffer payload = new UnsafeBuffer(new byte[1 + text.length()]);
             payload.putByte(0, (byte) (StoredSchemas.FIRST_PART | StoredSchemas.LAST_PART));

@@ -36,6 +36,7 @@ public final class StoredSchemas {
     private static final int MIN_NOTE_LENGTH = 3072;
 
     private static final String WRITER = "writer";
+    private static final String AT_HOLD = "at-hold";
     private static final String PARTS = "parts";
 
     /** Shares the schemas' section of a snapshot. */
@@ -48,6 +49,8 @@ public final class StoredSchemas {
     private boolean defersSnapshots;
     private SchemaHistory history = SchemaHistory.EMPTY;
     private @Nullable String inForce;
+    /** In force when the present hold began, or empty for none; null without a hold. */
+    private @Nullable String atHold;
     /** The start of a schema whose last part has not been applied. */
     private String parts = "";
 
@@ -81,8 +84,18 @@ public final class StoredSchemas {
         onChange = listener;
     }
 
-    /** Reports an {@code UPGRADE} entry to the same listener. */
+    /** A rollback may return to the schema at the hold, from which the commands that a newer release removed were dropped. */
+    public boolean isOwnHeldBack() {
+        return own != null && version.isHeld() && !own.text().equals(atHold);
+    }
+
+    /** After an {@code UPGRADE} entry, which the same listener gets. */
     void onUpgrade(EntryFrame entry) {
+        if (!version.isHeld()) {
+            atHold = null;
+        } else if (atHold == null) {
+            atHold = Objects.requireNonNullElse(inForce, "");
+        }
         if (isNew(entry)) {
             onChange.accept(entry, false);
         }
@@ -256,6 +269,9 @@ public final class StoredSchemas {
         }
         Map<String, String> lines = history.toLines();
         version.addTo(lines);
+        if (atHold != null) {
+            lines.put(AT_HOLD, SchemaHistory.toLine(atHold));
+        }
         lines.put(PARTS, SchemaHistory.toLine(parts));
         if (own != null) {
             // The state has the types of this node, which differ from those in force during an upgrade.
@@ -318,6 +334,7 @@ public final class StoredSchemas {
         Map<String, String> lines =
                 section.length == 0 ? new LinkedHashMap<>() : Notes.read(SchemaHistory.NOTE, section);
         Runnable restoredVersion = version.restore(lines);
+        String held = lines.remove(AT_HOLD);
         String writer = lines.remove(WRITER);
         String restoredParts = SchemaHistory.fromLine(Objects.requireNonNullElse(lines.remove(PARTS), ""));
         SchemaHistory restored = SchemaHistory.ofLines(lines);
@@ -333,6 +350,7 @@ public final class StoredSchemas {
         }
         return () -> {
             restoredVersion.run();
+            atHold = held == null ? null : SchemaHistory.fromLine(held);
             parts = restoredParts;
             advanceTo(restored);
         };

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * at a command. All of that is judged from the entries and the releases that the run started, not from the engine's records.
  */
 final class SchemaTruth implements NodeObserver {
+    private static final int NOT_HELD = -1;
     private static final long TIMEOUT_NS = NodeOptions.DEFAULT.raft().electionTimeoutNs();
 
     /** A leader may believe a member's report until it finds that member silent. */
@@ -40,9 +41,12 @@ final class SchemaTruth implements NodeObserver {
 
     private record Position(long index, long term) {}
 
-    /** @param begun the schema whose first part came last */
+    /**
+     * @param begun the schema whose first part came last
+     * @param heldAt the schema's release when the hold began, to which a leader may return
+     */
     private record InForce(
-            @Nullable Release schema, @Nullable Release begun, int version, boolean isHeld) {}
+            @Nullable Release schema, @Nullable Release begun, int version, int heldAt) {}
 
     /** @param atNs when it started, or when it ended */
     private record Run(int node, Release release, long atNs, long lastIndexAtStart) {}
@@ -83,8 +87,9 @@ final class SchemaTruth implements NodeObserver {
         Position at = new Position(entry.index(), entry.term());
         // The leader is the first node that writes an entry of its term.
         if (!afterEntry.containsKey(at)) {
-            InForce before =
-                    at.index == 1 ? new InForce(null, null, 0, false) : after(at.index - 1, node.termAt(at.index - 1));
+            InForce before = at.index == 1
+                    ? new InForce(null, null, 0, NOT_HELD)
+                    : after(at.index - 1, node.termAt(at.index - 1));
             afterEntry.put(
                     at,
                     switch (entry.type()) {
@@ -108,25 +113,28 @@ final class SchemaTruth implements NodeObserver {
             if (before.schema instanceof Release earlier) {
                 require(earlier.family() == begun.family(), "%s appends %s after %s", leader, begun, earlier);
                 if (begun.version() > earlier.version()) {
-                    requireReady(leader, before, begun.version());
+                    requireReady(
+                            leader, before.heldAt != NOT_HELD && before.heldAt != begun.version(), begun.version());
                 }
             }
         }
-        return new InForce((flags & 2) != 0 ? begun : before.schema, begun, before.version, before.isHeld);
+        return new InForce((flags & 2) != 0 ? begun : before.schema, begun, before.version, before.heldAt);
     }
 
     private InForce onUpgrade(Node leader, InForce before, int value) {
         if (value < 0) {
-            return new InForce(before.schema, before.begun, before.version, value == -1);
+            int release = before.schema == null ? 0 : before.schema.version();
+            int heldAt = before.heldAt == NOT_HELD ? release : before.heldAt;
+            return new InForce(before.schema, before.begun, before.version, value == -1 ? heldAt : NOT_HELD);
         }
         require(value > before.version, "%s appends version %d after %d", leader, value, before.version);
-        requireReady(leader, before, value);
-        return new InForce(before.schema, before.begun, value, false);
+        requireReady(leader, before.heldAt != NOT_HELD, value);
+        return new InForce(before.schema, before.begun, value, NOT_HELD);
     }
 
-    private void requireReady(Node leader, InForce before, int release) {
+    private void requireReady(Node leader, boolean isHeld, int release) {
         long nowNs = clock.getAsLong();
-        require(!before.isHeld, "%s appends release %d during a hold", leader, release);
+        require(!isHeld, "%s appends release %d during a hold", leader, release);
         long ready = Stream.concat(running.values().stream(), ended.stream().filter(run -> nowNs - run.atNs < STALE_NS))
                 .filter(run -> run.release.version() >= release)
                 .map(Run::node)
