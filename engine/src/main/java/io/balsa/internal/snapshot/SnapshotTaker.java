@@ -234,7 +234,10 @@ public final class SnapshotTaker {
                 new SnapshotOutput(new Pacer(config.cpuPercent(), System::nanoTime, LockSupport::parkNanos));
         output = out;
         service.setPaused(state.isPausing());
-        if (state.isWrittenByLoop() && !state.isPausing()) {
+        if (state.isPausing()) {
+            // The delay counts from the end, or a long pause that fails would be repeated with no gap.
+            tasks.submit(() -> finish(write(head, state, out)), this::written, e -> failed(e, owner.nowNs()));
+        } else if (state.isWrittenByLoop()) {
             writeHere(head, state, out, nowNs);
         } else {
             tasks.submit(() -> finish(write(head, state, out)), this::written, e -> failed(e, nowNs));

@@ -192,6 +192,32 @@ class PausingSnapshotsTest {
     }
 
     @Test
+    void aLongPauseThatFailsIsNotRepeatedAtOnce() {
+        afterWriting = (_, _) -> {
+            cluster.turns(10_000);
+            throw new IOException("refused");
+        };
+        pause(cluster.leader());
+        finish(cluster.leader().id);
+
+        cluster.turns(1_000);
+        assertThat(writers).isEmpty();
+        cluster.until("the retry", () -> !writers.isEmpty());
+    }
+
+    @Test
+    void aPausedLeaderThatIsStoppedHandsOver() {
+        Node leader = cluster.leader();
+        pause(leader);
+
+        leader.loop.onStopping();
+        cluster.turns(100);
+
+        assertThat(leader.loop.isQuiet()).isTrue();
+        assertThat(cluster.leader()).isNotSameAs(leader);
+    }
+
+    @Test
     void aSnapshotCanEndThePauseBeforeItIsWritten() {
         afterWriting = (_, resume) -> {
             resume.run();

@@ -75,7 +75,10 @@ final class SnapshotTrouble {
                 requests.add(new Plan.Timed(atMs, new DiskAction.TakeSnapshot(node)));
             }
         }
-        return plan.with(parameters.with(Parameter.SNAPSHOT_PAUSES, 1)).and(requests);
+        // A piece of work is one wait for the disk, which must not reach the lowest stall limit unless it is stalled.
+        int workUs = Math.min(parameters.get(Parameter.SNAPSHOT_WORK_US), 800 * parameters.get(Parameter.ELECTION_MS));
+        return plan.with(parameters.with(Parameter.SNAPSHOT_PAUSES, 1).with(Parameter.SNAPSHOT_WORK_US, workUs))
+                .and(requests);
     }
 
     /** Whether all nodes acknowledge only what a power cut leaves. */

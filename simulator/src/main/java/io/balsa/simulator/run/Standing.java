@@ -156,6 +156,10 @@ final class Standing {
                     // (Rule 16). A host also notices the stall by itself, and hands over.
                     return;
                 }
+                if (leader.storage().isStalled() && slowest.get(Parameter.SNAPSHOT_PAUSES) != 0) {
+                    // A snapshot syncs with page-cache too, so its pause would never end (Rule 74).
+                    return;
+                }
                 throw new LivenessException(
                         Demand.A_LEADER_STAYS,
                         leader + " led in term " + term + ", and a majority saw it, but it was deposed; " + describe());
