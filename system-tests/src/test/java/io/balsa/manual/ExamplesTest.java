@@ -2,6 +2,7 @@ package io.balsa.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.harness.Program;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,6 +74,27 @@ class ExamplesTest {
         }
         assertThat(sources).hasSizeGreaterThan(5);
         assertThat(errorsOf(sources)).isEmpty();
+    }
+
+    @Test
+    @Tag("thorough")
+    void theExampleOfAReleasePrintsWhatItsCommentsSay() throws IOException {
+        Path page = ROOT.resolve("docs/releasing.md");
+        String text = Files.readString(page);
+        for (Matcher example = EXAMPLE.matcher(text); example.find(); ) {
+            write(page, 0, example.group(1));
+        }
+        List<String> expected = Pattern.compile("println.*// (.*)")
+                .matcher(text)
+                .results()
+                .map(line -> line.group(1))
+                .toList();
+
+        String output = Program.plainJava(Program.JVM_ARGS, folder.resolve("WalletUpgrade.java"))
+                .run(0);
+
+        assertThat(expected).isNotEmpty();
+        assertThat(output.lines()).containsSequence(expected);
     }
 
     private static List<Path> pages() throws IOException {

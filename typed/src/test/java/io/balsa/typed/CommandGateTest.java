@@ -19,9 +19,11 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -192,6 +194,20 @@ class CommandGateTest {
                     .as("seed %d", seed)
                     .isEqualTo(value);
         }
+    }
+
+    record Prices(NavigableSet<Long> all) {}
+
+    @Test
+    void aDescendingReplyKeepsTheBytesOfTheReleaseWhoseSchemaIsInForce() {
+        var protocol = Protocol.binary(Long.class, Long.class, Prices.class);
+        var ascending = new TreeSet<>(List.of(99L, 101L));
+        var current = gate(protocol, textOf(protocol));
+        var released = gate(protocol, textOf(protocol).replace("reply-order kept\n", ""));
+
+        assertThat(protocol.encodeMessage(new Prices(ascending), current))
+                .isEqualTo(protocol.encodeMessage(new Prices(ascending.descendingSet()), released))
+                .isNotEqualTo(protocol.encodeMessage(new Prices(ascending.descendingSet()), current));
     }
 
     private static String textOf(Protocol<?, ?, ?> protocol) {

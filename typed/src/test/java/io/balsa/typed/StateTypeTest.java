@@ -16,12 +16,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -54,7 +56,15 @@ class StateTypeTest {
         private final ToLongFunction<S> unwrap;
 
         Counter(StateType<S> type, LongFunction<S> wrap, ToLongFunction<S> unwrap) {
-            super(protocol, type, wrap.apply(0));
+            this(protocol, type, wrap, unwrap);
+        }
+
+        Counter(
+                Protocol<Long, String, Long> codecs,
+                StateType<S> type,
+                LongFunction<S> wrap,
+                ToLongFunction<S> unwrap) {
+            super(codecs, type, wrap.apply(0));
             this.wrap = wrap;
             this.unwrap = unwrap;
         }
@@ -246,6 +256,50 @@ class StateTypeTest {
             cluster.restart(follower, this::first);
 
             assertThat(cluster.submit(1)).isEqualTo(11);
+        }
+    }
+
+    @Test
+    void aSnapshotWithoutASchemaIsConverted() {
+        var released = Protocol.of(Long.class, String.class, Long.class, JacksonCodecs.json()::create);
+        try (Releases cluster =
+                new Releases(1, released, () -> new Counter<>(released, FIRST, sum -> sum, sum -> sum))) {
+            cluster.submit(5);
+            cluster.snapshot();
+            cluster.submit(5);
+
+            cluster.restart(1, this::third);
+
+            assertThat(cluster.submit(1)).isEqualTo(11);
+        }
+    }
+
+    @Test
+    void anOldMemberCatchesUpFromTheSnapshotOfAConvertedLeader() {
+        try (Releases cluster = new Releases(3, protocol, this::first)) {
+            cluster.simulation.leader().holdUpgrade(Duration.ofSeconds(1));
+            cluster.settle();
+            Node old = cluster.simulation.node(3);
+            old.crash();
+            for (int round = 0; round < 6; round++) {
+                if (round == 3) {
+                    cluster.restart(1, this::second);
+                    cluster.restart(2, this::second);
+                }
+                IntStream.range(0, 20).forEach(_ -> cluster.submit(1));
+                cluster.snapshot();
+            }
+            Node leader = cluster.simulation.leader();
+            long lastOldSnapshot = leader.snapshots().getFirst().index();
+
+            cluster.restart(3, this::first);
+
+            assertThat(old.snapshots().getFirst().index()).isGreaterThanOrEqualTo(lastOldSnapshot);
+            assertThat(old.appliedIndex()).isEqualTo(leader.appliedIndex());
+            cluster.restart(3, this::second);
+            leader.releaseUpgrade(Duration.ofSeconds(1));
+            cluster.settle();
+            assertThat(leader.snapshots().getFirst().index()).isGreaterThan(lastOldSnapshot + 60);
         }
     }
 }

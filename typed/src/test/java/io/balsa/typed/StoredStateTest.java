@@ -75,6 +75,24 @@ class StoredStateTest {
                 .hasMessageContainingAll("the default of OtherDefault.credit changed", "convertedTo");
     }
 
+    record Key(long price, long time) {}
+
+    record SwappedKey(long time, long price) {}
+
+    record ByPrice(Table<Key, Long> rows) {}
+
+    record ByTime(Table<SwappedKey, Long> rows) {}
+
+    @Test
+    void aBreakingChangeDoesNotReorderATable(@TempDir Path directory) {
+        Path file = directory.resolve("book.schema");
+        SchemaFile.check(file, withState(protocol, new ByPrice(new Table<>())));
+
+        assertThatThrownBy(() ->
+                        SchemaFile.check(file, withState(protocol.withBreakingChange(1), new ByTime(new Table<>()))))
+                .hasMessageContaining("how a Table sorts");
+    }
+
     @Test
     void aBreakingChangeStillNarrowsANumberThatFits() {
         assertThat(afterBreakingChange(5L, 0)).isNull();

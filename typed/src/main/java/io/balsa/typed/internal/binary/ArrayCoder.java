@@ -47,7 +47,10 @@ record ArrayCoder(Class<?> elementType, Coder element, MethodHandle getter, Meth
                     System.arraycopy(array, 0, longer, 0, i);
                     array = longer;
                 }
-                setter.invokeExact(array, i, element.readNullable(in));
+                Object next = element.readNullable(in);
+                Input.require(
+                        next != null || !elementType.isPrimitive(), "an array of primitives cannot hold a stored null");
+                setter.invokeExact(array, i, next);
             }
         } catch (Throwable e) {
             throw RecordCoder.unchecked(e);

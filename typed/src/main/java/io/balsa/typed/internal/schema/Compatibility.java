@@ -151,6 +151,7 @@ public final class Compatibility {
             changes.add("components of the key " + newName.name()
                     + " were reordered or removed, which changes how a Table sorts"
                     + (isState ? CONVERT : " (keep them as they were)"));
+            misreadings.add(changes.getLast());
         }
         for (Member member : oldKey.members()) {
             if (newKey.member(member.name()) instanceof Member kept) {
