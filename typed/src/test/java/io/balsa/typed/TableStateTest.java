@@ -189,6 +189,74 @@ class TableStateTest {
                 .isInstanceOf(UnsupportedOperationException.class);
     }
 
+    @Test
+    void aConstructorMustNotMakeANestedListMutable() {
+        record Grid(List<List<Long>> lines) {
+            Grid {
+                lines = lines.stream().<List<Long>>map(ArrayList::new).toList();
+            }
+        }
+        record Note(Optional<List<Long>> tags) {
+            Note {
+                tags = tags.map(ArrayList::new);
+            }
+        }
+        record Parcel(Box<List<Long>> box) {
+            Parcel {
+                box = new Box<>(new ArrayList<>(box.content()));
+            }
+        }
+        Table<Long, Record> table = new Table<>();
+        List<Long> list = List.of(1L);
+
+        assertThatThrownBy(() -> table.put(1L, new Grid(List.of(list)))).hasMessageContaining("Grid copies lines");
+        assertThatThrownBy(() -> table.put(1L, new Note(Optional.of(list)))).hasMessageContaining("Note copies tags");
+        assertThatThrownBy(() -> table.put(1L, new Parcel(new Box<>(list)))).hasMessageContaining("Parcel copies box");
+        assertThat(table).isEmpty();
+    }
+
+    /** A restored replica builds its lists in another way than one that applied the commands. */
+    @Test
+    void equalListsBehaveAlikeHoweverTheyWereBuilt() {
+        for (List<Long> list : List.of(
+                List.of(1L),
+                new ArrayList<>(List.of(1L)),
+                LongStream.of(1).boxed().toList())) {
+            List<Long> stored = Objects.requireNonNull(new Table<>(Map.of(1L, list)).get(1L));
+
+            assertThatThrownBy(() -> stored.contains(null)).isInstanceOf(NullPointerException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aRowThatChangedInPlaceFailsTheSnapshotAndShowsInTheHashOnceItIsWritten(Format format) {
+        record Leaky(List<Long> items) {
+            static final List<List<Long>> BACKING = new ArrayList<>();
+
+            Leaky {
+                BACKING.add(new ArrayList<>(items));
+                items = Collections.unmodifiableList(BACKING.getLast());
+            }
+        }
+        record State(Table<Long, Leaky> rows) {}
+        Map<Long, Leaky> rows = Map.of(1L, new Leaky(List.of(1L)));
+        State sound = new State(new Table<>(rows));
+        var machine = machine(format, new State(new Table<>()));
+        var keeper = new StateKeeper<>(format.protocol().stateCodec(State.class), () -> machine.state, false);
+        machine.state.rows().putAll(rows);
+
+        Leaky.BACKING.getLast().add(2L);
+
+        assertThat(hash(machine.state)).isEqualTo(hash(sound));
+        for (long largeBytes : new long[] {0, Long.MAX_VALUE}) {
+            assertThatThrownBy(() -> written(keeper.snapshot(() -> null, largeBytes)))
+                    .hasMessageContaining("different state");
+        }
+        machine.state.rows().putAll(rows);
+        assertThat(hash(machine.state)).isNotEqualTo(hash(sound));
+    }
+
     @ParameterizedTest
     @EnumSource
     void theOtherPartsOfTheStateAreStillVerified(Format format) {

@@ -72,10 +72,25 @@ final class ImmutableValues {
         @Nullable Object[] kept = componentsOf(copy, getters);
         for (int i = 0; i < kept.length; i++) {
             if (kept[i] != components[i]) {
-                TableTypes.requireUnmodifiable(record.getClass(), i, kept[i]);
+                requireUnmodifiable(record.getClass(), i, kept[i]);
             }
         }
         return copy;
+    }
+
+    /** Checks every list in a component that the constructor has replaced. */
+    private static void requireUnmodifiable(Class<?> owner, int position, @Nullable Object value) {
+        TableTypes.requireUnmodifiable(owner, position, value);
+        Collection<?> items = switch (value) {
+            case Record record -> Arrays.asList(componentsOf(record, GETTERS.get(record.getClass())));
+            case Optional<?> optional -> optional.stream().toList();
+            case Collection<?> elements -> elements;
+            case Map<?, ?> map -> map.values();
+            case null, default -> List.of();
+        };
+        for (Object item : items) {
+            requireUnmodifiable(owner, position, item);
+        }
     }
 
     private static @Nullable Object[] componentsOf(Object record, MethodHandle[] getters) {
@@ -94,10 +109,11 @@ final class ImmutableValues {
         @Nullable Object[] elements = collection.toArray();
         boolean isChanged = replaceAll(elements);
         Class<?> type = collection.getClass();
-        if (!isChanged && (type == SHORT_LIST || type == LONG_LIST)) {
-            return collection;
-        }
         List<@Nullable Object> list = Arrays.asList(elements);
+        if (!isChanged && (type == SHORT_LIST || type == LONG_LIST)) {
+            // Copies only a list from Stream.toList(), whose contains(null) differs from a restored list's.
+            return list.contains(null) ? collection : List.copyOf(collection);
+        }
         if (Container.of(type) instanceof Container container && container.isPersistent()) {
             if (!isChanged) {
                 return collection;
