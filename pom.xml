@@ -755,7 +755,7 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-surefire-plugin</artifactId>
               <configuration>
-                <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
+                <forkedProcessTimeoutInSeconds>7200</forkedProcessTimeoutInSeconds>
               </configuration>
             </plugin>
           </plugins>

@@ -19,6 +19,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Ratis and SOFAJRaft reserve for each of their three nodes as if it were alone. -->
     <balsa.test.heap>2g</balsa.test.heap>
+    <!-- The tests measure nothing, so they need not be the only JMH run on the machine. -->
+    <balsa.test.flags>-Djmh.ignoreLock=true</balsa.test.flags>
     <jraft.version>1.3.15</jraft.version>
     <ratis.version>3.3.0</ratis.version>
     <microraft.version>0.7</microraft.version>

@@ -96,6 +96,7 @@ class BenchmarksRunTest {
                 .param("payload", Integer.toString(payload))
                 .param("logged", "100")
                 .param("profile", "low-latency")
+                .param("rows", "1000")
                 .param("window", Integer.toString(window))
                 .addProfiler(GCProfiler.class)
                 .shouldFailOnError(true)
