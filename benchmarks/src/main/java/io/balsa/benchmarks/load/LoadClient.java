@@ -59,7 +59,7 @@ public final class LoadClient implements AutoCloseable {
                 .map(bytes -> bytes - allocatedBefore)
                 .findAny();
         return new Measured(
-                pace, sent() - firstToken, tookNs, cpuNs, busiestNs, allocated, recording.latencies(), true);
+                pace, sent() - firstToken, tookNs, cpuNs, busiestNs, allocated, recording.latencies(), true, null);
     }
 
     /**

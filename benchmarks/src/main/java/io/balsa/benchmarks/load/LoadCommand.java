@@ -14,7 +14,8 @@ import picocli.CommandLine.Mixin;
                 "Three nodes of one peer, in one process or in one each, and a client that keeps a window of commands"
                     + " under way or sends at a rate. Latencies, in microseconds, count from the moment a command was"
                     + " due. Processor time of a command is that of all nodes and the client, and that of the nodes'"
-                    + " busiest thread.")
+                    + " busiest thread. Bytes written and syncs per command are the disk's own counts, for all nodes"
+                    + " and any other process.")
 public final class LoadCommand extends MeasureCommand {
     @Mixin
     private LoadOptions options = new LoadOptions();
@@ -27,7 +28,7 @@ public final class LoadCommand extends MeasureCommand {
     @Override
     protected int run(PrintWriter out) throws Exception {
         out.printf(
-                "%14s %12s %10s %10s %10s %10s %10s %10s %9s %8s %8s%n",
+                "%14s %12s %10s %10s %10s %10s %10s %10s %9s %8s %8s %10s %8s%n",
                 "pace",
                 "commands/s",
                 "p50 us",
@@ -38,16 +39,31 @@ public final class LoadCommand extends MeasureCommand {
                 "max us",
                 "cpu us/c",
                 "busiest",
-                "bytes/c");
+                "bytes/c",
+                "written/c",
+                "syncs/c");
         out.flush();
-        new LoadRun(options).run(measured -> print(out, measured));
+        new LoadRun(options, measured -> print(out, measured), idle -> print(out, idle)).run();
         return 0;
+    }
+
+    private void print(PrintWriter out, LoadReport.Idle idle) {
+        String nodes = options.processes()
+                ? String.format(Locale.ROOT, "all nodes %.1f %%,", idle.nodesPercent())
+                : "nodes and";
+        out.printf(
+                Locale.ROOT,
+                "%d idle clients, no commands: %s clients %.1f %% of one processor. Beside them:%n",
+                idle.clients(),
+                nodes,
+                idle.processPercent());
+        out.flush();
     }
 
     private static void print(PrintWriter out, Measured measured) {
         out.printf(
                 Locale.ROOT,
-                "%14s %,12.0f %10.1f %10.1f %10.1f %10.1f %10.1f %10.0f %9.2f %8s %8s%s%n",
+                "%14s %,12.0f %10.1f %10.1f %10.1f %10.1f %10.1f %10.0f %9.2f %8s %8s %10s %8s%s%n",
                 measured.pace().word(),
                 measured.throughput(),
                 measured.us(50),
@@ -59,6 +75,8 @@ public final class LoadCommand extends MeasureCommand {
                 measured.cpuUs(),
                 known("%.2f", measured.busiestUs()),
                 known("%.3f", measured.allocatedPerCommand()),
+                known("%,.0f", measured.diskBytesPerCommand()),
+                known("%.4f", measured.syncsPerCommand()),
                 remark(measured));
         out.flush();
     }

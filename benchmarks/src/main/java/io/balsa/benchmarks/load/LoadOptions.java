@@ -69,6 +69,14 @@ final class LoadOptions extends PeerOptions {
                     + " session and one command in flight; for balsa, aeron and floor (default: one client).")
     private @Nullable Integer clients;
 
+    @Option(
+            names = "--idle-clients",
+            paramLabel = "N",
+            description =
+                    "For balsa: afterwards connects so many clients that make no calls, measures the processor time"
+                            + " without commands, and repeats the loads beside them (default: 0).")
+    private int idleClients;
+
     @Override
     public void check() {
         super.check();
@@ -95,7 +103,14 @@ final class LoadOptions extends PeerOptions {
         if (clients != null) {
             checkClients();
         }
+        if (idleClients < 0 || (idleClients > 0 && !peer().name().equals("balsa"))) {
+            throw new IllegalArgumentException("--idle-clients is 0 or more, and needs --peer balsa");
+        }
         paces();
+    }
+
+    int idleClients() {
+        return idleClients;
     }
 
     private void checkClients() {

@@ -14,10 +14,24 @@ import org.jspecify.annotations.Nullable;
  * @param subject who was measured
  * @param place   of the client
  * @param paces   what was measured, in order
+ * @param idle    null without idle clients
+ * @param besideIdle the paces again, beside the idle clients
  */
-public record LoadReport(Subject subject, String place, List<PaceReport> paces) {
+public record LoadReport(
+        Subject subject,
+        String place,
+        List<PaceReport> paces,
+        @Nullable Idle idle,
+        List<PaceReport> besideIdle) {
     /** The percentiles that tables show. A curve has a point for each. */
     public static final List<Double> PERCENTILES = List.of(50.0, 90.0, 99.0, 99.9, 99.99);
+
+    /**
+     * The cost of idle clients while no command is sent, in percent of one processor.
+     *
+     * @param nodesPercent of all node processes together; 0 if the nodes run in the clients' process
+     */
+    public record Idle(int clients, double nodesPercent, double processPercent) {}
 
     /**
      * One pace.
@@ -31,6 +45,8 @@ public record LoadReport(Subject subject, String place, List<PaceReport> paces) 
      * @param allocatedBytes by the threads of the engine, for each command; null where they cannot be told from others
      * @param p50Us          and so on: latencies in microseconds
      * @param busiestUs      processor time of a command on the thread of the nodes that works most; null where that is not known
+     * @param diskBytes      written for each command, by all nodes; null if unknown
+     * @param syncs          of the disk for each command; null if unknown
      * @param curve          pairs of percentile and latency in microseconds
      */
     public record PaceReport(
@@ -46,6 +62,8 @@ public record LoadReport(Subject subject, String place, List<PaceReport> paces) 
             double p999Us,
             double maxUs,
             @Nullable Double busiestUs,
+            @Nullable Double diskBytes,
+            @Nullable Double syncs,
             List<double[]> curve) {
         private static final int TICKS_PER_HALF_DISTANCE = 4;
         private static final double US = 1000.0;
@@ -64,6 +82,8 @@ public record LoadReport(Subject subject, String place, List<PaceReport> paces) 
                     one.us(99.9),
                     one.us(100),
                     one.busiestUs(),
+                    one.diskBytesPerCommand(),
+                    one.syncsPerCommand(),
                     curve(one.latencies()));
         }
 

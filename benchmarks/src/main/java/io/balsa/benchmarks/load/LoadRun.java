@@ -11,10 +11,12 @@ import io.balsa.benchmarks.process.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** One cluster of one peer under one client, for as many paces as are asked for, one after the other. */
 final class LoadRun {
@@ -35,40 +37,36 @@ final class LoadRun {
     private static final int MOST_WARMUPS = 5;
 
     private final LoadOptions options;
+    private final Consumer<Measured> onMeasured;
+    private final Consumer<LoadReport.Idle> onIdle;
     private boolean isWarm;
+    private boolean hasLostCommands;
+    private long sent;
 
-    LoadRun(LoadOptions options) {
+    /** The listeners get each result as soon as it is known. */
+    LoadRun(LoadOptions options, Consumer<Measured> onMeasured, Consumer<LoadReport.Idle> onIdle) {
         this.options = options;
+        this.onMeasured = onMeasured;
+        this.onIdle = onIdle;
     }
 
     /**
      * Runs, and writes the report where the options say.
      *
-     * @param onMeasured told of every pace as it ends
      * @throws IllegalStateException when a command was lost, or applied by no majority
      */
-    void run(Consumer<Measured> onMeasured) throws Exception {
-        List<Measured> all = new ArrayList<>();
-        runOnce(onMeasured.andThen(all::add));
-        Path file = options.report();
-        if (file != null) {
-            for (Measured one : all) {
-                ReportFiles.write(file, one.pace().word(), one.latencies());
-            }
-            List<PaceReport> paces = all.stream().map(PaceReport::of).toList();
-            ReportFiles.write(
-                    file, new LoadReport(options.subject(), options.place().word(), paces));
-        }
-    }
-
-    private void runOnce(Consumer<Measured> onMeasured) throws Exception {
+    void run() throws Exception {
         Path directory = Directories.temporary(options.peer().name());
         try {
             Spec spec = options.prepare(directory);
             try (Cluster cluster = start(spec)) {
                 AtExit atExit = AtExit.add("close the nodes", cluster::close);
                 try {
-                    measure(cluster, spec, onMeasured);
+                    LoadReport report = measureAll(cluster, spec);
+                    Path file = options.report();
+                    if (file != null) {
+                        ReportFiles.write(file, report);
+                    }
                 } finally {
                     atExit.forget();
                 }
@@ -90,23 +88,54 @@ final class LoadRun {
                 : options.peer().start(spec);
     }
 
-    private void measure(Cluster cluster, Spec spec, Consumer<Measured> onMeasured) throws Exception {
+    private LoadReport measureAll(Cluster cluster, Spec spec) throws Exception {
+        String place = options.place().word();
+        List<PaceReport> paces;
         try (LoadClient client = connect(cluster, spec)) {
             warmUp(cluster, client);
-            for (Pace pace : options.paces()) {
-                boolean mayFail = pace.isOpen() && pace != options.paces().getFirst();
-                Measured measured = mayFail ? climb(cluster, client, pace) : measure(cluster, client, pace);
-                onMeasured.accept(measured);
-                if (measured.isLost()) {
-                    requireAlike(cluster);
-                    return;
-                }
-                if (measured.isOverloaded()) {
-                    break;
-                }
-            }
-            requireApplied(cluster, client.sent());
+            paces = measurePaces(cluster, client, "");
         }
+        if (options.idleClients() == 0) {
+            return new LoadReport(options.subject(), place, paces, null, List.of());
+        }
+        try (IdleClients clients = new IdleClients(cluster)) {
+            clients.connect(options.idleClients());
+            // The compilers are still at work on the code that connects.
+            Thread.sleep(Duration.ofSeconds(options.warmupS()));
+            LoadReport.Idle idle = clients.measure(Duration.ofSeconds(options.seconds()));
+            onIdle.accept(idle);
+            try (LoadClient client = connect(cluster, spec)) {
+                client.run(options.paces().getFirst(), options.warmupS() * SECOND_NS);
+                return new LoadReport(options.subject(), place, paces, idle, measurePaces(cluster, client, "-idle"));
+            }
+        }
+    }
+
+    /** {@code suffix}: for the names of the raw histograms. */
+    private List<PaceReport> measurePaces(Cluster cluster, LoadClient client, String suffix)
+            throws IOException, InterruptedException {
+        List<PaceReport> reports = new ArrayList<>();
+        Path file = options.report();
+        for (Pace pace : options.paces()) {
+            boolean mayFail = pace.isOpen() && !reports.isEmpty();
+            Measured measured = mayFail ? climb(cluster, client, pace) : measure(cluster, client, pace);
+            onMeasured.accept(measured);
+            reports.add(PaceReport.of(measured));
+            if (file != null) {
+                ReportFiles.write(file, pace.word() + suffix, measured.latencies());
+            }
+            hasLostCommands |= measured.isLost();
+            if (measured.isOverloaded()) {
+                break;
+            }
+        }
+        sent += client.sent();
+        if (hasLostCommands) {
+            requireAlike(cluster);
+        } else {
+            requireApplied(cluster, sent);
+        }
+        return reports;
     }
 
     private LoadClient connect(Cluster cluster, Spec spec) throws Exception {
@@ -127,8 +156,17 @@ final class LoadRun {
         } else {
             client.run(pace, SETTLE_NS);
         }
+        DiskWrites before = diskWrites();
         Measured measured = client.run(pace, options.seconds() * SECOND_NS);
+        DiskWrites after = diskWrites();
+        if (before != null && after != null) {
+            measured = measured.with(after.since(before));
+        }
         return isWarm ? measured : measured.cold();
+    }
+
+    private @Nullable DiskWrites diskWrites() throws IOException {
+        return options.machines().areGiven() ? null : DiskWrites.under(Path.of(System.getProperty("java.io.tmpdir")));
     }
 
     /**

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param allocated bytes, by the nodes' own threads in that time; empty where they cannot be told from others
  * @param latencies in nanoseconds, from when a command was due to its answer
  * @param isWarm    whether this JVM compiled no more when it began
+ * @param written   to the disk in that time; null if it was not counted
  */
 public record Measured(
         Pace pace,
@@ -25,7 +26,8 @@ public record Measured(
         OptionalLong busiestNs,
         OptionalLong allocated,
         Histogram latencies,
-        boolean isWarm) {
+        boolean isWarm,
+        @Nullable DiskWrites written) {
     private static final double SECOND_NS = 1e9;
     private static final double ENOUGH = 0.99;
 
@@ -34,12 +36,26 @@ public record Measured(
 
     /** A pace at which commands were refused or lost. */
     static Measured lost(Pace pace) {
-        return new Measured(pace, 0, 0, 0, OptionalLong.empty(), OptionalLong.empty(), new Histogram(3), true);
+        return new Measured(pace, 0, 0, 0, OptionalLong.empty(), OptionalLong.empty(), new Histogram(3), true, null);
     }
 
     /** The same, begun before this JVM had compiled everything. */
     Measured cold() {
-        return new Measured(pace, commands, ns, cpuNs, busiestNs, allocated, latencies, false);
+        return new Measured(pace, commands, ns, cpuNs, busiestNs, allocated, latencies, false, written);
+    }
+
+    Measured with(DiskWrites writes) {
+        return new Measured(pace, commands, ns, cpuNs, busiestNs, allocated, latencies, isWarm, writes);
+    }
+
+    @Nullable
+    Double diskBytesPerCommand() {
+        return written == null || commands == 0 ? null : (double) written.bytes() / commands;
+    }
+
+    @Nullable
+    Double syncsPerCommand() {
+        return written == null || commands == 0 ? null : (double) written.syncs() / commands;
     }
 
     /** Whether commands were refused or lost. */

@@ -17,6 +17,11 @@ public interface Cluster extends AutoCloseable {
         throw new UnsupportedOperationException("this peer is measured with one client only");
     }
 
+    /** Connects a remote client that makes no further calls. */
+    default AutoCloseable connectIdle() {
+        throw new UnsupportedOperationException("this peer is measured without idle clients");
+    }
+
     /** Commands that each node's state machine applied, in the order of the nodes. */
     long[] applied() throws IOException, InterruptedException;
 

@@ -14,6 +14,11 @@ public interface DistributedPeer extends Peer {
     /** Connects a client to nodes that run elsewhere, and waits until it can send. */
     Session connect(Spec spec, Members members, Replies replies) throws Exception;
 
+    /** See {@link Cluster#connectIdle}. */
+    default AutoCloseable connectIdle(Spec spec, Members members) {
+        throw new UnsupportedOperationException(name() + " is measured without idle clients");
+    }
+
     /** How long nothing may be heard from a leader before its followers act. */
     Duration electionTimeout(Spec spec);
 

@@ -211,6 +211,11 @@ public final class ProcessCluster implements Cluster {
     }
 
     @Override
+    public AutoCloseable connectIdle() {
+        return peer.connectIdle(spec, ground().members());
+    }
+
+    @Override
     public long[] applied() throws IOException, InterruptedException {
         return facts().stream().mapToLong(NodeFacts::applied).toArray();
     }

@@ -24,11 +24,13 @@ class PercentileTablesTest {
         List<double[]> curve = IntStream.range(0, 5)
                 .mapToObj(at -> new double[] {LoadReport.PERCENTILES.get(at), p99Us * (1 << at) / 4})
                 .toList();
-        return new PaceReport("rate-" + offered, offered, achieved, true, true, 1, null, 0, 0, 0, 0, null, curve);
+        return new PaceReport(
+                "rate-" + offered, offered, achieved, true, true, 1, null, 0, 0, 0, 0, null, null, null, curve);
     }
 
     private void ran(String mode, int repetition, PaceReport... paces) throws IOException {
-        LoadReport report = new LoadReport(new Subject("aeron", "1", mode, "", "fsync", 256), "remote", List.of(paces));
+        LoadReport report = new LoadReport(
+                new Subject("aeron", "1", mode, "", "fsync", 256), "remote", List.of(paces), null, List.of());
         ReportFiles.write(directory.resolve("default/aeron-" + mode + "-" + repetition + ".json"), report);
     }
 

@@ -29,7 +29,7 @@ class ReportTest {
 
     private void ran(String row, String peer, String mode, int repetition, LoadReport.PaceReport... paces)
             throws IOException {
-        LoadReport report = new LoadReport(subject(peer, mode), "remote", List.of(paces));
+        LoadReport report = new LoadReport(subject(peer, mode), "remote", List.of(paces), null, List.of());
         ReportFiles.write(directory.resolve(row).resolve(peer + "-" + mode + "-" + repetition + ".json"), report);
     }
 
@@ -55,6 +55,8 @@ class ReportTest {
                 4 * p50Us,
                 8 * p50Us,
                 1.5,
+                null,
+                null,
                 List.of(new double[] {0, p50Us / 2}, new double[] {50, p50Us}, new double[] {99.9, 4 * p50Us}));
     }
 
@@ -72,7 +74,21 @@ class ReportTest {
 
     private static LoadReport.PaceReport slow(String word, double p50Us, double throughput) {
         return new LoadReport.PaceReport(
-                word, 0, throughput, true, true, 6, 0.5, p50Us, 2 * p50Us, 4 * p50Us, 8 * p50Us, 1.5, List.of());
+                word,
+                0,
+                throughput,
+                true,
+                true,
+                6,
+                0.5,
+                p50Us,
+                2 * p50Us,
+                4 * p50Us,
+                8 * p50Us,
+                1.5,
+                null,
+                null,
+                List.of());
     }
 
     @Test
@@ -254,8 +270,8 @@ class ReportTest {
     @Test
     void whatBeganWhileItsJvmCompiledIsMarked() throws IOException {
         LoadReport.PaceReport warm = pace("window-1", 20, 1000);
-        LoadReport.PaceReport cold =
-                new LoadReport.PaceReport("window-1", 0, 1000, true, false, 0.1, 0.5, 20, 40, 80, 160, null, List.of());
+        LoadReport.PaceReport cold = new LoadReport.PaceReport(
+                "window-1", 0, 1000, true, false, 0.1, 0.5, 20, 40, 80, 160, null, null, null, List.of());
         ran(ROW, "balsa", "low-latency", 1, warm);
         ran(ROW, "jraft", "blocking-apply", 1, cold);
         assertThat(new CellTables(results()).text()).containsOnlyOnce("20.0 (20.0–20.0) still compiling");
@@ -269,8 +285,8 @@ class ReportTest {
                 .contains(
                         "window 256, the same on the nodes' busiest thread | 1.5 (1.5–1.5) | 1.5 (1.5–1.5), **1.0×**");
 
-        LoadReport.PaceReport elsewhere =
-                new LoadReport.PaceReport("window-1", 0, 1000, true, true, 0.1, 0.5, 20, 40, 80, 160, null, List.of());
+        LoadReport.PaceReport elsewhere = new LoadReport.PaceReport(
+                "window-1", 0, 1000, true, true, 0.1, 0.5, 20, 40, 80, 160, null, null, null, List.of());
         ran(ROW, "jraft", "blocking-apply", 1, elsewhere);
         assertThat(new CellTables(results()).text()).doesNotContain("window 1, the same on the nodes'");
     }
@@ -286,7 +302,21 @@ class ReportTest {
 
     private static LoadReport.PaceReport frugal(String word, double p50Us, double throughput) {
         return new LoadReport.PaceReport(
-                word, 0, throughput, true, true, 0.1, 0.5, p50Us, 2 * p50Us, 4 * p50Us, 8 * p50Us, 1.5, List.of());
+                word,
+                0,
+                throughput,
+                true,
+                true,
+                0.1,
+                0.5,
+                p50Us,
+                2 * p50Us,
+                4 * p50Us,
+                8 * p50Us,
+                1.5,
+                null,
+                null,
+                List.of());
     }
 
     @Test

@@ -58,6 +58,22 @@ class PeersRunTest {
 
     @Tag("thorough")
     @Test
+    void loadsAreRepeatedBesideIdleClients() throws Exception {
+        Path report = directory.resolve("run.json");
+        int exit =
+                load(("--single --mode balanced --warmup 0 --seconds 1 --rate 50 --idle-clients 3 --report " + report)
+                        .split(" "));
+
+        assertThat(err.toString()).isEmpty();
+        assertThat(exit).isZero();
+        assertThat(out.toString()).contains("3 idle clients", "written/c", "syncs/c");
+        assertThat(ReportFiles.read(report, LoadReport.class).besideIdle())
+                .extracting(LoadReport.PaceReport::pace)
+                .containsExactly("rate-50");
+    }
+
+    @Tag("thorough")
+    @Test
     void manyClientsOfBalsaAreAnswered() {
         manyClientsAreAnswered("balsa");
     }
@@ -174,6 +190,8 @@ class PeersRunTest {
                 List.of("--processes", "--peer", "ratis"),
                 List.of("--processes", "--place", "embedded"),
                 List.of("--clients", "0"),
+                List.of("--idle-clients", "-1"),
+                List.of("--idle-clients", "2", "--peer", "aeron"),
                 List.of("--clients", "200", "--window", "1"),
                 List.of("--clients", "200", "--peer", "ratis"),
                 List.of("--peer", "floor", "--payload", "1000000"),

@@ -118,8 +118,33 @@ public final class BalsaCluster implements Cluster {
                     ? new TypedSession<>(TypedTape.PROTOCOL.client(leader()), TypedTape::command, () -> {}, replies)
                     : BalsaSession.embedded(leader(), profile(spec), replies);
         }
-        List<String> addresses = ports.stream().map(port -> "127.0.0.1:" + port).toList();
-        return isTyped ? remoteTyped(spec, addresses, replies) : remote(spec, addresses, replies);
+        return isTyped ? remoteTyped(spec, addresses(), replies) : remote(spec, addresses(), replies);
+    }
+
+    private List<String> addresses() {
+        return ports.stream().map(port -> "127.0.0.1:" + port).toList();
+    }
+
+    @Override
+    public AutoCloseable connectIdle() {
+        return idle(spec, addresses());
+    }
+
+    /** A default client, with its own thread and driver, but small queues. */
+    static RaftClient idle(Spec spec, List<String> addresses) {
+        RaftClient client = coldClient(spec, addresses)
+                .maxCommandLength(SMALL_COMMAND)
+                .queueBytes(FEW_CALLS * SMALL_COMMAND)
+                .maxPendingCalls(FEW_CALLS)
+                .start();
+        Outcome outcome =
+                client.query(new UnsafeBuffer(new byte[1]), 0, 1, LINK_TIMEOUT).join();
+        if (!(outcome instanceof Outcome.Applied)) {
+            client.close();
+            throw new IllegalStateException("an idle client could not connect (" + outcome
+                    + "); lower --idle-clients, or raise balsa.limits.max-clients with --set");
+        }
+        return client;
     }
 
     static Session remoteTyped(Spec spec, List<String> addresses, Replies replies) {
@@ -169,10 +194,14 @@ public final class BalsaCluster implements Cluster {
         return client;
     }
 
-    static RaftClient.Builder client(Spec spec, List<String> addresses) {
-        RaftClient.Builder builder = RaftClient.builder(addresses)
+    private static RaftClient.Builder coldClient(Spec spec, List<String> addresses) {
+        return RaftClient.builder(addresses)
                 .cluster(ClusterSettings.CLUSTER_NAME)
                 .transport(() -> AeronClientTransport.open(AeronConfig.of(clientSecurity(spec))));
+    }
+
+    static RaftClient.Builder client(Spec spec, List<String> addresses) {
+        RaftClient.Builder builder = coldClient(spec, addresses);
         // An earlier build, which this class also runs on, has no warm-up.
         if (spec.settings().contains("warm-up")) {
             BalsaConfig ofNodes = new ClusterSettings(spec.durability(), spec.mode(), spec.settings())

@@ -66,6 +66,11 @@ public sealed class BalsaPeer implements DistributedPeer permits TypedPeer {
         return BalsaCluster.remote(spec, members.addresses(), replies);
     }
 
+    @Override
+    public AutoCloseable connectIdle(Spec spec, Members members) {
+        return BalsaCluster.idle(spec, members.addresses());
+    }
+
     /** A client with a thread of its own, for what only this engine has. */
     public static RaftClient client(Spec spec, Members members) {
         return BalsaCluster.client(spec, members.addresses()).start();
