@@ -27,7 +27,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,8 @@ public final class Shard implements Loop {
     private static final long LONGEST_ROUND_NS = 10_000_000;
     /** Polls of the transport in a round. Each takes a few frames from every link. */
     private static final int POLLS_PER_ROUND = 32;
+
+    private static final int TASKS_PER_ROUND = 4096;
 
     private static final long LIVELY_NS = 20_000_000;
 
@@ -82,6 +86,9 @@ public final class Shard implements Loop {
     HostReport.Snapshots snapshots = HostReport.Snapshots.NONE;
 
     private final ConcurrentLinkedQueue<Runnable> posted = new ConcurrentLinkedQueue<>();
+
+    /** How many of the posted tasks are from {@link #request}. */
+    private final AtomicInteger requests = new AtomicInteger();
 
     private final List<SnapshotRound> snapshotRounds = new ArrayList<>();
     private final Replicas replicas;
@@ -172,7 +179,7 @@ public final class Shard implements Loop {
     public int turn() {
         long nowNs = nowNs();
         hosts.onTime(nowNs);
-        int work = receive() + journal.poll(wakeups) + tasks.poll() + runPosted();
+        int work = receive() + journal.poll(wakeups) + tasks.poll() + runPosted(TASKS_PER_ROUND);
         hosts.poll(disk.poll(nowNs) && !isStopping && readmission.isAdmitted());
         readmission.poll(nowNs);
         replicas.poll(nowNs);
@@ -208,13 +215,11 @@ public final class Shard implements Loop {
         return work;
     }
 
-    /** Any thread. */
+    /** Between the turns of groups. */
     void begin(SnapshotRound round) {
-        post(() -> {
-            if (!round.poll(nowNs())) {
-                snapshotRounds.add(round);
-            }
-        });
+        if (!round.poll(nowNs())) {
+            snapshotRounds.add(round);
+        }
     }
 
     private void pollSnapshotRounds(long nowNs) {
@@ -227,9 +232,9 @@ public final class Shard implements Loop {
         return hasEnded;
     }
 
-    private int runPosted() {
+    private int runPosted(int limit) {
         int count = 0;
-        for (Runnable task = posted.poll(); task != null; task = posted.poll()) {
+        for (Runnable task; count < limit && (task = posted.poll()) != null; ) {
             task.run();
             count++;
         }
@@ -321,13 +326,31 @@ public final class Shard implements Loop {
         }
     }
 
-    private <T> CompletableFuture<T> ask(Supplier<T> question) {
+    /**
+     * Posts a task for a caller that does not wait, and so could queue any number while the shard is stalled. There is room for a lookup of
+     * every group at once. The task passes its result to the consumer that it is given. Any thread.
+     */
+    <T> CompletableFuture<T> request(Consumer<Consumer<T>> task) {
+        int limit = Math.max(setup.config().limits().maxPendingCalls(), hostConfig.maxGroups());
+        if (requests.incrementAndGet() > limit) {
+            requests.decrementAndGet();
+            return CompletableFuture.failedFuture(new IllegalStateException("host " + hosts.self() + " has " + limit
+                    + " unanswered requests; wait for them, or raise balsa.limits.max-pending-calls above that"));
+        }
         CompletableFuture<T> answer = new CompletableFuture<>();
         post(() -> {
-            T value = question.get();
-            setup.completers().execute(() -> answer.complete(value));
+            requests.decrementAndGet();
+            task.accept(value -> complete(answer, value));
         });
         return answer;
+    }
+
+    private <T> CompletableFuture<T> ask(Supplier<T> question) {
+        return request(onResult -> onResult.accept(question.get()));
+    }
+
+    private <T> void complete(CompletableFuture<T> answer, T value) {
+        setup.completers().execute(() -> answer.complete(value));
     }
 
     /** Completed once the catalogue's replica runs. Any thread. */
@@ -354,9 +377,11 @@ public final class Shard implements Loop {
                 .thenCompose(started -> started);
     }
 
-    /** Any thread. */
+    /** Never refused, because probes need it. Its callers wait, and do not ask a stalled shard. Any thread. */
     public CompletableFuture<HostSummary> summary() {
-        return ask(this::summarize);
+        CompletableFuture<HostSummary> answer = new CompletableFuture<>();
+        post(() -> complete(answer, summarize()));
+        return answer;
     }
 
     /** Between rounds. */
@@ -420,7 +445,7 @@ public final class Shard implements Loop {
         ending.step("close the journal", journal::close);
         ending.step("close the transport", transport::close);
         hasEnded = true;
-        ending.step("complete the last requests", this::runPosted);
+        ending.step("complete the last requests", () -> runPosted(Integer.MAX_VALUE));
         ending.step("end the rounds of snapshots", () -> pollSnapshotRounds(nowNs()));
         ending.done();
     }

@@ -47,19 +47,17 @@ final class SnapshotRound {
 
     /** The result names the groups that have stopped, or have no such snapshot in time. Any thread. */
     static CompletableFuture<List<String>> run(Shard shard, long timeoutNs) {
-        CompletableFuture<List<String>> result = new CompletableFuture<>();
-        shard.begin(new SnapshotRound(
-                shard, timeoutNs, names -> shard.setup.completers().execute(() -> result.complete(names))));
-        return result;
+        return shard.request(onEnded -> shard.begin(new SnapshotRound(shard, timeoutNs, onEnded)));
     }
 
     /** For a request in the catalogue's log. The host's report has the result. */
     static void runForClient(Shard shard, long requestIndex, long timeoutNs) {
-        shard.begin(new SnapshotRound(shard, timeoutNs, failed -> {
+        SnapshotRound round = new SnapshotRound(shard, timeoutNs, failed -> {
             if (requestIndex > shard.snapshots.requestIndex()) {
                 shard.snapshots = new HostReport.Snapshots(requestIndex, HostReport.Groups.of(failed));
             }
-        }));
+        });
+        shard.post(() -> shard.begin(round));
     }
 
     /** Once a round of the shard, and once after its end. @return whether this has ended */
