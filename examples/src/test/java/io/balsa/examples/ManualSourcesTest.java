@@ -20,11 +20,7 @@ class ManualSourcesTest {
     @ValueSource(
             strings = {
                 "main/java/io/balsa/examples/counter/ByteCounter.java",
-                "main/java/io/balsa/examples/counter/OnceCounter.java",
-                "main/java/io/balsa/examples/ticker/Ticker.java",
-                "main/java/io/balsa/examples/ticker/PriceClient.java",
-                "test/java/io/balsa/examples/counter/CounterUnitTest.java",
-                COUNTER_TEST
+                "test/java/io/balsa/examples/counter/CounterUnitTest.java"
             })
     void onePageShowsTheSource(String file) throws IOException {
         String block = "```java\n" + shown(file) + "```\n";
@@ -33,6 +29,18 @@ class ManualSourcesTest {
             pagesWithBlock += Files.readString(page).contains(block) ? 1 : 0;
         }
         assertThat(pagesWithBlock).as("pages under docs/ that show %s", file).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "main/java/io/balsa/examples/counter/OnceCounter.java",
+                "main/java/io/balsa/examples/ticker/Ticker.java",
+                "main/java/io/balsa/examples/ticker/PriceClient.java",
+                COUNTER_TEST
+            })
+    void aPageLinksToTheSource(String file) throws IOException {
+        assertThat(pages()).anySatisfy(page -> assertThat(page).content().contains("(../examples/src/" + file + ")"));
     }
 
     @Test

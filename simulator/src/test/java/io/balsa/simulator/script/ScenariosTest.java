@@ -154,10 +154,12 @@ class ScenariosTest {
         String section = text.substring(text.indexOf("| command | what it does |"), text.indexOf("## Cluster options"));
         List<String> documented = section.lines()
                 .filter(line -> line.startsWith("| `"))
-                .map(line -> line.split("`")[1])
+                .flatMap(line -> Stream.of(
+                        line.substring("| `".length(), line.indexOf("` |")).split("`, `")))
                 .toList();
         assertThat(documented)
-                .containsExactlyElementsOf(Usage.ALL.stream().map(Usage::text).toList());
+                .containsExactlyInAnyOrderElementsOf(
+                        Usage.ALL.stream().map(Usage::text).toList());
     }
 
     static Stream<String> everyCommand() {

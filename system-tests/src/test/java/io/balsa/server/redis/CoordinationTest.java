@@ -124,9 +124,7 @@ class CoordinationTest {
     }
 
     @Test
-    void thePageShowsTheLockThatIsTestedHere() throws IOException {
-        String source = Files.readString(LOCK);
-        String shown = source.substring(source.indexOf("import "));
-        assertThat(Files.readString(PAGE)).contains("```java\n" + shown + "```");
+    void thePageLinksToTheLockThatIsTestedHere() throws IOException {
+        assertThat(Files.readString(PAGE)).contains("(../system-tests/" + LOCK + ")");
     }
 }
