@@ -28,7 +28,8 @@ record Basis(String text) {
                         .map(flags -> " " + flags)
                         .orElse("") + ", JDK "
                 + Runtime.version() + ", " + System.getProperty("os.name") + " " + System.getProperty("os.version")
-                + (options.isQuick() ? ", quick" : "")
+                + (options.isQuick() ? ", quick" : "") + (options.isFigures() ? ", figures" : "")
+                + (options.isRough() ? ", rough" : "")
                 + (options.windows().isEmpty() ? "" : ", windows " + options.windows())
                 + (options.current().settings().isEmpty()
                         ? ""

@@ -97,6 +97,11 @@ final class Chart {
         return svg.append("</svg>").toString();
     }
 
+    /** The content of a file with that chart. */
+    static String file(String svg) {
+        return svg.replaceFirst("<svg", "<svg xmlns=\"http://www.w3.org/2000/svg\"") + "\n";
+    }
+
     private static void horizontal(StringBuilder svg, double value, double y) {
         svg.append(String.format(
                 Locale.ROOT,

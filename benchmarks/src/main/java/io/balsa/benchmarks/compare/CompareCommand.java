@@ -3,6 +3,7 @@ package io.balsa.benchmarks.compare;
 import io.balsa.benchmarks.command.MeasureCommand;
 import java.io.PrintWriter;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,9 +27,30 @@ public final class CompareCommand extends MeasureCommand {
 
     @Override
     protected int run(PrintWriter out) throws Exception {
+        Path checkout = options.checkout();
+        if (checkout != null) {
+            new Figures(options.directory()).publish(checkout, out);
+            out.flush();
+            return 0;
+        }
         out.println("each: " + String.join(" ", Job.HEAP) + ", warm-up " + options.warmupS() + " s, measurements of "
                 + options.seconds() + " s");
         Basis.of(options).claim(options.directory());
+        int failed = options.isFigures() ? measureFigures(out) : measureMatrix(out);
+        out.flush();
+        return failed == 0 ? 0 : 1;
+    }
+
+    private int measureFigures(PrintWriter out) throws Exception {
+        Figures figures = new Figures(options.directory());
+        figures.begin(options.seconds(), options.isRough());
+        int failed = new Comparison(options, out).run();
+        out.println(figures.report());
+        out.println("results, tables and plot: " + options.directory().toAbsolutePath());
+        return failed;
+    }
+
+    private int measureMatrix(PrintWriter out) throws Exception {
         int failed = new Comparison(options, out).run();
         Results results = Results.read(options.directory());
         PercentileTables percentiles = new PercentileTables(results, options.p99LimitUs());
@@ -42,7 +64,6 @@ public final class CompareCommand extends MeasureCommand {
             out.print("\n" + table);
         }
         out.println("report: " + options.directory().resolve("report.html").toAbsolutePath());
-        out.flush();
-        return failed == 0 ? 0 : 1;
+        return failed;
     }
 }

@@ -26,6 +26,8 @@ final class CompareOptions extends MeasureOptions {
     private static final int QUICK_FILL_S = 45;
     private static final int FILL_S = 600;
     private static final int REPETITIONS = 5;
+    private static final int FIGURES_WARMUP_S = 4;
+    private static final int FIGURES_SECONDS = 10;
 
     @Option(
             names = "--quick",
@@ -35,6 +37,21 @@ final class CompareOptions extends MeasureOptions {
                         + " 32 bytes at 256 and 4096, and 200 clients; "
                             + QUICK_REPETITIONS + " repetitions, and no bench floor.")
     private boolean quick;
+
+    @Option(
+            names = "--figures",
+            description = "Measures the figures of docs/performance.md into target/figures: 3 repetitions, in about 25"
+                    + " minutes. It has its own rows: ledger, default, typed, tls, idle-clients and hosts, and on"
+                    + " request page-cache and many-groups.")
+    private boolean figures;
+
+    @Option(
+            names = "--publish",
+            paramLabel = "CHECKOUT",
+            description =
+                    "With --figures: measures nothing, and writes the saved results into the README and the manual of"
+                            + " that checkout (default: none).")
+    private @Nullable Path checkout;
 
     @Option(
             names = "--peers",
@@ -145,12 +162,12 @@ final class CompareOptions extends MeasureOptions {
 
     /** Whether the page cache is filled before each process. */
     boolean fills() {
-        return !noFill && !rough;
+        return !noFill && !rough && !figures;
     }
 
     /** Whether {@code bench floor} runs before and after the rows. */
     boolean measuresMachine() {
-        return !quick || rough;
+        return !figures && (!quick || rough);
     }
 
     /** Those that replace the windows of the rows; empty for none. */
@@ -166,6 +183,16 @@ final class CompareOptions extends MeasureOptions {
         return machines;
     }
 
+    boolean isFigures() {
+        return figures;
+    }
+
+    /** Where saved figures are published; null to measure. */
+    @Nullable
+    Path checkout() {
+        return checkout;
+    }
+
     boolean isQuick() {
         return quick;
     }
@@ -176,11 +203,13 @@ final class CompareOptions extends MeasureOptions {
     }
 
     Path directory() {
-        return directory != null ? directory : Path.of("target", quick ? "compare-quick" : "compare");
+        return directory != null
+                ? directory
+                : Path.of("target", figures ? "figures" : quick ? "compare-quick" : "compare");
     }
 
     int repetitions() {
-        return repetitions != null ? repetitions : quick ? QUICK_REPETITIONS : REPETITIONS;
+        return repetitions != null ? repetitions : quick || figures ? QUICK_REPETITIONS : REPETITIONS;
     }
 
     @Override
@@ -190,18 +219,22 @@ final class CompareOptions extends MeasureOptions {
 
     @Override
     protected int untoldWarmupS() {
-        return quick ? QUICK_WARMUP_S : super.untoldWarmupS();
+        return figures ? FIGURES_WARMUP_S : quick ? QUICK_WARMUP_S : super.untoldWarmupS();
     }
 
     @Override
     protected int untoldSeconds() {
-        return quick ? QUICK_SECONDS : super.untoldSeconds();
+        return figures ? FIGURES_SECONDS : quick ? QUICK_SECONDS : super.untoldSeconds();
     }
 
     @Override
     protected void describeDefaults(Map<String, String> texts) {
-        texts.put("default-warmup", super.untoldWarmupS() + "; quick: " + QUICK_WARMUP_S);
-        texts.put("default-seconds", super.untoldSeconds() + "; quick: " + QUICK_SECONDS);
+        texts.put(
+                "default-warmup",
+                super.untoldWarmupS() + "; quick: " + QUICK_WARMUP_S + "; figures: " + FIGURES_WARMUP_S);
+        texts.put(
+                "default-seconds",
+                super.untoldSeconds() + "; quick: " + QUICK_SECONDS + "; figures: " + FIGURES_SECONDS);
     }
 
     @Override
@@ -216,6 +249,7 @@ final class CompareOptions extends MeasureOptions {
         if (p99LimitUs < 1) {
             throw new IllegalArgumentException("--p99-limit is 1 or more");
         }
+        checkFigures();
         machines.check();
         if (machines.areGiven() && (earlierJar != null || !rows().stream().allMatch(Row::isDistributable))) {
             throw new IllegalArgumentException(
@@ -226,6 +260,17 @@ final class CompareOptions extends MeasureOptions {
         rows();
         windows.forEach(Pace::closed);
         baseline = earlierJar == null && baselineSettings == null ? null : baselineOf(earlierJar);
+    }
+
+    private void checkFigures() {
+        if (checkout != null && !figures) {
+            throw new IllegalArgumentException("--publish needs --figures");
+        }
+        boolean hasBaseline = earlierJar != null || baselineSettings != null;
+        if (figures && (quick || hasBaseline || machines.areGiven() || !windows.isEmpty() || !settings.isEmpty())) {
+            throw new IllegalArgumentException(
+                    "--figures cannot be combined with --quick, --earlier, --baseline-set, --node, --windows or --set");
+        }
     }
 
     private Build baselineOf(@Nullable Path jar) {
@@ -251,6 +296,9 @@ final class CompareOptions extends MeasureOptions {
 
     /** @throws IllegalArgumentException when one of the names is unknown */
     List<Peer> peers() {
+        if (peers.isEmpty() && figures) {
+            return List.of(Peers.of(Results.OURS), Peers.of(FigureRow.AERON));
+        }
         if (peers.isEmpty()) {
             return quick ? Peers.all().subList(0, QUICK_PEERS) : Peers.all();
         }
@@ -273,7 +321,7 @@ final class CompareOptions extends MeasureOptions {
     }
 
     private List<Row> selectedRows() {
-        List<Row> known = Matrix.rows(quick);
+        List<Row> known = figures ? FigureRow.all(rough) : Matrix.rows(quick);
         for (String id : rows) {
             if (known.stream().noneMatch(row -> row.id().equals(id))) {
                 throw new IllegalArgumentException("--rows: there is no row '" + id + "'; "
@@ -288,6 +336,9 @@ final class CompareOptions extends MeasureOptions {
     }
 
     private boolean runsByDefault(Row row) {
+        if (row instanceof FigureRow figure) {
+            return figure.runsByDefault();
+        }
         if (machines.areGiven()) {
             return row.isDistributable();
         }

@@ -56,13 +56,13 @@ record Job(Row row, Peer peer, String mode, int repetition, Build build) {
     /** Arguments of {@code bench}. */
     List<String> arguments(Path directory, int warmupS, int seconds) {
         List<String> arguments = new ArrayList<>(row.arguments());
-        arguments.addAll(List.of("--peer", row.peerName(peer), "--mode", mode));
+        arguments.addAll(row.peerArguments(peer, mode));
         arguments.addAll(List.of(
                 "--warmup",
                 Integer.toString(row.warmupS(warmupS)),
                 "--seconds",
                 Integer.toString(row.seconds(seconds))));
-        String settings = (row.settings() + "\n" + build.settings()).strip();
+        String settings = (row.settings(peer) + "\n" + build.settings()).strip();
         if (!settings.isEmpty()) {
             arguments.addAll(List.of("--set", settings));
         }

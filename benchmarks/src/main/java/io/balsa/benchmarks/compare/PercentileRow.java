@@ -84,8 +84,8 @@ enum PercentileRow implements Row {
     }
 
     @Override
-    public String peerName(Peer peer) {
-        return isTyped() ? "typed" : peer.name();
+    public List<String> peerArguments(Peer peer, String mode) {
+        return List.of("--peer", isTyped() ? "typed" : peer.name(), "--mode", mode);
     }
 
     @Override

@@ -41,9 +41,7 @@ final class Report {
         Files.writeString(directory.resolve("percentiles.md"), percentiles.markdown());
         String timeline = TimelineChart.svg(results);
         if (!timeline.isEmpty()) {
-            Files.writeString(
-                    directory.resolve("timeline.svg"),
-                    timeline.replaceFirst("<svg", "<svg xmlns=\"http://www.w3.org/2000/svg\"") + "\n");
+            Files.writeString(directory.resolve("timeline.svg"), Chart.file(timeline));
         }
         Files.writeString(directory.resolve("table.md"), SummaryTable.markdown(results));
         Files.writeString(directory.resolve("cells.md"), new CellTables(results).text());

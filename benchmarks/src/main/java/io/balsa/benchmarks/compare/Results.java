@@ -49,6 +49,7 @@ record Results(
             switch (row) {
                 case LoadRow _, PercentileRow _ -> loads.put(row.id(), read(folder, LoadReport.class));
                 case FindingsRow _, TimelineRow _ -> findings.put(row.id(), read(folder, FindingsReport.class));
+                case FigureRow _ -> throw new IllegalStateException("the matrix has no figures");
             }
         }
         return new Results(loads, findings, Floors.read(directory), failures(directory));

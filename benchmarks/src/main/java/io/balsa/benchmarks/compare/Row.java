@@ -4,7 +4,7 @@ import io.balsa.benchmarks.peer.Peer;
 import java.util.List;
 
 /** A row of the matrix: what all peers are asked to do, each time in a process of its own. */
-sealed interface Row permits LoadRow, PercentileRow, FindingsRow, TimelineRow {
+sealed interface Row permits LoadRow, PercentileRow, FindingsRow, TimelineRow, FigureRow {
     /** On the command line and in file names. */
     String id();
 
@@ -20,9 +20,9 @@ sealed interface Row permits LoadRow, PercentileRow, FindingsRow, TimelineRow {
     /** Arguments of {@code bench} that are this row's. */
     List<String> arguments();
 
-    /** The value of {@code --peer}. */
-    default String peerName(Peer peer) {
-        return peer.name();
+    /** The arguments that select the peer and its mode. */
+    default List<String> peerArguments(Peer peer, String mode) {
+        return List.of("--peer", peer.name(), "--mode", mode);
     }
 
     /** Flags for the JVMs of this row. */
@@ -30,8 +30,8 @@ sealed interface Row permits LoadRow, PercentileRow, FindingsRow, TimelineRow {
         return List.of();
     }
 
-    /** Settings of Balsa in this row, in HOCON. */
-    default String settings() {
+    /** Settings of that peer in this row. */
+    default String settings(Peer peer) {
         return "";
     }
 

@@ -51,7 +51,7 @@ enum TimelineRow implements Row {
     }
 
     @Override
-    public String settings() {
+    public String settings(Peer peer) {
         return warmUpLimitS == 0 ? "" : "balsa.warm-up.duration = " + warmUpLimitS + "s";
     }
 

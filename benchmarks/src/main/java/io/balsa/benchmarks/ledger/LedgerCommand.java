@@ -30,9 +30,9 @@ public final class LedgerCommand extends MeasureCommand {
     private LedgerOptions options = new LedgerOptions();
 
     /** The JSON report. Its runs are keyed by peer and durability, as in {@code balsa fsync}. */
-    record Report(Map<String, String> machine, int accounts, long ratePerSec, Map<String, List<Run>> runs) {}
+    public record Report(Map<String, String> machine, int accounts, long ratePerSec, Map<String, List<Run>> runs) {}
 
-    record Run(Subject subject, Map<String, Double> values, Map<String, List<Double>> timeline) {}
+    public record Run(Subject subject, Map<String, Double> values, Map<String, List<Double>> timeline) {}
 
     @Override
     protected LedgerOptions options() {

@@ -30,6 +30,7 @@ final class LedgerRun {
     private static final Pace PEAK = Pace.closed(4096);
     private static final int OPEN_WINDOW = 16;
     private static final int OPENS_BEFORE_SNAPSHOT = 1000;
+    private static final int REQUESTED_SNAPSHOTS = 2;
     private static final Pace KEEP_ALIVE = Pace.open(20);
     private static final int RESTART_RATE = 100;
     private static final int RESTART_POLL_MS = 20;
@@ -58,7 +59,9 @@ final class LedgerRun {
             measurePeak(client);
         }
         measureSnapshot();
-        findings.find("snapshots", max(LedgerRequest.SNAPSHOTS));
+        long snapshots = max(LedgerRequest.SNAPSHOTS);
+        findings.find("snapshots", snapshots);
+        findings.find("automatic snapshots", snapshots - REQUESTED_SNAPSHOTS);
         measureRestart();
         findings.find("elections", max(LedgerRequest.TERM) - firstTerm);
         findings.find("failed commands", transfers.failed());

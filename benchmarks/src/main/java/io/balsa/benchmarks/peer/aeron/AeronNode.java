@@ -185,7 +185,7 @@ final class AeronNode implements LedgerNode {
             var toggle = driver.consensusModule().context().controlToggleCounter();
             Waiting.until("the control toggle", () -> ClusterControl.ToggleState.SNAPSHOT.toggle(toggle));
         }
-        Waiting.until("a snapshot", () -> snapshots() >= snapshotsRequested);
+        Waiting.until("a snapshot", SNAPSHOT_TIMEOUT, () -> snapshots() >= snapshotsRequested);
     }
 
     @Override

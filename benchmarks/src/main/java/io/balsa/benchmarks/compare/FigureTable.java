@@ -1,0 +1,121 @@
+package io.balsa.benchmarks.compare;
+
+import io.balsa.benchmarks.compare.FigureRow.Part;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * A table of the manual, with a column for each system or path.
+ *
+ * @param name of its place in the page
+ * @param lines each is a label, {@code " = "}, and the name of a value of {@link FigureRuns}
+ */
+record FigureTable(String page, String name, String title, List<Column> columns, String lines) {
+    static final String PERFORMANCE = "docs/performance.md";
+
+    private static final String README = "README.md";
+    private static final String LOAD_HEADLINE = """
+        commands/s, 4096 in flight = window-4096 throughput
+        p50 with one in flight, ms = window-1 p50
+        p50 at 20,000/s, ms = rate-20000 p50
+        p99 at 20,000/s, ms = rate-20000 p99
+        """;
+
+    static final FigureTable LEDGER =
+            new FigureTable(PERFORMANCE, "ledger", "ten million accounts", both(Part.LEDGER), """
+                transfers/s, 4096 in flight = commands/s
+                p50 at 20,000/s, ms = no snapshot, p50 ms
+                p99 at 20,000/s, ms = no snapshot, p99 ms
+                longest latency at 20,000/s, ms = no snapshot, max ms
+                p99 through a snapshot, ms = through a snapshot, p99 ms
+                longest latency through a snapshot, ms = through a snapshot, max ms
+                duration of the snapshot, s = snapshot took, s
+                restart of a follower, s = restart, s
+                heap, MiB = heap, MiB
+                automatic snapshots = automatic snapshots
+                elections = elections
+                """);
+
+    static final List<FigureTable> ALL = List.of(
+            new FigureTable(README, "ledger", "a ledger of ten million accounts", both(Part.LEDGER), """
+                transfers/s, 4096 in flight = commands/s
+                p99 at 20,000/s, ms = no snapshot, p99 ms
+                longest latency through a snapshot, ms = through a snapshot, max ms
+                """),
+            new FigureTable(README, "default", "commands of 256 bytes", both(Part.DEFAULT), LOAD_HEADLINE),
+            LEDGER,
+            new FigureTable(PERFORMANCE, "default", "`fsync`", both(Part.DEFAULT), LOAD_HEADLINE + """
+                p99.9 at 20,000/s, ms = rate-20000 p99.9
+                bytes written per command at 20,000/s, all nodes = rate-20000 written
+                syncs per command at 20,000/s, all nodes = rate-20000 syncs
+                """),
+            new FigureTable(
+                    PERFORMANCE,
+                    "paths",
+                    "Balsa with `fsync`",
+                    List.of(
+                            new Column(Part.TYPED, Results.OURS, "typed, with futures"),
+                            new Column(Part.TLS, Results.OURS, "bytes over TLS")),
+                    "commands/s, 4096 in flight = window-4096 throughput"),
+            new FigureTable(PERFORMANCE, "page-cache", "`page-cache`", both(Part.PAGE_CACHE), LOAD_HEADLINE),
+            new FigureTable(PERFORMANCE, "idle-clients", "200 idle clients", ours(Part.IDLE_CLIENTS), """
+                all three nodes without commands, % of a processor = idle nodes
+                the clients' process, % of a processor = idle clients
+                a caller with one in flight, alone, commands/s = window-1 throughput
+                the same beside the idle clients = idle window-1 throughput
+                """),
+            new FigureTable(PERFORMANCE, "hosts", "1,000 groups", ours(Part.HOSTS), """
+                commands/s, 4096 in flight in one group = fsync, 1 x window 4096, commands/s
+                commands/s, one in flight in each group = fsync, all x window 1, commands/s
+                commands/s, 64 in flight in each group = fsync, all x window 64, commands/s
+                elections = fsync, elections
+                """),
+            new FigureTable(PERFORMANCE, "many-groups", "10,000 groups", ours(Part.MANY_GROUPS), """
+                creating them, s = created and led after, s
+                an idle host, % of a processor = idle, % of one processor, busiest host
+                heap of an idle replica, KiB = idle after use, heap KiB/replica
+                after SIGKILL, waiting callers are answered, ms = kill, last waiting caller answered, ms
+                after SIGKILL, all groups have leaders, ms = kill, all groups have leaders, ms
+                after the restart, leaders are spread evenly, s = restart, leaders within 10 % after s
+                """));
+
+    record Column(Part part, String peer, String title) {}
+
+    private static List<Column> ours(Part part) {
+        return both(part).subList(0, 1);
+    }
+
+    private static List<Column> both(Part part) {
+        return List.of(new Column(part, Results.OURS, "Balsa"), new Column(part, FigureRow.AERON, "Aeron Cluster"));
+    }
+
+    List<FigureRuns> read(Path directory) throws IOException {
+        List<FigureRuns> all = new ArrayList<>();
+        for (Column column : columns) {
+            all.add(FigureRuns.read(directory, column.part, column.peer, column.title));
+        }
+        return all;
+    }
+
+    /** Empty if none of its columns was run. */
+    String markdown(Path directory) throws IOException {
+        List<FigureRuns> all = read(directory);
+        if (all.stream().noneMatch(FigureRuns::wasRun)) {
+            return "";
+        }
+        StringBuilder text = new StringBuilder(line(title, all, FigureRuns::title));
+        text.append("|---".repeat(all.size() + 1)).append("|\n");
+        lines.lines()
+                .map(line -> line.split(" = ", 2))
+                .forEach(line -> text.append(line(line[0], all, runs -> runs.spread(line[1]))));
+        text.append(line("failed commands, all runs", all, FigureRuns::failures));
+        return text + (page.equals(README) ? "" : line("runs", all, FigureRuns::count));
+    }
+
+    private static String line(String label, List<FigureRuns> all, Function<FigureRuns, String> cell) {
+        return "| " + label + " | " + String.join(" | ", all.stream().map(cell).toList()) + " |\n";
+    }
+}

@@ -1,0 +1,170 @@
+package io.balsa.benchmarks.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.benchmarks.command.ReportFiles;
+import io.balsa.benchmarks.command.Subject;
+import io.balsa.benchmarks.ledger.LedgerCommand;
+import io.balsa.benchmarks.load.LoadReport;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+class FiguresTest {
+    private static final Subject SUBJECT = new Subject("balsa", "1", "balanced", "", "fsync", 256);
+    private static final String PAGE = """
+        <!-- figures: machine --><!-- end -->
+        <!-- figures: ledger -->outdated<!-- end -->
+        prose
+        <!-- figures: default -->not measured<!-- end -->
+        """;
+
+    @TempDir
+    private Path directory;
+
+    @TempDir
+    private Path checkout;
+
+    private final StringWriter out = new StringWriter();
+
+    private int figures(String arguments) {
+        return new CommandLine(new CompareCommand())
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(out))
+                .execute(("--figures --out " + directory + " " + arguments).split(" "));
+    }
+
+    private void ledger(int repetition, double maxMs, double failed) throws IOException {
+        var run = new LedgerCommand.Run(
+                SUBJECT,
+                Map.of("through a snapshot, max ms", maxMs, "snapshot at, s", 5.0, "failed commands", failed),
+                Map.of("s", List.of(4.0, 6.0), "max us", List.of(1000.0, 1000 * maxMs)));
+        ReportFiles.write(
+                directory.resolve("ledger/balsa-balanced-" + repetition + ".json"),
+                new LedgerCommand.Report(Map.of(), 2, 1, Map.of("balsa fsync", List.of(run))));
+    }
+
+    private void load(int repetition, double throughput, double us) throws IOException {
+        var pace = new LoadReport.PaceReport(
+                "rate-20000",
+                20_000,
+                throughput,
+                true,
+                repetition > 1,
+                1,
+                null,
+                us,
+                us,
+                us,
+                us,
+                null,
+                null,
+                null,
+                List.of());
+        ReportFiles.write(
+                directory.resolve("default/balsa-balanced-" + repetition + ".json"),
+                new LoadReport(SUBJECT, "remote", List.of(pace), null, List.of()));
+    }
+
+    private Path prepare(String readme) throws IOException {
+        new Figures(directory).begin(10, false);
+        ledger(1, 42, 0);
+        Files.writeString(checkout.resolve("README.md"), readme);
+        return Files.writeString(Files.createDirectory(checkout.resolve("docs")).resolve("performance.md"), PAGE);
+    }
+
+    @Test
+    void systemsAlternateAndTheLedgerIsFirst() {
+        CompareOptions options = CommandLine.populateCommand(new CompareOptions(), "--figures");
+        List<Job> jobs = new Comparison(options, new PrintWriter(out)).jobs();
+
+        assertThat(jobs).hasSize(24).extracting(Job::repetition).isSorted();
+        assertThat(jobs)
+                .filteredOn(job -> job.row().id().equals("ledger"))
+                .extracting(job -> job.peer().name())
+                .containsExactly("balsa", "aeron", "aeron", "balsa", "balsa", "aeron");
+        assertThat(jobs.getFirst().arguments(directory, options.warmupS(), options.seconds()))
+                .containsSequence("--accounts", "10000000")
+                .containsSequence("--seconds", "10");
+    }
+
+    @Test
+    void tablesShowMediansRangesAndEveryFailure() throws IOException {
+        ledger(1, 12_345, 1234);
+        ledger(2, 2.5, 0);
+        ledger(3, 42, 0);
+        Files.writeString(directory.resolve("ledger/aeron-shared-yield-1.failed"), "repetition 1\n");
+
+        assertThat(new Figures(directory).report())
+                .contains("| 42 (2.5–12,300) | – |", "| 1,234 | –; aborted runs: 1 |", "| runs | 3 | 0 |");
+        assertThat(directory.resolve("snapshot.svg"))
+                .content()
+                .as("the axis of the median run")
+                .contains("xmlns", ">100<")
+                .doesNotContain(">1,000<");
+    }
+
+    @Test
+    void aRunThatLostCommandsCountsAsTheSlowest() throws IOException {
+        load(1, 20_000, 1000);
+        load(2, 20_000, 2000);
+        load(3, 0, 0);
+
+        assertThat(new Figures(directory).report())
+                .contains("| p99 at 20,000/s, ms | 2 (1–overloaded) |", "| at least 1 |", "| 3, 1 still compiling |");
+    }
+
+    @Test
+    void publishingReplacesOnlyWhatWasMeasured() throws IOException {
+        Path page = prepare(PAGE);
+
+        assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
+        String published = Files.readString(page);
+        assertThat(published)
+                .contains("took 10 s", "| 42 |", "prose", "not measured")
+                .doesNotContain("outdated");
+        assertThat(checkout.resolve("README.md")).content().contains("| 42 |");
+        assertThat(checkout.resolve("docs/snapshot.svg")).exists();
+
+        assertThat(figures("--publish " + checkout)).isZero();
+        assertThat(page).hasContent(published);
+    }
+
+    @Test
+    void aMissingMarkerChangesNoPage() throws IOException {
+        Path page = prepare(PAGE.replace("outdated<!-- end -->", ""));
+
+        assertThat(figures("--publish " + checkout)).isEqualTo(2);
+        assertThat(out.toString()).contains("README.md lacks");
+        assertThat(page).hasContent(PAGE);
+    }
+
+    @Test
+    void onlyTheDescribedSetupIsPublished() throws IOException {
+        assertThat(figures("--set a=1")).isEqualTo(2);
+        assertThat(figures("--publish " + checkout)).isEqualTo(2);
+        new Figures(directory).begin(1, true);
+        assertThat(figures("--publish " + checkout)).isEqualTo(2);
+        assertThat(out.toString()).contains("cannot be combined", "has no results", "cannot be published");
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(strings = {"ledger", "hosts"})
+    void aRunFillsEveryLineOfItsTable(String row) {
+        assertThat(figures("--rough --reps 1 --warmup 1 --seconds 1 --peers balsa --rows " + row))
+                .as("%s", out)
+                .isZero();
+        assertThat(out.toString()).contains("| runs | 1 |").doesNotContainPattern("(?m)^\\|[^|]+\\| – ");
+    }
+}
