@@ -6,6 +6,7 @@ import io.balsa.internal.security.CipherWarmUp;
 import io.balsa.internal.security.Credentials;
 import io.balsa.internal.security.TlsFailures;
 import io.balsa.internal.security.TlsFailures.Failure;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.security.SecureRandom;
 import java.security.cert.Certificate;
@@ -47,6 +48,8 @@ final class TlsSession {
     private static final int RECORD_ROOM = 17 * 1024;
     /** The rest of a long frame is wrapped when these records have been published. */
     private static final int MAX_WRAPPED_BYTES = 256 * 1024;
+    /** Fewer bytes wait for the turn's later frames, because a copy costs less than another record. */
+    private static final int MIN_EARLY_RECORD_LENGTH = 12 * 1024;
 
     private static final int ACCEPT_LENGTH = Integer.BYTES + Long.BYTES;
     private static final SecureRandom TOKENS = new SecureRandom();
@@ -65,6 +68,10 @@ final class TlsSession {
     private final ByteQueue plainOut = new ByteQueue();
     private final ByteQueue recordsIn = new ByteQueue();
     private final ByteQueue plainIn = new ByteQueue();
+    /** What the next record is made of: {@link #plainOut}, and during {@link #add} the caller's frame. */
+    private final @Nullable ByteBuffer[] sources = new ByteBuffer[2];
+
+    private final ByteBufferView frameView = new ByteBufferView();
     private final Credentials.View own;
     private final boolean isDialer;
     private final NameCheck nameCheck;
@@ -227,12 +234,40 @@ final class TlsSession {
         return end;
     }
 
+    /** Accepts a frame. Its buffers are not used after the call. */
     void add(DirectBuffer head, int headOffset, int headLength, DirectBuffer body, int bodyOffset, int bodyLength) {
         plainOut.addInt(headLength + bodyLength);
-        plainOut.add(head, headOffset, headLength);
-        if (bodyLength > 0) {
-            plainOut.add(body, bodyOffset, bodyLength);
+        addPart(head, headOffset, headLength);
+        addPart(body, bodyOffset, bodyLength);
+    }
+
+    private void addPart(DirectBuffer part, int offset, int length) {
+        ByteBuffer view = fillsRecord(length) ? frameView.of(part, offset, length) : null;
+        int wrapped = view == null ? 0 : wrapFrom(view);
+        if (wrapped < length) {
+            plainOut.add(part, offset + wrapped, length - wrapped);
         }
+    }
+
+    /** Short parts never end a record, so that theirs are full. */
+    private boolean fillsRecord(int length) {
+        return length >= MIN_EARLY_RECORD_LENGTH && recordsOut.size() < MAX_WRAPPED_BYTES;
+    }
+
+    /** Wraps what is queued and a part of a frame, from where that lies. @return how many bytes of the part */
+    private int wrapFrom(ByteBuffer part) {
+        int start = part.position();
+        sources[1] = part;
+        try {
+            while (fillsRecord(part.remaining())) {
+                wrapRecord();
+            }
+        } catch (SSLException e) {
+            end(LinkEnd.of(TlsFailures.of(e, own)));
+        } finally {
+            sources[1] = null;
+        }
+        return part.position() - start;
     }
 
     void signal(int signal) {
@@ -261,8 +296,11 @@ final class TlsSession {
     }
 
     private void wrapRecord() throws SSLException {
-        SSLEngineResult result = engine().wrap(plainOut.readable(), recordsOut.writable(RECORD_ROOM));
-        plainOut.remove(result.bytesConsumed());
+        sources[0] = plainOut.readable();
+        SSLEngineResult result =
+                engine().wrap(sources, 0, sources[1] == null ? 1 : 2, recordsOut.writable(RECORD_ROOM));
+        sources[0] = null;
+        plainOut.remove(Math.min(plainOut.size(), result.bytesConsumed()));
         recordsOut.added(result.bytesProduced());
         onResult(result);
     }
