@@ -6,6 +6,7 @@ import io.balsa.api.Command;
 import io.balsa.api.Effects;
 import io.balsa.api.ResultWriter;
 import io.balsa.typed.internal.binary.BinaryCodec;
+import io.balsa.typed.internal.binary.Flyweights;
 import io.balsa.typed.internal.schema.Compatibility;
 import io.balsa.typed.internal.schema.OwnSchema;
 import io.balsa.typed.internal.schema.Schema;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommandGate<C> {
     private static final System.Logger LOG = System.getLogger("io.balsa.typed");
+
+    final Flyweights flyweights = new Flyweights();
 
     private final DualCodec<C> codec;
     /** Null for an application's own codec. */
@@ -65,6 +68,10 @@ final class CommandGate<C> {
             return null;
         }
         try {
+            if (stored != null && codec.isBinary(bytes, offset, length)) {
+                return codec.binary()
+                        .decode(bytes, offset, length, stored.schema().limits(), flyweights);
+            }
             return stored == null
                     ? codec.decodeWithoutSchema(bytes, offset, length)
                     : codec.decode(stored.schema(), Schema.Root.COMMANDS, bytes, offset, length);
@@ -201,15 +208,19 @@ final class CommandGate<C> {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private OwnSchema.@Nullable Stored inForce() {
         if (own == null) {
             return null;
         }
         String text = engine == null ? own.text() : engine.schemaInForce();
-        if (!Objects.equals(text, inForceText)) {
-            inForce = text == null ? null : own.stored(text);
+        // Storing the same reference for each command would cost a write barrier.
+        if (text != inForceText) {
+            if (!Objects.equals(text, inForceText)) {
+                inForce = text == null ? null : own.stored(text);
+            }
+            inForceText = text;
         }
-        inForceText = text;
         return inForce;
     }
 }

@@ -295,6 +295,19 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
         return replies.decode(message, 0, message.length);
     }
 
+    /** Reads a binary reply in place. */
+    TypedOutcome<R> decodeResult(long index, DirectBuffer result, int offset, int length) {
+        if (!replies.isBinary(result, offset + 1, length - 1) || result.getByte(offset) != ACCEPTED) {
+            return decodeResult(index, DualCodec.copy(result, offset, length));
+        }
+        try {
+            return new TypedOutcome.Applied<>(
+                    index, replies.binary().decode(result, offset + 1, length - 1, Limits.STORED));
+        } catch (RuntimeException e) {
+            throw undecodable(index, e.getMessage(), e);
+        }
+    }
+
     TypedOutcome<R> decodeResult(long index, byte[] result) {
         if (result.length > 0 && result[0] == REJECTED) {
             String message = result.length > 1
@@ -347,19 +360,24 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
                 : replies.other().encode(message);
     }
 
-    /** @param gate null for the answer to a query, which replicas do not compare */
-    private BinaryCodec<R> binaryReplies(@Nullable CommandGate<C> gate) {
-        return resortedReplies == null || gate == null || gate.keepsReplyOrder() ? replies.binary() : resortedReplies;
+    private BinaryCodec<R> binaryReplies(CommandGate<C> gate) {
+        return resortedReplies == null || gate.keepsReplyOrder() ? replies.binary() : resortedReplies;
     }
 
-    /** A result has the format of its request, so the caller can read it, and replicas with either codec write the same bytes. */
+    /**
+     * A result has the format of its request, so the caller can read it, and replicas with either codec write the same bytes.
+     *
+     * @param gate null for the answer to a query, which replicas do not compare
+     */
     void writeResult(
             R reply, @Nullable CommandGate<C> gate, DirectBuffer request, int offset, int length, ResultWriter result) {
         result.putByte(ACCEPTED);
-        if (replies.isBinary(request, offset, length)) {
-            binaryReplies(gate).write(reply, result);
-        } else {
+        if (!replies.isBinary(request, offset, length)) {
             result.putBytes(replies.other().encode(reply));
+        } else if (gate == null) {
+            replies.binary().write(reply, result);
+        } else {
+            binaryReplies(gate).write(reply, result, gate.flyweights);
         }
     }
 

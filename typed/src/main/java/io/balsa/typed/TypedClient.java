@@ -7,9 +7,11 @@ import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.api.ReplicatedStateMachine;
+import io.balsa.internal.client.EncodedCalls;
 import io.balsa.typed.internal.binary.BinaryCodec;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -42,11 +44,22 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
     /** Whether it calls an application's own implementation of a stream, which does not notice rejections itself. */
     private final boolean reportsRejections;
 
+    /** Null unless it writes the binary format to one of Balsa's own nodes, clients or streams. */
+    private final @Nullable EncodedCalls<C> inPlace;
+
+    private final Set<Class<?>> inPlaceTypes;
+
+    /** Most callers pass the same handler with every command. Immutable, so a race only costs another one. */
+    private @Nullable Decoding lastDecoding;
+
     TypedClient(Protocol<C, Q, R> protocol, ReplicatedStateMachine cluster) {
         this.protocol = protocol;
         this.cluster = cluster;
         this.decode = protocol::decode;
         this.reportsRejections = cluster instanceof CommandStream stream && !stream.breakOnRejection();
+        this.inPlace = protocol.commands.writesBinary ? EncodedCalls.of(cluster, new CommandEncoder()) : null;
+        this.inPlaceTypes =
+                inPlace == null ? Set.of() : protocol.commands.binary().plainTypes();
     }
 
     /** Opens a stream on the same node or client; see {@link ReplicatedStateMachine#newStream}. */
@@ -56,17 +69,21 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
 
     /** Replicates a command and applies it. */
     public CompletableFuture<TypedOutcome<R>> submit(C command) {
-        return typedOutcome(send(command, null));
+        return send(command, null);
     }
 
     /** As {@link #submit(Object)}, with a timeout. */
     public CompletableFuture<TypedOutcome<R>> submit(C command, Duration timeout) {
-        return typedOutcome(send(command, Objects.requireNonNull(timeout, "timeout")));
+        return send(command, Objects.requireNonNull(timeout, "timeout"));
     }
 
     /** As {@link #submit(Object)}, but blocks until the outcome is known. */
     public TypedOutcome<R> submitAndWait(C command, Duration timeout) {
-        return decodeCommandOutcome(cluster.submitAndWait(encode(command), timeout));
+        EncodedCalls<C> calls = inPlaceFor(command);
+        return decodeCommandOutcome(
+                calls != null
+                        ? calls.submitAndWait(command, timeout)
+                        : cluster.submitAndWait(encode(command), timeout));
     }
 
     /** As {@link #submit(Object, Duration)}, under an id from {@link ReplicatedStateMachine#reserveId}. */
@@ -81,20 +98,17 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
      * @throws IllegalArgumentException if the command is too long, or cannot be encoded
      */
     public boolean submit(C command, long correlationId, TypedHandler<R> handler) {
-        byte[] bytes = encode(command);
-        return cluster.submit(new UnsafeBuffer(bytes), 0, bytes.length, correlationId, new Decoding(handler, true));
+        return send(command, null, correlationId, decoding(handler));
     }
 
     /** As {@link #submit(Object, long, TypedHandler)}, with a timeout. */
     public boolean submit(C command, Duration timeout, long correlationId, TypedHandler<R> handler) {
-        byte[] bytes = encode(command);
-        return cluster.submit(
-                new UnsafeBuffer(bytes), 0, bytes.length, timeout, correlationId, new Decoding(handler, true));
+        return send(command, Objects.requireNonNull(timeout, "timeout"), correlationId, decoding(handler));
     }
 
     /** As {@link #submit(CommandId, Object, Duration)}, with a handler. */
     public boolean submit(CommandId id, C command, Duration timeout, long correlationId, TypedHandler<R> handler) {
-        return cluster.submit(id, encode(command), timeout, correlationId, new Decoding(handler, true));
+        return cluster.submit(id, encode(command), timeout, correlationId, decoding(handler));
     }
 
     /** Finds the outcome of a command by its id, on any node or client. */
@@ -187,29 +201,84 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
         }
     }
 
-    private CompletableFuture<Outcome> send(C command, @Nullable Duration timeout) {
+    private @Nullable EncodedCalls<C> inPlaceFor(@Nullable C command) {
+        return command != null && inPlaceTypes.contains(command.getClass()) ? inPlace : null;
+    }
+
+    private CompletableFuture<TypedOutcome<R>> send(C command, @Nullable Duration timeout) {
+        if (inPlaceFor(command) instanceof EncodedCalls<C> calls) {
+            return calls.submit(command, timeout, decode);
+        }
         if (!protocol.commands.writesBinary) {
             byte[] bytes = encode(command);
-            return timeout == null ? cluster.submit(bytes) : cluster.submit(bytes, timeout);
+            return typedOutcome(timeout == null ? cluster.submit(bytes) : cluster.submit(bytes, timeout));
         }
+        BinaryCodec<C>.Encoder encoder = takeEncoder();
+        DirectBuffer bytes = encode(command, encoder);
+        int length = bytes.capacity();
+        CompletableFuture<Outcome> outcome =
+                timeout == null ? cluster.submit(bytes, 0, length) : cluster.submit(bytes, 0, length, timeout);
+        release(encoder, length);
+        return typedOutcome(outcome);
+    }
+
+    private boolean send(C command, @Nullable Duration timeout, long correlationId, Decoding handler) {
+        if (inPlaceFor(command) instanceof EncodedCalls<C> calls) {
+            return calls.submit(command, timeout, correlationId, handler);
+        }
+        BinaryCodec<C>.Encoder encoder = protocol.commands.writesBinary ? takeEncoder() : null;
+        DirectBuffer bytes = encoder == null ? new UnsafeBuffer(encode(command)) : encode(command, encoder);
+        int length = bytes.capacity();
+        boolean isSubmitted = timeout == null
+                ? cluster.submit(bytes, 0, length, correlationId, handler)
+                : cluster.submit(bytes, 0, length, timeout, correlationId, handler);
+        release(encoder, length);
+        return isSubmitted;
+    }
+
+    private BinaryCodec<C>.Encoder takeEncoder() {
         BinaryCodec<C>.Encoder encoder = spare.getAndSet(null);
-        if (encoder == null) {
-            encoder = protocol.commands.binary().newEncoder();
+        return encoder == null ? protocol.commands.binary().newEncoder() : encoder;
+    }
+
+    private void release(BinaryCodec<C>.@Nullable Encoder encoder, int length) {
+        if (length <= MAX_SPARE_LENGTH) {
+            spare.setRelease(encoder);
         }
-        DirectBuffer bytes;
+    }
+
+    private DirectBuffer encode(C command, BinaryCodec<C>.Encoder encoder) {
         try {
-            bytes = encoder.encode(command);
+            return encoder.encode(command);
         } catch (RuntimeException | Error e) {
             breakStream();
             throw e;
         }
-        int length = bytes.capacity();
-        CompletableFuture<Outcome> outcome =
-                timeout == null ? cluster.submit(bytes, 0, length) : cluster.submit(bytes, 0, length, timeout);
-        if (length <= MAX_SPARE_LENGTH) {
-            spare.setRelease(encoder);
+    }
+
+    private Decoding decoding(TypedHandler<R> handler) {
+        Decoding decoding = lastDecoding;
+        if (decoding == null || decoding.handler != handler) {
+            decoding = new Decoding(handler, true);
+            lastDecoding = decoding;
         }
-        return outcome;
+        return decoding;
+    }
+
+    private final class CommandEncoder implements EncodedCalls.Encoder<C> {
+        @Override
+        public int tryEncode(C command, byte[] target, int offset, int limit) {
+            try {
+                return protocol.commands.binary().tryEncode(command, target, offset, limit);
+            } catch (VirtualMachineError e) {
+                return -1; // the second attempt breaks a stream, outside the lock
+            }
+        }
+
+        @Override
+        public DirectBuffer encode(C command) {
+            return TypedClient.this.encode(command, protocol.commands.binary().newEncoder());
+        }
     }
 
     private final class Decoding implements OutcomeHandler {
@@ -225,7 +294,7 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
         public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
             TypedOutcome<R> outcome;
             try {
-                outcome = protocol.decodeResult(index, DualCodec.copy(result, offset, length));
+                outcome = protocol.decodeResult(index, result, offset, length);
             } catch (IllegalArgumentException e) {
                 handler.onUndecodable(correlationId, index, e);
                 return;

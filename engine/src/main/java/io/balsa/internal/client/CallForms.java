@@ -55,7 +55,9 @@ public final class CallForms implements FeedCalls.Caller {
     /** The loop ends a call soon after its deadline, unless something holds the loop up. */
     private static final long GRACE_NS = 1_000_000_000;
 
-    private final CallQueue queue;
+    final CallQueue queue;
+    final int maxLength;
+
     private final NanoClock clock;
     private final UnknownOutcomes unknownOutcomes;
     private final CallEvents events;
@@ -63,7 +65,6 @@ public final class CallForms implements FeedCalls.Caller {
     private final CommandForms withoutSession;
     private final FeedCalls feeds;
     private final SessionCalls session;
-    private final int maxLength;
     private final long defaultTimeoutNs;
 
     /** Of the blocking callers that wait for room, one tries again and again. The others queue here and cost nothing. */
@@ -71,7 +72,7 @@ public final class CallForms implements FeedCalls.Caller {
 
     // Null except in the forms of a stream.
     private final @Nullable CallStream stream;
-    private final @Nullable StreamFutures streamFutures;
+    final @Nullable StreamFutures streamFutures;
 
     CallForms(
             CallQueue queue, LimitsConfig limits, NanoClock clock, UnknownOutcomes unknownOutcomes, CallEvents events) {
@@ -118,7 +119,7 @@ public final class CallForms implements FeedCalls.Caller {
     }
 
     /** The segment that a call of that kind breaks if it fails, or null. */
-    private CallStream.@Nullable Segment segmentOf(int kind) {
+    CallStream.@Nullable Segment segmentOf(int kind) {
         return stream == null || (kind & (SUBMIT | RESERVED)) == 0 ? null : stream.segment();
     }
 
@@ -244,7 +245,8 @@ public final class CallForms implements FeedCalls.Caller {
     }
 
     /** @return the refusal, or null if the future gets the outcome */
-    private @Nullable Outcome place(
+    @Nullable
+    Outcome place(
             int kind, DirectBuffer payload, int offset, int length, long timeoutNs, CompletableFuture<Outcome> future) {
         Reason refusal = limitedLength(kind, length) > maxLength
                 ? Reason.TOO_LARGE
@@ -294,14 +296,19 @@ public final class CallForms implements FeedCalls.Caller {
             if (refusal == null) {
                 Request request = queue.requestFor(streamOf(kind), kind, length, nowNs, timeoutNs);
                 request.bytes().putBytes(request.reserve(length), payload, offset, length);
-                queue.added(request, length, caller, correlationId);
-                if (streamFutures != null && caller instanceof Waiter waiter) {
-                    streamFutures.onQueued(waiter.future());
-                }
+                added(request, length, caller, correlationId);
             }
             return refusal;
         } finally {
             queue.unlock(stamp);
+        }
+    }
+
+    /** After the payload is in place. Under the lock. */
+    void added(Request request, int length, Object caller, long correlationId) {
+        queue.added(request, length, caller, correlationId);
+        if (streamFutures != null && caller instanceof Waiter waiter) {
+            streamFutures.onQueued(waiter.future());
         }
     }
 
@@ -356,7 +363,10 @@ public final class CallForms implements FeedCalls.Caller {
      */
     public Outcome callAndWait(int kind, DirectBuffer payload, int offset, int length, long timeoutNs) {
         CallStream.Segment segment = segmentOf(kind);
-        Outcome outcome = placeAndWait(kind, payload, offset, length, timeoutNs);
+        return afterWait(segment, placeAndWait(kind, payload, offset, length, timeoutNs));
+    }
+
+    static Outcome afterWait(CallStream.@Nullable Segment segment, Outcome outcome) {
         if (segment != null && !outcome.isApplied()) {
             // The loop does not know of a wait that was interrupted.
             segment.stream().breakAfter(segment);
@@ -364,7 +374,7 @@ public final class CallForms implements FeedCalls.Caller {
         return outcome;
     }
 
-    private Outcome placeAndWait(int kind, DirectBuffer payload, int offset, int length, long timeoutNs) {
+    Outcome placeAndWait(int kind, DirectBuffer payload, int offset, int length, long timeoutNs) {
         queue.wakeup().checkMayWait();
         Objects.checkFromIndexSize(offset, length, payload.capacity());
         if (limitedLength(kind, length) > maxLength) {
@@ -372,14 +382,14 @@ public final class CallForms implements FeedCalls.Caller {
         }
         long deadlineNs = CallQueue.deadlineNs(clock.nanoTime(), timeoutNs);
         // A caller that finds others waiting for room waits behind them.
-        for (boolean queues = retryLock.isLocked(); ; queues = true) {
+        for (boolean queues = hasCallersWaitingForRoom(); ; queues = true) {
             Waiter waiter = new Waiter(null);
             Reason refusal = queues
                     ? addInTurn(kind, payload, offset, length, deadlineNs, waiter)
                     : add(kind, payload, offset, length, deadlineNs - clock.nanoTime(), waiter, 0);
             if (refusal == null) {
-                Outcome outcome = waiter.await(clock, deadlineNs + GRACE_NS, unknownOutcomes);
-                if (kind == RESERVED || !(outcome instanceof Outcome.NotAppended no && no.reason() == Reason.BUSY)) {
+                Outcome outcome = awaitUnlessBusy(kind, waiter, deadlineNs);
+                if (outcome != null) {
                     return outcome;
                 }
             } else if (refusal != Reason.BUSY) {
@@ -389,6 +399,19 @@ public final class CallForms implements FeedCalls.Caller {
                 return refused(kind, Reason.BUSY);
             }
         }
+    }
+
+    boolean hasCallersWaitingForRoom() {
+        return retryLock.isLocked();
+    }
+
+    /** @return null if the call is to be queued again */
+    @Nullable
+    Outcome awaitUnlessBusy(int kind, Waiter waiter, long deadlineNs) {
+        Outcome outcome = waiter.await(clock, deadlineNs + GRACE_NS, unknownOutcomes);
+        return kind != RESERVED && outcome instanceof Outcome.NotAppended no && no.reason() == Reason.BUSY
+                ? null
+                : outcome;
     }
 
     private @Nullable Reason addInTurn(
@@ -447,7 +470,7 @@ public final class CallForms implements FeedCalls.Caller {
         }
     }
 
-    private Outcome refused(int kind, Reason cause) {
+    Outcome refused(int kind, Reason cause) {
         CallStream of = streamOf(kind);
         Reason reason = of != null && of.isBroken() && cause != Reason.CLOSED ? Reason.STREAM_BROKEN : cause;
         CallStream.Segment segment = segmentOf(kind);

@@ -22,11 +22,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** Implements {@link ReplicatedStateMachine} on {@link CallForms}, for nodes, clients and their views. Thread safe. */
 public class CallMethods implements ReplicatedStateMachine {
-    private final CallForms forms;
+    final CallForms forms;
     private final ClusterCalls cluster;
 
     /** The kind of this view's commands: {@link CallForms#SUBMIT} or {@link CallForms#PLAIN}. */
-    private final int kind;
+    final int kind;
 
     public CallMethods(CallForms forms) {
         this(forms, SUBMIT);

@@ -16,7 +16,7 @@ import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls that the loop has not taken yet. Callers copy their commands into the open batch, which is sent as it is. A lock covers that copy and
+ * Calls that the loop has not taken yet. Callers copy or encode their commands into the open batch, which is sent as it is. A lock covers that and
  * nothing else. The loop only tries the lock when it takes calls, so a caller that loses its processor does not stall a turn.
  *
  * <p>Nothing here waits for room: beyond a limit a call is refused. Any thread.
@@ -103,6 +103,11 @@ final class CallQueue {
         return acquire(lock);
     }
 
+    /** As {@link #lock}, or 0 if another thread holds it. */
+    long tryLock() {
+        return lock.tryWriteLock();
+    }
+
     /** Takes a lock that a loop shares with callers. Its holders must never block. */
     static long acquire(StampedLock lock) {
         long stamp = lock.tryWriteLock();
@@ -182,6 +187,11 @@ final class CallQueue {
         request.firstDeadlineNs = deadlineNs;
         request.deadlineNs = deadlineNs;
         return request;
+    }
+
+    /** Whether a request from {@link #requestFor} also takes a call of this length. Under the lock. */
+    boolean fits(Request request, int length) {
+        return request.count() == 0 || request.fits(length, maxBatchLength);
     }
 
     /** After the payload is in place: a buffer that throws leaves nothing behind. Under the lock. */
@@ -308,7 +318,7 @@ final class CallQueue {
         return request;
     }
 
-    /** Returns a request to the pool. The pool keeps buffers of as many bytes as may be queued. Loop thread. */
+    /** Returns a request to the pool. The pool keeps buffers of as many bytes as may be queued. Loop thread, or under the lock. */
     void recycle(Request request) {
         request.clear(pooledBytes.get() + request.retainedBytes() <= maxQueuedBytes);
         pooledBytes.addAndGet(request.retainedBytes());

@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the values of one type to the binary format and back. Thread safe.
@@ -19,6 +21,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class BinaryCodec<T> {
     private final Coder root;
     private final Purpose purpose;
+    private final Class<T> type;
+    private volatile @Nullable Set<Class<?>> plainTypes;
 
     /** @throws IllegalArgumentException if the type is not supported */
     public BinaryCodec(Class<T> type, Purpose purpose) {
@@ -34,6 +38,7 @@ public final class BinaryCodec<T> {
         DeclaredTypes.of(type, purpose == Purpose.STATE);
         this.root = coders.of(DeclaredType.of(type));
         this.purpose = purpose;
+        this.type = type;
     }
 
     /** Whether a value that starts with this unsigned byte is in the binary format. */
@@ -49,6 +54,36 @@ public final class BinaryCodec<T> {
         Output.Buffered out = new Output.Buffered(purpose, null);
         write(value, out);
         return out.toArray();
+    }
+
+    /** The classes of the values that are encoded without running the application's code. The first call reads class files. */
+    public Set<Class<?>> plainTypes() {
+        Set<Class<?>> types = plainTypes;
+        if (types == null) {
+            types = PlainData.within(type);
+            plainTypes = types;
+        }
+        return types;
+    }
+
+    /**
+     * Writes a value in place. May overwrite further bytes before the limit.
+     *
+     * @return its length, or -1 if room is short or {@link #encode} would throw
+     */
+    public int tryEncode(T value, byte[] target, int offset, int limit) {
+        Output.Buffered out = new Output.Buffered(purpose, target, offset, limit);
+        try {
+            write(value, out);
+            return out.position() - offset;
+        } catch (RuntimeException e) {
+            return -1;
+        }
+    }
+
+    /** As {@link #write(Object, ResultWriter)}, without allocation. */
+    public void write(T value, ResultWriter result, Flyweights reused) {
+        write(value, reused.output(result));
     }
 
     /** Writes a reply in place. */
@@ -95,8 +130,17 @@ public final class BinaryCodec<T> {
      * @throws IllegalArgumentException if the bytes are not a value of this type
      */
     public T decode(DirectBuffer bytes, int offset, int length, Limits limits) {
+        return decode(new Input(bytes, offset, length, purpose, limits));
+    }
+
+    /** As {@link #decode(DirectBuffer, int, int, Limits)}, and allocates only the value. */
+    public T decode(DirectBuffer bytes, int offset, int length, Limits limits, Flyweights reused) {
+        return decode(reused.input(bytes, offset, length, purpose, limits));
+    }
+
+    private T decode(Input in) {
         try {
-            return read(new Input(bytes, offset, length, purpose, limits));
+            return read(in);
         } catch (IllegalArgumentException e) {
             throw e;
         } catch (RuntimeException e) {

@@ -1,6 +1,7 @@
 package io.balsa.typed.internal.binary;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.typed.internal.schema.Limits;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Input {
     private static final int WINDOW_LENGTH = 8192;
+    private static final int TEXT_LENGTH = 64;
 
     /** Bounds the recursion of readers that cannot tell an optional, which is not a level of nesting, from a list. */
     static final Limits UNTYPED = new Limits(3 * Limits.STORED.maxDepth(), Integer.MAX_VALUE);
@@ -31,6 +33,9 @@ final class Input {
     private int end;
     private int depth;
 
+    /** Short strings pass through it. Null until this input is reused, when it begins to pay. */
+    private byte @Nullable [] text;
+
     Input(DirectBuffer buffer, int offset, int length, Purpose purpose, Limits limits) {
         this.buffer = buffer;
         this.position = Objects.checkFromIndexSize(offset, length, buffer.capacity());
@@ -43,6 +48,21 @@ final class Input {
     Input(InputStream stream) {
         this(new UnsafeBuffer(new byte[WINDOW_LENGTH]), 0, 0, Purpose.STATE, Limits.STORED);
         this.stream = stream;
+    }
+
+    /** Starts over with another value, unless the buffer, purpose or limits differ. */
+    @SuppressWarnings("ReferenceEquality")
+    boolean tryReuse(DirectBuffer bytes, int offset, int length, Purpose use, Limits within) {
+        if (bytes != buffer || use != purpose || within != limits) {
+            return false;
+        }
+        position = Objects.checkFromIndexSize(offset, length, bytes.capacity());
+        end = offset + length;
+        depth = 0;
+        if (text == null) {
+            text = new byte[TEXT_LENGTH];
+        }
+        return true;
     }
 
     static void require(boolean condition, String problem) {
@@ -112,26 +132,53 @@ final class Input {
         return true;
     }
 
+    /**
+     * Consumes a key and the tag after it, if both are at hand and the tag lies in a range.
+     *
+     * @return the tag, or -1 if nothing was consumed
+     */
+    int takeKeyAndTag(int key, int fromTag, int toTag) {
+        int at = position;
+        if (end - at <= Integer.BYTES || buffer.getInt(at, LITTLE_ENDIAN) != key) {
+            return -1;
+        }
+        int tag = buffer.getByte(at + Integer.BYTES) & 0xFF;
+        if (tag < fromTag || tag >= toTag) {
+            return -1;
+        }
+        position = at + Integer.BYTES + 1;
+        return tag;
+    }
+
     long readLong() {
         return Integer.toUnsignedLong(readInt()) | (long) readInt() << Integer.SIZE;
     }
 
     long readInteger() {
-        int tag = readByte();
+        return integerAfter(readByte());
+    }
+
+    long integerAfter(int tag) {
         require(tag < Tags.BYTES, "a value is not an integer");
         long number = numberOf(tag);
         return tag < Tags.NEGATIVE ? number : ~number;
     }
 
     long readInteger(long min, long max) {
-        long value = readInteger();
+        return inRange(readInteger(), min, max);
+    }
+
+    static long inRange(long value, long min, long max) {
         require(value >= min && value <= max, "an integer is out of range");
         return value;
     }
 
     /** The number of bytes or items of a value of this kind. */
     int readLength(int kind) {
-        int tag = readByte();
+        return lengthAfter(readByte(), kind);
+    }
+
+    private int lengthAfter(int tag, int kind) {
         require((tag & Tags.KIND_MASK) == kind, "a value has the wrong type");
         long length = numberOf(tag);
         require(length <= (stream == null ? end - position : Integer.MAX_VALUE), "a length exceeds the bytes");
@@ -158,6 +205,10 @@ final class Input {
             // One load that ends at the number's last byte; the shift drops what precedes the number.
             return buffer.getLong(position - Long.BYTES, LITTLE_ENDIAN) >>> (Byte.SIZE * (Long.BYTES - count));
         }
+        return lastBytes(count);
+    }
+
+    private long lastBytes(int count) {
         long number = 0;
         for (int i = 1; i <= count; i++) {
             number = number << Byte.SIZE | (buffer.getByte(position - i) & 0xFF);
@@ -165,8 +216,34 @@ final class Input {
         return number;
     }
 
+    String readText() {
+        return textAfter(readByte());
+    }
+
+    String textAfter(int tag) {
+        int length = lengthAfter(tag, Tags.TEXT);
+        if (text == null || length > text.length) {
+            return decodeText(readRaw(length), length);
+        }
+        buffer.getBytes(position, text, 0, length);
+        position += length;
+        return decodeText(text, length);
+    }
+
+    private static String decodeText(byte[] bytes, int length) {
+        String value = new String(bytes, 0, length, UTF_8);
+        // Malformed UTF-8 becomes the replacement character.
+        require(
+                value.indexOf(0xFFFD) < 0 || Arrays.equals(value.getBytes(UTF_8), Arrays.copyOf(bytes, length)),
+                "a string is not UTF-8");
+        return value;
+    }
+
     byte[] readBytes(int kind) {
-        int length = readLength(kind);
+        return readRaw(readLength(kind));
+    }
+
+    private byte[] readRaw(int length) {
         byte[] bytes = new byte[Math.min(length, end - position)];
         buffer.getBytes(position, bytes);
         position += bytes.length;

@@ -27,9 +27,19 @@ abstract sealed class Output {
 
     abstract void putRaw(byte[] bytes);
 
+    /** Appends a string if it is short and all ASCII, and there is a faster way than through an array. */
+    boolean tryPutAscii(String text) {
+        return false;
+    }
+
     /** Refuses what could not be read back, including a collection that contains itself. */
     final void enter() {
         Limits.STORED.checkDepth(++depth);
+    }
+
+    /** Before another value, because a failure leaves its depth behind. */
+    final void resetDepth() {
+        depth = 0;
     }
 
     final void leave() {
@@ -78,7 +88,7 @@ abstract sealed class Output {
 
     /** Writes directly into the engine's block of results. */
     static final class ToResult extends Output {
-        private final ResultWriter result;
+        final ResultWriter result;
 
         ToResult(ResultWriter result) {
             super(Purpose.REPLY);
@@ -102,21 +112,75 @@ abstract sealed class Output {
         }
     }
 
-    /** Writes into an array, which is drained to a stream when it is full, or grows if there is none. */
+    /** Expected whenever lengths vary, so it has no stack trace. */
+    private static final class NoRoomException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        NoRoomException() {
+            super(null, null, false, false);
+        }
+    }
+
+    /** Writes into an array, which is drained to a stream when it is full, or grows if there is none and it is not borrowed. */
     static final class Buffered extends Output {
         private static final VarHandle LONG =
                 MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
         private static final int INITIAL_LENGTH = 64;
         private static final int WINDOW_LENGTH = 8192;
+        /** For longer strings, the JDK's vectorized conversion makes up for its array. */
+        private static final int MAX_ASCII_LENGTH = 64;
 
         private final @Nullable OutputStream stream;
         private byte[] array;
         private int length;
+        private int limit;
+        private boolean isBorrowed;
 
         Buffered(Purpose purpose, @Nullable OutputStream stream) {
             super(purpose);
             this.stream = stream;
             this.array = new byte[stream == null ? INITIAL_LENGTH : WINDOW_LENGTH];
+            this.limit = array.length;
+        }
+
+        /** Writes into a part of a borrowed array, and throws {@link NoRoomException} within 8 bytes of its limit. */
+        Buffered(Purpose purpose, byte[] target, int offset, int limit) {
+            super(purpose);
+            this.stream = null;
+            this.array = target;
+            this.length = offset;
+            this.limit = limit;
+            this.isBorrowed = true;
+        }
+
+        int position() {
+            return length;
+        }
+
+        @Override
+        boolean tryPutAscii(String text) {
+            int count = text.length();
+            if (count > MAX_ASCII_LENGTH) {
+                if (isBorrowed) {
+                    reserve(count); // before the time is spent on converting it
+                }
+                return false;
+            }
+            reserve(Long.BYTES + count);
+            int start = length;
+            putHead(Tags.TEXT, count);
+            length = copyAscii(text, array, length) ? length + count : start;
+            return length > start;
+        }
+
+        private static boolean copyAscii(String text, byte[] target, int offset) {
+            int bits = 0;
+            for (int i = 0; i < text.length(); i++) {
+                char next = text.charAt(i);
+                bits |= next;
+                target[offset + i] = (byte) next;
+            }
+            return bits <= Byte.MAX_VALUE;
         }
 
         @Override
@@ -130,7 +194,7 @@ abstract sealed class Output {
         void putRaw(byte[] bytes) {
             for (int done = 0; done < bytes.length; ) {
                 reserve(bytes.length - done);
-                int count = Math.min(bytes.length - done, array.length - length);
+                int count = Math.min(bytes.length - done, limit - length);
                 System.arraycopy(bytes, done, array, length, count);
                 length += count;
                 done += count;
@@ -138,11 +202,18 @@ abstract sealed class Output {
         }
 
         private void reserve(int count) {
-            if (array.length - length >= count) {
-                return;
+            if (limit - length < count) {
+                makeRoom(count);
+            }
+        }
+
+        private void makeRoom(int count) {
+            if (isBorrowed) {
+                throw new NoRoomException();
             }
             if (stream == null) {
                 array = Arrays.copyOf(array, Math.max(Math.addExact(length, count), 2 * array.length));
+                limit = array.length;
             } else {
                 drain();
             }
@@ -160,7 +231,7 @@ abstract sealed class Output {
         /** Discards what was written. */
         void clear() {
             length = 0;
-            ((Output) this).depth = 0;
+            resetDepth();
         }
 
         void exposeTo(DirectBuffer view) {

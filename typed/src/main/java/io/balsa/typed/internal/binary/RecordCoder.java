@@ -18,6 +18,8 @@ import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -27,11 +29,16 @@ import org.jspecify.annotations.Nullable;
  * the constructor are composed into one method handle, and so are the writers, which the JIT compiles like code written for the record.
  */
 final class RecordCoder implements Coder {
-    private static final MethodHandle READ = slotMethod("read", methodType(Object.class, Input.class));
-    private static final MethodHandle WRITE = slotMethod("write", methodType(void.class, Object.class, Output.class));
+    /** Components of these types have their own methods in {@link Slot}, which neither box nor dispatch through a {@link Coder}. */
+    private static final Map<Class<?>, String> SPECIALIZED =
+            Map.of(long.class, "Long", int.class, "Int", String.class, "String");
+
+    /** A method handle has fewer than 255 argument slots, and an unboxed long takes two. */
+    private static final int MAX_SPECIALIZED_COMPONENTS = 100;
 
     private final Class<?> type;
     private final Set<Integer> removedKeys;
+    private final boolean specializes;
 
     /** {@code (Input)Object}. */
     @SuppressWarnings("NullAway.Init") // set by link
@@ -72,7 +79,7 @@ final class RecordCoder implements Coder {
             try {
                 value = coder.readNullable(in);
             } catch (RuntimeException e) {
-                throw owner.locate(e, "." + source.getName(), in);
+                throw locate(e, in);
             }
             if (value == null && source.getType().isPrimitive()) {
                 throw new IllegalArgumentException(
@@ -81,6 +88,82 @@ final class RecordCoder implements Coder {
             Input.require(
                     absent == null || !in.isRequest() || !absent.matches(value), "a default value is written out");
             return value;
+        }
+
+        void writeLong(long value, Output out) {
+            out.putInt(key);
+            out.putInteger(value);
+        }
+
+        void writeInt(int value, Output out) {
+            writeLong(value, out);
+        }
+
+        void writeString(@Nullable String value, Output out) {
+            if (value == null) {
+                write(null, out);
+            } else {
+                out.putInt(key);
+                ScalarCoder.writeString(out, value);
+            }
+        }
+
+        long readLong(Input in) {
+            return readInteger(in, Long.MIN_VALUE, Long.MAX_VALUE);
+        }
+
+        int readInt(Input in) {
+            return (int) readInteger(in, Integer.MIN_VALUE, Integer.MAX_VALUE);
+        }
+
+        /** Leaves anything but the expected key and kind of value to {@link #read}. */
+        private long readInteger(Input in, long min, long max) {
+            int tag = in.takeKeyAndTag(key, Tags.POSITIVE, Tags.BYTES);
+            if (tag < 0) {
+                return ((Number) Objects.requireNonNull(read(in))).longValue();
+            }
+            try {
+                return Input.inRange(in.integerAfter(tag), min, max);
+            } catch (RuntimeException e) {
+                throw locate(e, in);
+            }
+        }
+
+        @Nullable
+        String readString(Input in) {
+            int tag = in.takeKeyAndTag(key, Tags.TEXT, Tags.LIST);
+            if (tag < 0) {
+                return (String) read(in);
+            }
+            try {
+                return in.textAfter(tag);
+            } catch (RuntimeException e) {
+                throw locate(e, in);
+            }
+        }
+
+        private RuntimeException locate(RuntimeException failure, Input in) {
+            return owner.locate(failure, "." + source.getName(), in);
+        }
+
+        /** The type in which its value passes between the method handles. */
+        Class<?> carrier() {
+            return owner.specializes && absent == null && SPECIALIZED.containsKey(source.getType())
+                    ? source.getType()
+                    : Object.class;
+        }
+
+        MethodHandle reader() {
+            return bound("read", methodType(carrier(), Input.class));
+        }
+
+        MethodHandle writer() {
+            return bound("write", methodType(void.class, carrier(), Output.class));
+        }
+
+        private MethodHandle bound(String verb, MethodType signature) {
+            return slotMethod(verb + SPECIALIZED.getOrDefault(carrier(), ""), signature)
+                    .bindTo(this);
         }
 
         /** Moves to the value of this component, if the bytes have one. */
@@ -97,6 +180,7 @@ final class RecordCoder implements Coder {
 
     RecordCoder(Class<?> type) {
         this.type = type;
+        this.specializes = type.getRecordComponents().length <= MAX_SPECIALIZED_COMPONENTS;
         this.removedKeys =
                 StoredNames.removedFrom(type).stream().map(Definition::keyOf).collect(Collectors.toSet());
     }
@@ -118,17 +202,22 @@ final class RecordCoder implements Coder {
         Constructor<?> canonical = type.getDeclaredConstructor(
                 declared.stream().map(slot -> slot.source.getType()).toArray(Class<?>[]::new));
         canonical.setAccessible(true);
-        MethodType erased = MethodType.genericMethodType(declared.size());
         MethodHandle constructor = MethodHandles.lookup()
                 .unreflectConstructor(canonical)
                 .asFixedArity()
-                .asType(erased);
+                .asType(constructorType(declared));
         MethodHandle byKey = MethodHandles.permuteArguments(
-                constructor, erased, declared.stream().mapToInt(sorted::indexOf).toArray());
+                constructor,
+                constructorType(sorted),
+                declared.stream().mapToInt(sorted::indexOf).toArray());
         // Filters run from left to right, and all read from the same input.
         MethodHandle filtered = MethodHandles.filterArguments(
-                byKey, 0, sorted.stream().map(READ::bindTo).toArray(MethodHandle[]::new));
+                byKey, 0, sorted.stream().map(Slot::reader).toArray(MethodHandle[]::new));
         return MethodHandles.permuteArguments(filtered, methodType(Object.class, Input.class), new int[sorted.size()]);
+    }
+
+    private static MethodType constructorType(List<Slot> slots) {
+        return methodType(Object.class, slots.stream().map(Slot::carrier).toArray(Class<?>[]::new));
     }
 
     /** As a balanced tree, so that a wide record does not take a stack frame for each component. */
@@ -143,8 +232,10 @@ final class RecordCoder implements Coder {
         }
         Method accessor = sorted.getFirst().source.getAccessor();
         accessor.setAccessible(true);
-        MethodHandle getter = MethodHandles.lookup().unreflect(accessor).asType(MethodType.genericMethodType(1));
-        return MethodHandles.filterArguments(WRITE.bindTo(sorted.getFirst()), 0, getter);
+        MethodHandle getter = MethodHandles.lookup()
+                .unreflect(accessor)
+                .asType(methodType(sorted.getFirst().carrier(), Object.class));
+        return MethodHandles.filterArguments(sorted.getFirst().writer(), 0, getter);
     }
 
     @Override

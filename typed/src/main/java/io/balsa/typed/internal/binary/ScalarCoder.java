@@ -11,7 +11,6 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.util.Arrays;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -140,7 +139,10 @@ record ScalarCoder<T>(BiConsumer<Output, T> writer, Function<Input, T> reader) i
     }
 
     /** UTF-8 cannot hold half of a surrogate pair, which {@code substring} can put into a reply or the state. That takes UTF-16. */
-    private static void writeString(Output out, String value) {
+    static void writeString(Output out, String value) {
+        if (out.tryPutAscii(value)) {
+            return;
+        }
         if (isWellFormed(value)) {
             out.putBytes(Tags.TEXT, value.getBytes(UTF_8));
         } else {
@@ -166,12 +168,7 @@ record ScalarCoder<T>(BiConsumer<Output, T> writer, Function<Input, T> reader) i
             Input.require(units.length % Character.BYTES == 0 && !isWellFormed(value), "a value is not a string");
             return value;
         }
-        byte[] bytes = in.readBytes(Tags.TEXT);
-        String value = new String(bytes, UTF_8);
-        // Malformed UTF-8 becomes the replacement character.
-        Input.require(
-                value.indexOf(0xFFFD) < 0 || Arrays.equals(value.getBytes(UTF_8), bytes), "a string is not UTF-8");
-        return value;
+        return in.readText();
     }
 
     private static void writeBig(Output out, BigInteger value) {

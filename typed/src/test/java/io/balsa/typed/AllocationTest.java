@@ -1,0 +1,99 @@
+package io.balsa.typed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import io.balsa.api.Command;
+import io.balsa.api.Reason;
+import io.balsa.api.ReplicatedStateMachine;
+import io.balsa.config.LimitsConfig;
+import io.balsa.internal.client.CallEvents;
+import io.balsa.internal.client.CallMethods;
+import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.statemachine.ResultBuffer;
+import java.lang.management.ManagementFactory;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+/** Bytes per typed command. The bounds hold without escape analysis. */
+class AllocationTest {
+    private static final int COMMANDS = 500;
+    private static final int ROUNDS = 5;
+
+    record Order(long id, String symbol, long price, int quantity) {}
+
+    record Entry(
+            long index,
+            long term,
+            long clusterTimeMs,
+            long session,
+            long sequence,
+            DirectBuffer buffer,
+            int offset,
+            int length)
+            implements Command {}
+
+    private static final Protocol<Order, String, Boolean> PROTOCOL =
+            Protocol.binary(Order.class, String.class, Boolean.class);
+    private static final Order ORDER = new Order(1L << 40, "ACME", 1050, 700);
+
+    private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    private final PendingCalls calls =
+            new PendingCalls(LimitsConfig.builder().build(), () -> 0, 1, CallEvents.logged());
+    private final ReplicatedStateMachine cluster = new CallMethods(calls.forms());
+    private final TypedClient<Order, String, Boolean> client = PROTOCOL.client(cluster);
+    private final DirectBuffer bytes = new UnsafeBuffer(PROTOCOL.encodeCommand(ORDER));
+    private Object kept = "";
+
+    @Test
+    void aCallbackCostsOneSmallObject() {
+        TypedHandler<Boolean> handler = (_, outcome) -> kept = outcome;
+        assertThat(bytesPer(() -> client.submit(ORDER, 1, handler))).isLessThanOrEqualTo(40);
+        assertThat(kept).isEqualTo(new TypedOutcome.NotAppended<>(Reason.NO_LEADER));
+    }
+
+    @Test
+    void aFutureCostsTwoSmallObjectsMoreThanWithBytes() {
+        long untyped = bytesPer(() -> kept = cluster.submit(bytes, 0, bytes.capacity()));
+        assertThat(bytesPer(() -> kept = client.submit(ORDER)) - untyped).isLessThanOrEqualTo(72);
+    }
+
+    @Test
+    void aReplicaAllocatesOnlyTheCommand() {
+        var machine = new TypedStateMachine<>(PROTOCOL, Long.class, 0L) {
+            @Override
+            protected Boolean apply(Order order, Command entry) {
+                kept = order;
+                return true;
+            }
+
+            @Override
+            protected Boolean query(String query) {
+                return true;
+            }
+        };
+        Entry entry = new Entry(1, 1, 0, 0, 0, bytes, 0, bytes.capacity());
+        ResultBuffer result = new ResultBuffer(16);
+        char[] symbol = ORDER.symbol().toCharArray();
+        long command = bytesPer(() -> kept = new Order(1, new String(symbol), 2, 3));
+
+        assertThat(bytesPer(() -> machine.apply(entry, result.reset()))).isLessThanOrEqualTo(command);
+        assertThat(kept).isEqualTo(ORDER);
+    }
+
+    /** The first rounds link method handles and fill pools. */
+    private long bytesPer(Runnable command) {
+        long least = Long.MAX_VALUE;
+        for (int round = 0; round < ROUNDS; round++) {
+            long before = threads.getCurrentThreadAllocatedBytes();
+            for (int i = 0; i < COMMANDS; i++) {
+                command.run();
+            }
+            least = Math.min(least, (threads.getCurrentThreadAllocatedBytes() - before) / COMMANDS);
+            calls.refuseAll(Reason.NO_LEADER, 0);
+            calls.completions().drain();
+        }
+        return least;
+    }
+}
