@@ -47,6 +47,7 @@ final class FilesAhead {
     private final boolean maps;
     private final int most;
     private final RollPace pace;
+    private final SyncSize syncSize;
     private final ReadyFiles ready = new ReadyFiles();
     private final Queue<PreparedFile> left = new ConcurrentLinkedQueue<>();
     private final RepeatedWarning notMade = new RepeatedWarning(
@@ -81,11 +82,17 @@ final class FilesAhead {
         this.segmentSize = CycleWriter.blockSize(config.segmentSize());
         this.most = Math.clamp(config.prepareLimit() / segmentSize, 1, MOST_FILES);
         this.pace = new RollPace(segmentSize);
+        this.syncSize = new SyncSize(config.prepareBelow());
         if (config.durability() == Durability.FSYNC) {
             pool.keepOnly(life);
         }
         this.thread = ReplicationThreads.named("balsa-journal-files-" + files.directoryName())
                 .newThread(this::run);
+    }
+
+    /** Decides the folios of these files. */
+    SyncSize syncSize() {
+        return syncSize;
     }
 
     /** Begins with the file of that segment. */
@@ -321,7 +328,7 @@ final class FilesAhead {
                 // Pages that are read from the disk again get folios that are far too large for a sync.
                 if (!maps
                         || config.durability() == Durability.PAGE_CACHE
-                        || (earlier != null && isCached(used, earlier.filled()))) {
+                        || (earlier != null && suitsSyncs(earlier) && isCached(used, earlier.filled()))) {
                     return reuse(used, earlier, segment, path);
                 }
             } catch (IOException unusable) {
@@ -334,6 +341,11 @@ final class FilesAhead {
             Files.deleteIfExists(used);
         }
         return PreparedFile.create(segment, path, fileLength(), allocates);
+    }
+
+    /** Large folios can be split later, but single pages cannot be joined. */
+    private boolean suitsSyncs(PreparedFile earlier) {
+        return !syncSize.needsLargeFolios() || earlier.folios().areMostlyLarge(earlier.filled());
     }
 
     /** Whether the page cache holds the first {@code length} bytes of a file. Reads nothing. */
@@ -356,7 +368,7 @@ final class FilesAhead {
         try {
             if (maps) {
                 // A hole that is read would get large folios too.
-                file.tryFillTo(segmentSize, segmentSize, PreparedFile.SLICE);
+                file.tryFillTo(segmentSize, segmentSize, syncSize.folio());
             }
             FormerSectors.note(path, segmentSize, fileLength());
             files.syncSpace(file);

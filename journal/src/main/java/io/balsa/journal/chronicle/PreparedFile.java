@@ -39,6 +39,7 @@ final class PreparedFile {
     private final ReentrantLock filling = new ReentrantLock();
     private final Object syncing = new Object();
     private volatile long filled;
+    private volatile Folios folios = new Folios();
     private volatile @Nullable IOException failure;
     private final AtomicReference<@Nullable FileMapping> mapping = new AtomicReference<>();
     /** Up to here a helper has taken the page faults of the mapping. */
@@ -147,7 +148,12 @@ final class PreparedFile {
     /** Takes over the space that the same file had allocated as an earlier segment, and the mapping if it still has one. */
     void inherit(PreparedFile earlier) {
         skipTo(earlier.filled);
+        folios = earlier.folios;
         mapping.set(earlier.mapping.getAndSet(null));
+    }
+
+    Folios folios() {
+        return folios;
     }
 
     boolean isMapped() {
@@ -278,6 +284,7 @@ final class PreparedFile {
             return true;
         }
         long to = Math.min(limit, (filled | Math.max(SLICE, folio) - 1) + 1);
+        folios.onCreated(filled, folio);
         try {
             for (long at = filled; at < to; filled = at) {
                 at += channel.write(zeros.clear().limit((int) (Math.min(to, (at | folio - 1) + 1) - at)), at);

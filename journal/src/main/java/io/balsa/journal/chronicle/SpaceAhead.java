@@ -26,6 +26,9 @@ final class SpaceAhead {
     /** After an attempt that found no space. */
     private static final long RETRY_NS = 1_000_000;
 
+    /** Folios are split this far ahead of the writes, so that the loop does not wait for their pages to be read. */
+    private static final int SPLIT_AHEAD = 1 << 20;
+
     private static final long LOOK_NS = 20_000;
 
     private final FilesAhead files;
@@ -67,7 +70,7 @@ final class SpaceAhead {
         this.isMapped = config.writeMode() == WriteMode.MAPPED;
         // With fsync the next sync would write the pages that this makes dirty, and protect them again.
         this.populates = isMapped && !forces;
-        this.syncSize = new SyncSize(config.prepareBelow());
+        this.syncSize = files.syncSize();
         this.thread = ReplicationThreads.named("balsa-journal-space-" + name).newThread(this::run);
     }
 
@@ -226,7 +229,26 @@ final class SpaceAhead {
         boolean isLarge = syncSize.isLarge();
         long half = (long) used + config.prepareAhead() / 2;
         return !isLarge && prepared(file) < Math.min(segmentSize, half)
-                || isNextBehind(isLarge ? 0 : forces ? FORCE_EACH : config.prepareAhead() / 2);
+                || isNextBehind(isLarge ? 0 : forces ? FORCE_EACH : config.prepareAhead() / 2)
+                || toSplit(file, (long) used + SPLIT_AHEAD) != null;
+    }
+
+    /** The file whose folios are too large at an offset of the current file, which continues in the next one; null for none. */
+    private @Nullable PreparedFile toSplit(PreparedFile file, long offset) {
+        if (!isMapped || !forces || !syncSize.needsSinglePages()) {
+            return null;
+        }
+        PreparedFile there = offset < length ? file : files.next();
+        return there != null && there.folios().areLargeAt(offset % length) ? there : null;
+    }
+
+    private boolean splitSome(PreparedFile file) {
+        long offset = (long) used + SPLIT_AHEAD;
+        PreparedFile there = toSplit(file, offset);
+        if (there != null) {
+            there.folios().split(there.path(), offset % length);
+        }
+        return there != null;
     }
 
     private long prepared(PreparedFile file) {
@@ -256,6 +278,9 @@ final class SpaceAhead {
         PreparedFile file = current;
         if (file == null || reserve.isShort()) {
             return false;
+        }
+        if (splitSome(file)) {
+            return true;
         }
         if (prepared(file) < wanted()) {
             return fillSome(file, wanted());

@@ -11,14 +11,21 @@ final class SyncSize {
     /** Consecutive syncs both write the folio that they share, so it should be a small part of a sync. */
     private static final int FOLIOS_PER_SYNC = 3;
 
+    /** Changing to single pages and back is costly, so that follows a longer average. */
+    private static final int SYNCS_OF_TREND = 256;
+
+    /** Below this many bytes per sync, writing a larger folio twice costs more than a page fault for each page. */
+    private static final int SINGLE_PAGES_BELOW = 24 * 1024;
+
     private static final int SMALLEST_FOLIO = 16 * 1024;
 
-    /** Files keep their folios when the load drops, and a small sync of a larger folio takes several times as long. */
+    /** When the load drops, a small sync of a larger folio takes several times as long. */
     private static final int LARGEST_FOLIO = 64 * 1024;
 
     private final int small;
     private int syncedTo;
     private volatile int average;
+    private volatile int trend;
 
     /** @param small bytes below which zeros ahead pay */
     SyncSize(int small) {
@@ -31,6 +38,18 @@ final class SyncSize {
         int before = average;
         syncedTo = end;
         average = before + (covered - before) / SYNCS_THAT_COUNT;
+        int trendBefore = trend;
+        trend = trendBefore + (covered - trendBefore) / SYNCS_OF_TREND;
+    }
+
+    /** Whether syncs have long been so small that a folio should be one page. Any thread. */
+    boolean needsSinglePages() {
+        return trend < SINGLE_PAGES_BELOW;
+    }
+
+    /** Whether they have long been so large that a file of single pages is not worth reusing. In between, any file will do. Any thread. */
+    boolean needsLargeFolios() {
+        return trend >= 2 * SINGLE_PAGES_BELOW;
     }
 
     /** Whether zeros ahead cost more than they spare. Any thread. */
@@ -43,6 +62,9 @@ final class SyncSize {
      * it. Any thread.
      */
     int folio() {
+        if (needsSinglePages()) {
+            return Folios.PAGE;
+        }
         return Math.clamp(Integer.highestOneBit(average / FOLIOS_PER_SYNC), SMALLEST_FOLIO, LARGEST_FOLIO);
     }
 }

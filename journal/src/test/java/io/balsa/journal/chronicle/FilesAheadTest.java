@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -142,13 +143,30 @@ class FilesAheadTest {
             // A hole has no pages.
             full.skipTo(SEGMENT);
         }
+        assertReuse(full, isCached);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4096, 500, true", "4096, 500000, false", "65536, 500, true", "65536, 500000, true"})
+    void aFileOfSinglePagesIsNotReusedForLargeSyncs(int folio, int syncBytes, boolean isReused) throws IOException {
+        makeSeveralFiles(Durability.FSYNC, WriteMode.MAPPED);
+        for (int sync = 1; sync <= 100; sync++) {
+            ahead.syncSize().syncs(sync * syncBytes);
+        }
+        PreparedFile full = PreparedFile.create(0, files.lifeOf(1).resolve("full"), SEGMENT + SEGMENT / 4, true);
+        assertThat(full.tryFillTo(SEGMENT, SEGMENT, folio)).isNull();
+
+        assertReuse(full, isReused);
+    }
+
+    private void assertReuse(PreparedFile full, boolean isReused) throws IOException {
         full.close(-1);
         pool.remember(full);
         pool.add(Objects.requireNonNull(pool.move(full.path())));
 
         for (long segment = 1; segment <= FilesAhead.MOST_FILES + 1; segment++) {
             PreparedFile file = ahead.take(segment);
-            assertThat(file.isReused()).isEqualTo(isCached && segment > FilesAhead.MOST_FILES);
+            assertThat(file.isReused()).isEqualTo(isReused && segment > FilesAhead.MOST_FILES);
             file.close(-1);
             file.unmap();
         }
