@@ -20,6 +20,7 @@ import java.nio.file.Path;
  * @param closeNs how long close waits for syncs and snapshots, and then for its files; after that they finish in the background
  * @param lockNs how long open waits for another process to release the directory
  * @param reserveSize bytes that are set aside, so that the node keeps running when its disk is full
+ * @param maxSyncDelayNs how long a sync may wait for more writes under a steady stream; 0 for never
  */
 public record JournalConfig(
         Path directory,
@@ -35,7 +36,8 @@ public record JournalConfig(
         long stallNs,
         long closeNs,
         long lockNs,
-        long reserveSize) {
+        long reserveSize,
+        long maxSyncDelayNs) {
     /** The minimum segment size, in bytes. */
     public static final int MIN_SEGMENT_SIZE = 256 * 1024;
     /** The maximum segment size, in bytes. */
@@ -51,6 +53,8 @@ public record JournalConfig(
     private static final long USUAL_POOL_SIZE = 1L << 29;
     private static final long USUAL_RESERVE_SIZE = 80L << 20;
     static final long MIN_RESERVE_SIZE = 4L << 20;
+    private static final long USUAL_SYNC_DELAY_NS = 1_000_000;
+    static final long LONGEST_SYNC_DELAY_NS = 20_000_000;
 
     /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
     public JournalConfig {
@@ -78,7 +82,45 @@ public record JournalConfig(
                         "must be " + MIN_RESERVE_SIZE + " bytes or more",
                         "reserve-size")
                 .require(indexEntries > 0, "must be positive", "index-entries")
+                .require(
+                        maxSyncDelayNs >= 0 && maxSyncDelayNs <= LONGEST_SYNC_DELAY_NS,
+                        "must be 0 to 20 ms",
+                        "max-sync-delay")
                 .enforce();
+    }
+
+    /** With the default {@code maxSyncDelayNs}. */
+    public JournalConfig(
+            Path directory,
+            Durability durability,
+            WriteMode writeMode,
+            int segmentSize,
+            int maxRecordLength,
+            int prepareAhead,
+            int prepareBelow,
+            long prepareLimit,
+            long poolSize,
+            int indexEntries,
+            long stallNs,
+            long closeNs,
+            long lockNs,
+            long reserveSize) {
+        this(
+                directory,
+                durability,
+                writeMode,
+                segmentSize,
+                maxRecordLength,
+                prepareAhead,
+                prepareBelow,
+                prepareLimit,
+                poolSize,
+                indexEntries,
+                stallNs,
+                closeNs,
+                lockNs,
+                reserveSize,
+                USUAL_SYNC_DELAY_NS);
     }
 
     /** With the default {@code reserveSize}. */
@@ -196,7 +238,8 @@ public record JournalConfig(
                 .stallNs(stallNs)
                 .closeNs(closeNs)
                 .lockNs(lockNs)
-                .reserveSize(reserveSize);
+                .reserveSize(reserveSize)
+                .maxSyncDelayNs(maxSyncDelayNs);
     }
 
     /** A copy with another directory. */
@@ -254,6 +297,7 @@ public record JournalConfig(
         private long closeNs = 5 * SECOND_NS;
         private long lockNs = 2 * SECOND_NS;
         private long reserveSize = USUAL_RESERVE_SIZE;
+        private long maxSyncDelayNs = USUAL_SYNC_DELAY_NS;
 
         private Builder(Path directory) {
             this.directory = directory;
@@ -329,6 +373,11 @@ public record JournalConfig(
             return this;
         }
 
+        public Builder maxSyncDelayNs(long value) {
+            maxSyncDelayNs = value;
+            return this;
+        }
+
         /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
         public JournalConfig build() {
             return new JournalConfig(
@@ -345,7 +394,8 @@ public record JournalConfig(
                     stallNs,
                     closeNs,
                     lockNs,
-                    reserveSize);
+                    reserveSize,
+                    maxSyncDelayNs);
         }
     }
 }
