@@ -123,6 +123,7 @@ final class Replica implements StateMachine {
         first.attach(echoed.first());
         second.attach(echoed.second());
         node.host().highestVersion = first.highestVersion();
+        simulation.snapshotReleases.onStart(node);
     }
 
     @Override
@@ -285,6 +286,8 @@ final class Replica implements StateMachine {
     /** The state behind what is expected of it when it is read: where it stands, the last command, and the hash after that. */
     @Override
     public @Nullable StateSnapshot snapshot() {
+        simulation.snapshotReleases.onSnapshot(
+                node, Objects.requireNonNull(echoed).first());
         requireState("a snapshot");
         StateSnapshot state = failingTheTest("take a snapshot", () -> Optional.ofNullable(first.snapshot()))
                 .orElse(null);
@@ -432,7 +435,10 @@ final class Replica implements StateMachine {
         long index = faultAndIndex & ((1L << FAULT_SHIFT) - 1);
         long command = expected.getLong();
         long written = expected.getLong();
-        Runnable ofFirst = failingTheTest("restore a snapshot", () -> first.restore(stateIn(bytes)));
+        // Rule 73: a member that is too old for a snapshot becomes outdated or refuses to start, which is no defect.
+        Runnable ofFirst = simulation.snapshotReleases.isBehind(node)
+                ? first.restore(stateIn(bytes))
+                : failingTheTest("restore a snapshot", () -> first.restore(stateIn(bytes)));
         Runnable ofSecond = failingTheTest("restore a snapshot", () -> second.restore(stateIn(bytes)));
         return () -> {
             requireNoPause("an install");

@@ -90,6 +90,8 @@ public final class Simulation implements AutoCloseable {
      */
     public final Divergences divergences = new Divergences(this);
 
+    final SnapshotReleases snapshotReleases = new SnapshotReleases();
+
     /** Set by {@link UpgradeAudit}. */
     boolean testsUpgrade;
 

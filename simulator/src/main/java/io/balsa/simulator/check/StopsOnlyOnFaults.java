@@ -4,11 +4,8 @@ import io.balsa.internal.statemachine.StoredSchemas;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.RepairLimits;
 import io.balsa.simulator.Storage;
-import io.balsa.simulator.frame.SentFrame;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.JournalException;
-import java.util.Set;
-import java.util.TreeSet;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
@@ -25,19 +22,11 @@ final class StopsOnlyOnFaults extends Checker {
     /** Faults that had hit a node's disk when its last life ended, or did not begin. */
     private final Long2LongHashMap known = new Long2LongHashMap(NONE);
 
-    /** The schemas of the nodes that have appended one as leaders. */
-    private final Set<String> appendedSchemas = new TreeSet<>();
-
-    private final Set<Long> termsWithSchema = new TreeSet<>();
-    private int appendedVersion;
+    private final AppendedCode appended = new AppendedCode();
 
     @Override
     void onAppend(NodeView view, EntryFrame entry) {
-        appendedVersion = Math.max(appendedVersion, SentFrame.raisedVersion(entry));
-        // The leader is the first node that writes an entry of its term.
-        if (SentFrame.isSchema(entry) && termsWithSchema.add(entry.term()) && view.node() instanceof Node leader) {
-            appendedSchemas.add(leader.declaredSchema());
-        }
+        appended.onAppend(view, entry);
     }
 
     @Override
@@ -52,9 +41,7 @@ final class StopsOnlyOnFaults extends Checker {
 
     /** Rules 57 and 73: a node may refuse its data only if a leader with another schema or a higher version has written to the log. */
     private boolean isOfOtherRelease(Node node, Throwable failure) {
-        return hasIncompatibleTypes(failure)
-                && (appendedVersion > node.declaredVersion()
-                        || appendedSchemas.stream().anyMatch(schema -> !schema.equals(node.declaredSchema())));
+        return hasIncompatibleTypes(failure) && appended.mayExceed(node);
     }
 
     private static boolean hasIncompatibleTypes(Throwable failure) {

@@ -2,6 +2,7 @@ package io.balsa.simulator.check;
 
 import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Node;
+import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
 
 /** 26: a transfer of leadership ends within an election timeout, and with the leadership: a new one takes commands at once. */
@@ -10,6 +11,7 @@ final class TransferEnds extends Checker {
     private static final int MOST_TIMEOUTS = 4;
 
     private final Stretches transfers = new Stretches();
+    private final AppendedCode appended = new AppendedCode();
 
     TransferEnds(ClusterView cluster) {
         super(cluster);
@@ -21,12 +23,19 @@ final class TransferEnds extends Checker {
     }
 
     @Override
+    void onAppend(NodeView view, EntryFrame entry) {
+        appended.onAppend(view, entry);
+    }
+
+    @Override
     void onTurnEnd(NodeView view) {
         Node node = view.node();
         if (node == null || !view.now().isLeader()) {
             return;
         }
-        if (view.now().takesCommands() || Divergences.isFenced(node) || node.isOutdated()) {
+        // The node's claim counts only if the log bears it out.
+        boolean isOutdated = node.isOutdated() && appended.mayExceed(node);
+        if (view.now().takesCommands() || Divergences.isFenced(node) || isOutdated) {
             transfers.end(view);
             return;
         }
