@@ -122,6 +122,7 @@ class AccessControlTest {
         assertThat(operator.changeMembers(removal, PATIENCE).join().isDone()).isTrue();
 
         assertRemoved(operator);
+        assertHoldNeedsOperator(writer, client(authority.member(1)));
     }
 
     @Test
@@ -145,6 +146,22 @@ class AccessControlTest {
         assertThatThrownBy(() -> operator.report(addresses.getFirst(), Duration.ofMillis(200))
                         .join())
                 .hasCauseInstanceOf(TimeoutException.class);
+    }
+
+    @Test
+    void onlyAnOperatorHoldsTheUpgradeOfAGroup() {
+        startHosts().createGroup("pair", "names", List.of(1, 2)).join();
+
+        assertHoldNeedsOperator(
+                hostClient(authority.client("walter", WRITE)).group("pair").join(),
+                hostClient(authority.member(3)).group("pair").join());
+    }
+
+    private static void assertHoldNeedsOperator(RaftClient writer, RaftClient operator) {
+        assertThat(writer.holdUpgrade(PATIENCE).join()).isEqualTo(NEEDS_OPERATE);
+        assertThat(operator.holdUpgrade(PATIENCE).join()).isInstanceOf(ClusterOutcome.Done.class);
+        assertThat(writer.releaseUpgrade(PATIENCE).join()).isEqualTo(NEEDS_OPERATE);
+        assertThat(operator.releaseUpgrade(PATIENCE).join()).isInstanceOf(ClusterOutcome.Done.class);
     }
 
     private void assertRoles(RaftClient reader, RaftClient writer) {

@@ -11,13 +11,16 @@ import io.balsa.api.Command;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandId;
 import io.balsa.api.Freshness;
+import io.balsa.api.Identity.Role;
 import io.balsa.api.MessageListener;
 import io.balsa.api.Reason;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.config.BalsaConfig;
+import io.balsa.internal.security.TestCertificates;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.transport.aeron.AeronClientTransport;
+import io.balsa.transport.aeron.AeronConfig;
 import io.balsa.transport.aeron.AeronTransport;
 import io.balsa.typed.Protocol;
 import io.balsa.typed.TypedHandler;
@@ -34,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,7 +56,9 @@ class GatewayTest {
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
     private final MessageListener listener = PROTOCOL.numberedMessages(
             (number, index, text) -> record(index, number + ": " + text), () -> record(0, "missed"));
-    private final BalsaConfig config;
+    private final String settings;
+    private BalsaConfig config;
+    private String clientSecurity = "";
 
     private static final class Auction extends TypedStateMachine<Long, String, String, Long> {
         Auction() {
@@ -78,13 +84,14 @@ class GatewayTest {
     }
 
     GatewayTest(@TempDir Path folder) throws IOException {
-        config = BalsaConfig.parse("""
+        settings = """
             balsa.cluster { name = gateway, members = [ { id = 1, address = "%s" } ] }
             balsa.node.id = 1
             balsa.journal.directory = "%s"
             balsa.snapshots.min-free-space = 0
             balsa.limits.submit-timeout = 60s
-            """.formatted(address, folder), "test");
+            """.formatted(address, folder);
+        config = BalsaConfig.parse(settings, "test");
     }
 
     @Test
@@ -120,6 +127,27 @@ class GatewayTest {
             assertLogOrder(
                     client.group("art", group -> group.messages(listener)).join(), Thread::yield);
         }
+    }
+
+    @Test
+    @Tag("thorough")
+    void aNodeKeepsTheOrderWithTls(@TempDir Path keys) throws IOException {
+        requireTls(keys);
+        aNodeAndAClientDeliverOnTheirLoops();
+        aPolledClientGetsEverythingInsidePollInLogOrder();
+    }
+
+    @Test
+    @Tag("thorough")
+    void aHostKeepsTheOrderWithTls(@TempDir Path keys) throws IOException {
+        requireTls(keys);
+        aHostAndItsClientDeliverOnTheirLoops();
+    }
+
+    private void requireTls(Path keys) throws IOException {
+        TestCertificates authority = new TestCertificates(keys, "gateway");
+        config = BalsaConfig.parse(settings + authority.member(1).hocon("require"), "test");
+        clientSecurity = authority.client("gateway", Role.WRITE).hocon("require");
     }
 
     @Test
@@ -225,7 +253,7 @@ class GatewayTest {
     private RaftClient.Builder client() {
         return RaftClient.builder(List.of(address))
                 .cluster("gateway")
-                .transport(AeronClientTransport::open)
+                .transport(() -> AeronClientTransport.open(AeronConfig.of(clientSecurity)))
                 .sessionTimeout(TIMEOUT)
                 .orderedDelivery();
     }
