@@ -59,6 +59,21 @@ public interface StateMachineSchema {
      */
     record DecodedState(Runnable install, Consumer<String> checkWriter) {}
 
+    /**
+     * A reader of the feed that is also given the schema that wrote the snapshot, if there is one.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    interface CheckedReader extends CommandFeed.SnapshotReader {
+        /** Reads the state, and does not pass it on yet. */
+        DecodedState decode(InputStream state) throws IOException;
+
+        @Override
+        default void read(InputStream state) throws IOException {
+            decode(state).install().run();
+        }
+    }
+
     /** How this schema relates to another one. */
     default Change changeFrom(String stored) {
         return Change.EXTENDS;
@@ -72,6 +87,11 @@ public interface StateMachineSchema {
     /** A stored schema without the commands that a successor has removed, so that members with either can apply all that fits it. */
     default String withoutRemoved(String stored, String successor) {
         return stored;
+    }
+
+    /** A stored schema under which every member rejects every command; null if there is none. */
+    default @Nullable String withoutCommands(String stored) {
+        return null;
     }
 
     /**

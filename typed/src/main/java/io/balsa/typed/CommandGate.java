@@ -8,6 +8,7 @@ import io.balsa.api.ResultWriter;
 import io.balsa.typed.internal.binary.BinaryCodec;
 import io.balsa.typed.internal.binary.Flyweights;
 import io.balsa.typed.internal.schema.Compatibility;
+import io.balsa.typed.internal.schema.Limits;
 import io.balsa.typed.internal.schema.OwnSchema;
 import io.balsa.typed.internal.schema.Schema;
 import java.util.Objects;
@@ -150,6 +151,9 @@ final class CommandGate<C> {
         if (!acceptsFormat(stored, isBinary)) {
             return reject("the schema in force has only the formats "
                     + stored.schema().formats());
+        }
+        if (stored.schema().limits().maxDepth() == Limits.NO_COMMANDS) {
+            return reject("the old and the new release have no command in common");
         }
         if (stored.isSame()) {
             return true;

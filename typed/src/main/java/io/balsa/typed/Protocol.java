@@ -7,6 +7,7 @@ import io.balsa.api.MessageListener;
 import io.balsa.api.Outcome;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.api.ResultWriter;
+import io.balsa.api.StateMachineSchema;
 import io.balsa.typed.internal.binary.BinaryCodec;
 import io.balsa.typed.internal.model.DeclaredType;
 import io.balsa.typed.internal.model.Shapes;
@@ -251,7 +252,14 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
     /** As {@link #snapshotReader(Class, Consumer)}, for a state whose type has changed. An earlier one is converted. */
     public <S> CommandFeed.SnapshotReader snapshotReader(StateType<S> stateType, Consumer<? super S> onState) {
         stateCodec(stateType.current, stateType.revisions.last()); // refuses an unsupported type now
-        return snapshot -> onState.accept(stateType.read(snapshot, this::stateCodec));
+        if (requests == null) {
+            return snapshot -> onState.accept(stateType.read(snapshot, this::stateCodec));
+        }
+        OwnSchema types = schemas.computeIfAbsent(stateType.revisions, this::newSchema);
+        return (StateMachineSchema.CheckedReader) snapshot -> types.decodeForFeed(() -> {
+            S state = stateType.read(snapshot, this::stateCodec);
+            return () -> onState.accept(state);
+        });
     }
 
     /** The bytes of a command, for the byte API or the simulator. */

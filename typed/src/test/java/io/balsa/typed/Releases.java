@@ -8,6 +8,7 @@ import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.SimulationOptions;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,28 @@ final class Releases implements AutoCloseable {
 
     void restart(int id, Supplier<StateMachine> release) {
         assertThat(refusal(id, release)).isNull();
+        settle();
+    }
+
+    /** Node 3 is cut off meanwhile, and then needs a snapshot of that release. */
+    void upgradeWithoutThird(Supplier<StateMachine> release) {
+        simulation.network().partition(List.of(3));
+        simulation.advance(Duration.ofSeconds(10));
+        submit(1);
+        assertThat(refusal(1, release)).isNull();
+        assertThat(refusal(2, release)).isNull();
+        simulation.advance(Duration.ofSeconds(10));
+        for (int round = 0; round < 4; round++) {
+            submit(1);
+            simulation.node(1).takeSnapshot();
+            simulation.node(2).takeSnapshot();
+            simulation.advance(Duration.ofSeconds(2));
+        }
+        for (int id : List.of(1, 2)) {
+            assertThat(simulation.node(id).firstIndex())
+                    .isGreaterThan(simulation.node(3).lastIndex() + 1);
+        }
+        simulation.network().heal();
         settle();
     }
 

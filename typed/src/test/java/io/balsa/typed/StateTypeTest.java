@@ -260,6 +260,19 @@ class StateTypeTest {
     }
 
     @Test
+    void aMemberThatWasCutOffStaysUpAtAConvertedSnapshot() {
+        try (Releases cluster = new Releases(3, protocol, this::first)) {
+            Node old = cluster.simulation.node(3);
+            cluster.upgradeWithoutThird(this::second);
+
+            assertThat(old.isOutdated()).isTrue();
+            assertThat(cluster.refusal(3, this::first)).hasMessageContaining("too old");
+            cluster.restart(3, this::second);
+            assertThat(old.appliedIndex()).isEqualTo(cluster.simulation.leader().appliedIndex());
+        }
+    }
+
+    @Test
     void aSnapshotWithoutASchemaIsConverted() {
         var released = Protocol.of(Long.class, String.class, Long.class, JacksonCodecs.json()::create);
         try (Releases cluster =

@@ -14,6 +14,7 @@ import io.balsa.simulator.SimulationOptions;
 import io.balsa.typed.Bank.First;
 import io.balsa.typed.Bank.Second;
 import io.balsa.typed.annotation.Alias;
+import io.balsa.typed.annotation.Removed;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -253,6 +254,120 @@ class StoredSchemaTest {
 
         assertThatThrownBy(submit(wide, new Wide(1L << 40))::result).hasMessageContaining("member 1 is not upgraded");
         assertThat(submit(wide, new Wide(1)).result()).isEqualTo(1);
+    }
+
+    sealed interface Before extends Bank.Change {
+        record Add(long delta) implements Before {}
+
+        record Book(long delta, List<Noted> items) implements Before {}
+    }
+
+    sealed interface After extends Bank.Change {
+        record Add(long delta) implements After {}
+
+        record Book(long delta, List<Plain> items) implements After {}
+    }
+
+    record Noted(long delta, String note) implements Bank.Change {}
+
+    @Removed("note")
+    record Plain(long delta) implements Bank.Change {}
+
+    @Test
+    void aCommandThatLosesARequiredComponentWaitsForTheUpgrade() {
+        var before = Bank.protocol(Before.class, isBinary);
+        var after = Bank.protocol(After.class, isBinary);
+        After book = new After.Book(1, List.of(new Plain(1)));
+        upgradeOneOf(before, after);
+
+        assertThat(submit(before, new Before.Book(1, List.of(new Noted(1, "")))))
+                .isInstanceOf(TypedOutcome.Rejected.class);
+        assertThat(submit(after, book)).isInstanceOf(TypedOutcome.Rejected.class);
+        assertThat(submit(before, new Before.Add(1)).result()).isEqualTo(1);
+
+        restartAll(after);
+        assertThat(submit(after, book).result()).isEqualTo(2);
+    }
+
+    @Test
+    void theOnlyCommandCanLoseARequiredComponent() {
+        var before = Bank.protocol(Noted.class, isBinary);
+        var after = Bank.protocol(Plain.class, isBinary);
+        upgradeOneOf(before, after);
+
+        assertThatThrownBy(submit(before, new Noted(1, ""))::result).hasMessageContaining("not upgraded");
+        assertThatThrownBy(submit(after, new Plain(1))::result).hasMessageContaining("not upgraded");
+
+        restartAll(after);
+        assertThat(submit(after, new Plain(1)).result()).isEqualTo(1);
+    }
+
+    private void upgradeOneOf(
+            Protocol<? extends Bank.Change, String, Long> before, Protocol<? extends Bank.Change, String, Long> after) {
+        begin(1, before);
+        lead(2);
+        simulation.node(1).crash();
+        start(simulation.node(1), after);
+        settle();
+    }
+
+    @Test
+    void aMemberThatMissedABreakingChangeStaysUpAndRefusesItsNextStart() {
+        var renamed = Bank.protocol(Bank.RenamedRecord.class, isBinary).withBreakingChange(1);
+        begin(1, first);
+        stopAll();
+        start(simulation.node(2), renamed);
+        start(simulation.node(3), renamed);
+        simulation.advance(Duration.ofSeconds(10));
+        Node older = simulation.node(1);
+        start(older, first);
+        settle();
+
+        simulation.node(3).crash();
+        simulation.advance(Duration.ofSeconds(10));
+        assertThat(submit(renamed, new Bank.RenamedRecord.Credit(1)).result()).isEqualTo(1);
+        older.crash();
+        assertThat(refusal(() -> new Bank<>(first))).hasMessageContaining("Credit");
+        start(older, renamed);
+        settle();
+        assertThat(older.appliedIndex()).isEqualTo(simulation.node(2).appliedIndex());
+    }
+
+    @Test
+    void aHeldBreakingChangeRejectsCommandsUntilItIsRolledBackOrReleased() {
+        var renamed = Bank.protocol(Bank.RenamedRecord.class, isBinary).withBreakingChange(1);
+        Bank.RenamedRecord credit = new Bank.RenamedRecord.Credit(1);
+        begin(1, first);
+        settle();
+        simulation.leader().holdUpgrade(Duration.ofSeconds(1));
+        restartAll(renamed);
+
+        assertThatThrownBy(submit(renamed, credit)::result).hasMessageContaining("the upgrade is held");
+        assertThatThrownBy(submit(first, new First.Deposit(5))::result).hasMessageContaining("the upgrade is held");
+        assertThat(balance()).isZero();
+
+        restartAll(first);
+        assertThat(submit(first, new First.Deposit(5)).result()).isEqualTo(5);
+        snapshotAll();
+        restartAll(renamed);
+        simulation.leader().releaseUpgrade(Duration.ofSeconds(1));
+        settle();
+        assertThat(submit(renamed, credit).result()).isEqualTo(6);
+    }
+
+    @Test
+    void aBreakingChangeNamesTheMembersThatItWaitsFor() {
+        var renamed = Bank.protocol(Bank.RenamedRecord.class, isBinary).withBreakingChange(1);
+        Bank.RenamedRecord credit = new Bank.RenamedRecord.Credit(1);
+        upgradeOneOf(first, renamed);
+        for (int leader : List.of(1, 2)) {
+            lead(leader);
+            assertThatThrownBy(submit(renamed, credit)::result).hasMessageContaining("members 2, 3 are not upgraded");
+        }
+
+        simulation.node(1).crash();
+        simulation.advance(Duration.ofSeconds(10));
+        assertThat(submit(first, new First.Deposit(5)).result()).isEqualTo(5);
     }
 
     private void upgrade(int id) {

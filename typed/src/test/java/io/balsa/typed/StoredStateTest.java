@@ -6,9 +6,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.api.StateMachine;
+import io.balsa.simulator.Node;
 import io.balsa.typed.annotation.Default;
 import io.balsa.typed.annotation.Removed;
 import java.io.ByteArrayInputStream;
@@ -20,6 +22,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -137,6 +140,51 @@ class StoredStateTest {
                 cluster.submit(1);
                 cluster.snapshot();
             }
+        }
+    }
+
+    /** Release 0.3.0 put such schemas in force. */
+    @Test
+    void aNameThatIsAlreadyReusedOpensASnapshotWithoutItsOldValues() {
+        String without = Objects.requireNonNull(protocol.newGate(Without.class).ownSchema())
+                .text();
+        for (Class<?> type : List.of(Again.class, Credit.class)) {
+            var again = Objects.requireNonNull(protocol.newGate(type).ownSchema());
+            boolean wasInForceBefore = type == Credit.class;
+
+            assertThatNoException().isThrownBy(() -> {
+                again.checkSnapshot(without, wasInForceBefore);
+                again.checkHistory(List.of(without, again.text()), true);
+            });
+        }
+    }
+
+    @Test
+    void aMemberThatWasCutOffDoesNotReadARemovedComponentAsItsDefault() {
+        try (Releases cluster = new Releases(3, protocol, release(new Credit(500)))) {
+            cluster.upgradeWithoutThird(release(new Without()));
+
+            assertThat(cluster.simulation.node(3).isOutdated()).isTrue();
+        }
+    }
+
+    @Test
+    void aHoldKeepsARemovedComponentThatCommandsShareWithTheState() {
+        var before = release(Bank.protocol(Credit.class, isBinary), new Credit(500));
+        var after = release(Bank.protocol(Without.class, isBinary), new Without());
+        try (Releases cluster = new Releases(1, protocol, before)) {
+            Node node = cluster.simulation.leader();
+            node.holdUpgrade(Duration.ofSeconds(1));
+            cluster.snapshot();
+            cluster.restart(1, after);
+            cluster.snapshot();
+
+            assertThat(cluster.refusal(1, before)).isNull();
+
+            cluster.restart(1, after);
+            node.releaseUpgrade(Duration.ofSeconds(1));
+            cluster.snapshot();
+            assertThat(cluster.refusal(1, before)).hasMessageContaining(".credit was removed");
         }
     }
 

@@ -3,6 +3,7 @@ package io.balsa.internal.replay;
 import io.balsa.api.Command;
 import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
+import io.balsa.api.StateMachineSchema;
 import io.balsa.internal.statemachine.OfflineApplier;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.node.StateMachineException;
@@ -151,6 +152,11 @@ public final class Replayer implements Closeable {
     /** The text of the schema that the log has in force; null for none. */
     public @Nullable String schema() {
         return service.schemas().inForce();
+    }
+
+    /** Whether the release whose schema is in force could not restore a snapshot of the present state. */
+    public boolean isStateAheadOfSchema() {
+        return service.schemas().own() instanceof StateMachineSchema own && !own.isStateReadableBy(schema());
     }
 
     /** Identifies the function behind {@link #stateHash}. */

@@ -136,11 +136,24 @@ final class SchemaEntries {
         if (!upgrades.isSchemaHeld() && upgrades.reports().isSchemaCommon()) {
             return append(own.text());
         }
-        if (change == Change.REPLACES && !hasWarned && hasWaited()) {
+        if (change == Change.REPLACES) {
+            return awaitBreakingChange(own, lastSchema);
+        }
+        return awaitsReports() ? Raft.NOT_LEADER : dropRemovedCommands(own, lastSchema);
+    }
+
+    /** This leader can apply no command under the last schema. If only the operator can end that, commands are rejected with the cause. */
+    private long awaitBreakingChange(StateMachineSchema own, String last) {
+        if (!hasWarned && hasWaited()) {
             hasWarned = true;
             upgrades.warnOfBreakingChange();
         }
-        return change == Change.REPLACES || awaitsReports() ? Raft.NOT_LEADER : dropRemovedCommands(own, lastSchema);
+        if ((service.version().isHeld() || upgrades.reports().isAnyBehind())
+                && !versions.isAnyBefore(Features.UPGRADES, raft)
+                && own.withoutCommands(last) instanceof String text) {
+            return text.equals(last) ? 0 : append(text);
+        }
+        return Raft.NOT_LEADER;
     }
 
     /** The upgraded members could not apply a command that their release has removed, so a removal does not wait. */

@@ -213,6 +213,11 @@ public final class Upgrades {
             return other.version() > own.version();
         }
         // Of two schemas that cannot be ordered, the one that has never been in force is the newer.
+        if (service.schemas().wasInForce(other.schema())
+                && !service.schemas().wasInForce(own.schema())
+                && schema.changeFrom(other.schema()) == StateMachineSchema.Change.REPLACES) {
+            return false;
+        }
         return (!other.schema().isEmpty() && !schema.isSuccessorOf(other.schema()))
                 || (service.schemas().wasInForce(own.schema())
                         && !service.schemas().wasInForce(other.schema()));

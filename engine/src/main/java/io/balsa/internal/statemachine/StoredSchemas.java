@@ -113,6 +113,8 @@ public final class StoredSchemas {
         try {
             if (entry.typeRaw() == EntryType.UPGRADE.value()) {
                 version.check(entry);
+            } else if (entry.typeRaw() == EntryType.SCHEMA.value()) {
+                checkNextSchema(entry);
             } else if (own != null
                     && inForce != null
                     && !inForce.equals(own.text())
@@ -130,6 +132,32 @@ public final class StoredSchemas {
             version.onOutdated("at index " + entry.index() + ", " + tooOld.getMessage());
             return false;
         }
+    }
+
+    /** A node that conflicts with the first schema has never served, so it stops in {@link #apply}. */
+    private void checkNextSchema(EntryFrame entry) {
+        if (own == null || inForce == null || !isNew(entry) || !isLastPart(entry)) {
+            return;
+        }
+        String next = partsWith(entry).intern();
+        SchemaHistory after = history.with(entry.index(), next);
+        try {
+            own.checkLog(next, true);
+            own.checkHistory(after.texts(), false);
+        } catch (IllegalStateException conflict) {
+            keepNote(after); // so that the next start is refused
+            throw conflict;
+        }
+    }
+
+    private static boolean isLastPart(EntryFrame entry) {
+        return (entry.buffer().getByte(entry.offset()) & LAST_PART) != 0;
+    }
+
+    private String partsWith(EntryFrame entry) {
+        int flags = entry.buffer().getByte(entry.offset());
+        String part = entry.buffer().getStringWithoutLengthAscii(entry.offset() + 1, entry.length() - 1);
+        return (flags & FIRST_PART) != 0 ? part : parts + part;
     }
 
     void onAttached() {
@@ -209,10 +237,8 @@ public final class StoredSchemas {
 
     /** @throws StateMachineException if the entry completes a schema that conflicts with this node's types */
     void apply(EntryFrame entry) {
-        int flags = entry.buffer().getByte(entry.offset());
-        String part = entry.buffer().getStringWithoutLengthAscii(entry.offset() + 1, entry.length() - 1);
-        parts = (flags & FIRST_PART) != 0 ? part : parts + part;
-        if ((flags & LAST_PART) == 0) {
+        parts = partsWith(entry);
+        if (!isLastPart(entry)) {
             return;
         }
         String text = parts.intern();
@@ -245,12 +271,16 @@ public final class StoredSchemas {
     private void advanceTo(SchemaHistory next) {
         history = next;
         inForce = next.versions().isEmpty() ? null : next.versions().getLast().text();
+        keepNote(next);
+        List<String> committed = newest().texts();
+        defersSnapshots = own != null && !own.isStateReadableBy(committed.isEmpty() ? null : committed.getLast());
+    }
+
+    private void keepNote(SchemaHistory next) {
         if (journal != null && next.lastIndex() > noted.lastIndex()) {
             noted = next;
             journal.keepNote(SchemaHistory.NOTE, next.toNote(maxNoteLength));
         }
-        List<String> committed = newest().texts();
-        defersSnapshots = own != null && !own.isStateReadableBy(committed.isEmpty() ? null : committed.getLast());
     }
 
     private SchemaHistory newest() {
@@ -291,18 +321,40 @@ public final class StoredSchemas {
         } catch (IOException | RuntimeException e) {
             if (!(e instanceof DamagedSnapshotException)) {
                 restore(content.sessions());
+                // A safe successor may have stored a value that only it knows.
+                StateMachineSchema types = own;
+                checkWriter(content, writer -> types.checkSnapshot(writer, false));
             }
             throw e;
         }
-        byte[] section = BackupSessions.schemasIn(content.sessions());
-        if (section.length > 0 && Notes.read(SchemaHistory.NOTE, section).get(WRITER) instanceof String writer) {
+        checkWriter(content, state.checkWriter());
+        return state.install();
+    }
+
+    private void checkWriter(SnapshotStore.Content content, Consumer<String> check) throws IOException {
+        if (writerOf(content) instanceof String writer) {
             try {
-                state.checkWriter().accept(SchemaHistory.fromLine(writer));
+                check.accept(writer);
             } catch (RuntimeException e) {
-                throw new IOException(e.getMessage(), new IncompatibleException(e));
+                throw refuseSnapshot(e);
             }
         }
-        return state.install();
+    }
+
+    /** The schema of the node that wrote a snapshot; null for none. The state cannot be read afterwards. */
+    public static @Nullable String writerOf(SnapshotStore.Content content) throws IOException {
+        byte[] section = BackupSessions.schemasIn(content.sessions());
+        return section.length > 0 && Notes.read(SchemaHistory.NOTE, section).get(WRITER) instanceof String line
+                ? SchemaHistory.fromLine(line)
+                : null;
+    }
+
+    /** Rule 73: a running replica becomes outdated, instead of fetching the snapshot again and again. */
+    private IOException refuseSnapshot(RuntimeException cause) {
+        if (journal != null) {
+            version.onOutdated(String.valueOf(cause.getMessage()));
+        }
+        return new IOException(cause.getMessage(), new IncompatibleException(cause));
     }
 
     /** A later version may have another format, which is then the cause to report. */
@@ -345,8 +397,12 @@ public final class StoredSchemas {
             if (own != null && restored.lastIndex() > 0) {
                 own.checkLog(restored.versions().getLast().text(), true);
             }
+            // A running node installs no snapshot from which it could not start.
+            if (own != null && journal != null && restored.contains(own.text())) {
+                own.checkHistory((restored.lastIndex() >= noted.lastIndex() ? restored : noted).texts(), true);
+            }
         } catch (RuntimeException e) {
-            throw new IOException(e.getMessage(), new IncompatibleException(e));
+            throw refuseSnapshot(e);
         }
         return () -> {
             restoredVersion.run();

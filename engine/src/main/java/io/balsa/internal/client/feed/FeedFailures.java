@@ -5,10 +5,27 @@ import io.balsa.api.CommandFeed.FeedException;
 import io.balsa.api.CommandFeed.GapException;
 import io.balsa.api.CommandFeed.LogChangedException;
 import io.balsa.codec.FeedMode;
+import java.io.IOException;
 
 /** Turns a member's refusal of a fetch into the exception for its reader. */
 final class FeedFailures {
     private FeedFailures() {}
+
+    /** The serving member does not know the mode. */
+    static final class EarlierReleaseException extends FeedException {
+        private static final long serialVersionUID = 1;
+
+        EarlierReleaseException(String message) {
+            super(message);
+        }
+    }
+
+    static IOException noSnapshot(FeedFetch answer) {
+        return new IOException(
+                answer.from == 0
+                        ? "the member has no snapshot that it can read"
+                        : "the snapshot is gone, or another member serves this reader now; restore again");
+    }
 
     static FeedException of(FeedFetch answer, FeedMode mode, long position) {
         return switch (answer.status) {
@@ -21,7 +38,7 @@ final class FeedFailures {
                                 + " recovery; give each reader a cursor of its own");
             case BUSY -> new FeedException("the member has as many readers as balsa.limits.max-clients allows");
             default ->
-                new FeedException(
+                new EarlierReleaseException(
                         mode == FeedMode.COMMANDS
                                 ? "the leader runs a release without a feed; upgrade it first"
                                 : "the member that serves this feed runs a release before 0.3.0, whose feed has only"

@@ -482,8 +482,10 @@ final class FeedReader implements CommandFeed, LogFeed {
 
     @Override
     public long restore(SnapshotReader reader, Duration timeout) throws IOException {
-        return restore(
-                mode == FeedMode.LOG ? FeedMode.COMMANDS : mode, Objects.requireNonNull(reader, "reader"), timeout);
+        FeedMode plain = mode == FeedMode.LOG ? FeedMode.COMMANDS : mode;
+        long index = StateRestore.run(reader, plain, (wanted, stream) -> restore(wanted, stream, timeout));
+        mode = plain;
+        return index;
     }
 
     @Override
@@ -551,10 +553,7 @@ final class FeedReader implements CommandFeed, LogFeed {
                 }
             }
             if (part.status == FeedStatus.NO_SNAPSHOT) {
-                throw new IOException(
-                        part.from == 0
-                                ? "the member has no snapshot that it can read"
-                                : "the snapshot is gone, or another member serves this reader now; restore again");
+                throw FeedFailures.noSnapshot(part);
             }
             if (part.status != FeedStatus.SNAPSHOT) {
                 throw failure(part);

@@ -18,6 +18,9 @@ public record Limits(int maxDepth, int maxDigits) {
     /** Leaves room for the levels that a reply or the state puts around a command. */
     public static final int MAX_REQUEST_DEPTH = 450;
 
+    /** The depth of a schema that is in force while the members have no command in common. */
+    public static final int NO_COMMANDS = 0;
+
     public void checkDepth(int depth) {
         if (depth > maxDepth) {
             throw new IllegalArgumentException("the nesting depth exceeds " + maxDepth);

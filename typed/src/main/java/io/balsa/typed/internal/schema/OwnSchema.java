@@ -95,6 +95,14 @@ public final class OwnSchema implements StateMachineSchema {
         });
     }
 
+    @Override
+    public String withoutCommands(String storedText) {
+        Schema stored = stored(storedText).schema();
+        return stored.limits().maxDepth() == Limits.NO_COMMANDS
+                ? storedText
+                : SchemaText.print(Transitions.withoutCommands(stored)).intern();
+    }
+
     public Stored stored(String storedText) {
         return parsed.computeIfAbsent(storedText, this::compared);
     }
@@ -130,9 +138,10 @@ public final class OwnSchema implements StateMachineSchema {
                 && (root != Schema.Root.STATE || stored.stateRevision() == schema.stateRevision())
                 && Compatibility.unsafeChanges(schema, stored, root).isEmpty();
         if (!isSuccessor) {
-            requireNone(unsafeChanges(stored, root), action);
-        } else if (root == Schema.Root.STATE) {
-            requireNone(reusedComponents(Compatibility.compare(stored, schema, root)), action);
+            List<String> changes = new ArrayList<>(unsafeChanges(stored, root));
+            // The writer had dropped their old values. checkHistory refuses a reuse unless 0.3.0 put it in force.
+            changes.removeAll(reusedNames(List.of(stored), root));
+            requireNone(changes, action);
         }
     }
 
@@ -231,6 +240,18 @@ public final class OwnSchema implements StateMachineSchema {
         return new DecodedState(
                 absent.collect(() -> machine.restore(state)),
                 writer -> requireNoNulls(stored(writer).schema(), absent));
+    }
+
+    /** A reader of the feed may be older or newer than the writer, so it refuses only what could alter a value unnoticed. */
+    public DecodedState decodeForFeed(ScopedValue.CallableOp<Runnable, IOException> decoding) throws IOException {
+        AbsentPrimitives absent = new AbsentPrimitives();
+        return new DecodedState(absent.collect(decoding), writerText -> {
+            Schema writer = SchemaText.parse(writerText);
+            if (compare(writer, Schema.Root.STATE) instanceof Compatibility comparison) {
+                requireNone(comparison.misreadings, "restore the snapshot");
+            }
+            requireNoNulls(writer, absent);
+        });
     }
 
     private void requireNoNulls(Schema writer, AbsentPrimitives absent) {

@@ -1,5 +1,6 @@
 package io.balsa.typed.internal.schema;
 
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +61,12 @@ public record Schema(
 
     Schema withDefinitions(Map<String, Definition> others) {
         return new Schema(formats, limits, breakingChange, stateRevision, keepsReplyOrder, roots, others);
+    }
+
+    Schema withState(Shape state) {
+        Map<Root, Shape> others = new EnumMap<>(roots);
+        others.put(Root.STATE, state);
+        return new Schema(formats, limits, breakingChange, stateRevision, keepsReplyOrder, others, definitions);
     }
 
     public Schema withLimits(Limits others) {
