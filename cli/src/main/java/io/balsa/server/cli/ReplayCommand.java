@@ -225,5 +225,11 @@ final class ReplayCommand implements Callable<Integer> {
             BackupFile.write(file, replayer.head(new SecureRandom().nextLong()), replayer::writeSnapshot);
         }
         spec.commandLine().getOut().println(file + " has the state up to index " + replayer.index());
+        if (replayer.isStateAheadOfSchema()) {
+            spec.commandLine()
+                    .getErr()
+                    .println("warning: the release in force at that index cannot restore this backup, which has a newer"
+                            + " type of state. For a rollback, replay with that release");
+        }
     }
 }

@@ -49,7 +49,8 @@ final class UpgradeCommand {
         try (ClusterConnection connection = options.connect()) {
             connection.requireMembers();
             if (group.name == null && connection.areHosts()) {
-                connection.print(done + " in " + HostsStatus.count(callAllGroups(connection, isHeld), "group"));
+                connection.print(done + " in " + HostsStatus.count(callAllGroups(connection, isHeld), "group")
+                        + (isHeld ? "; a group that is created later is not held" : ""));
                 return;
             }
             RaftClient client = group.name == null ? connection.cluster() : connection.group(group.name);

@@ -2,25 +2,34 @@ package io.balsa.server.cli;
 
 import static io.balsa.server.cli.Operator.run;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.RaftClient;
 import io.balsa.RaftHost;
 import io.balsa.RaftNode;
 import io.balsa.api.Command;
+import io.balsa.api.CommandFeed;
 import io.balsa.api.StateMachine;
 import io.balsa.config.BalsaConfig;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.server.cluster.FreePorts;
+import io.balsa.transport.aeron.AeronClientTransport;
 import io.balsa.transport.aeron.AeronTransport;
 import io.balsa.typed.Protocol;
+import io.balsa.typed.StateType;
 import io.balsa.typed.TypedStateMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -104,6 +113,102 @@ class TypedToolsTest {
         try (RaftHost host = host(PROTOCOL)) {
             assertThat(deposit(host.node("g").join())).isEqualTo(2);
         }
+    }
+
+    record Boxed(@Nullable Long credit) {}
+
+    record Primitive(long credit) {}
+
+    private static final class Constant<S> extends TypedStateMachine<Request, String, Long, S> {
+        Constant(Protocol<Request, String, Long> protocol, StateType<S> type, S state) {
+            super(protocol, type, state);
+        }
+
+        @Override
+        protected Long apply(Request request, Command entry) {
+            return 0L;
+        }
+
+        @Override
+        protected Long query(String query) {
+            return 0L;
+        }
+    }
+
+    @Test
+    void aFeedReaderDoesNotReadANullAsZero() throws IOException {
+        assertFeedRefuses(
+                Protocol.of(Request.class, String.class, Long.class),
+                Boxed.class,
+                new Boxed(null),
+                Primitive.class,
+                "credit is stored as null");
+    }
+
+    @Test
+    void aFeedReaderDoesNotReadAnotherType() throws IOException {
+        assertFeedRefuses(
+                PROTOCOL,
+                LocalDateTime.class,
+                LocalDateTime.of(2026, 3, 1, 0, 0),
+                Instant.class,
+                "from local-date-time to instant");
+    }
+
+    private <S> void assertFeedRefuses(
+            Protocol<Request, String, Long> protocol, Class<S> type, S state, Class<?> other, String cause)
+            throws IOException {
+        List<Object> read = new ArrayList<>();
+        try (RaftNode node = node("data", new Constant<>(protocol, StateType.of(type), state));
+                RaftClient client = RaftClient.builder(List.of(address))
+                        .cluster("data")
+                        .transport(AeronClientTransport::open)
+                        .start();
+                CommandFeed feed = client.tail(1)) {
+            deposit(node);
+            node.takeSnapshot(TIMEOUT).join();
+            deposit(node);
+            long position = feed.position();
+
+            assertThatIOException()
+                    .isThrownBy(() -> feed.restore(protocol.snapshotReader(other, read::add), TIMEOUT))
+                    .withMessageContaining(cause);
+            assertThat(feed.position()).isEqualTo(position);
+            feed.restore(protocol.snapshotReader(type, read::add), TIMEOUT);
+
+            assertThat(read).containsExactly(state);
+            assertThat(feed.poll(_ -> {}, TIMEOUT)).isEqualTo(1);
+        }
+    }
+
+    static StateMachine unconverted() {
+        return new Constant<>(PROTOCOL, StateType.of(Long.class), 0L);
+    }
+
+    static StateMachine converted() {
+        return new Constant<>(
+                PROTOCOL, StateType.of(Long.class).convertedTo(Primitive.class, Primitive::new), new Primitive(0));
+    }
+
+    @Test
+    void aReplayWarnsOfABackupThatTheReleaseInForceCannotRestore() throws IOException {
+        try (RaftNode node = node("data", unconverted())) {
+            deposit(node);
+        }
+        assertThat(backUpWith("unconverted")).contains("has the state").doesNotContain("cannot restore");
+        assertThat(backUpWith("converted")).contains("has the state", "cannot restore");
+    }
+
+    private String backUpWith(String factory) {
+        return run(
+                "replay",
+                path("data"),
+                "--committed",
+                "all",
+                "--class",
+                getClass().getName() + "#" + factory,
+                "--write-backup",
+                path(factory));
     }
 
     private static long deposit(RaftNode node) {

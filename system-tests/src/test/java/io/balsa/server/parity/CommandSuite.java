@@ -95,7 +95,8 @@ abstract class CommandSuite {
         try (EmbeddedCluster own = new EmbeddedCluster(cluster.kind, folder, 3, "")) {
             String file = " --config " + own.file(1);
             own.startAll();
-            eventually(() -> expect(0, "upgrade hold" + file, "upgrades are held"));
+            String scope = own.groupOption().isEmpty() ? "upgrades are held" : "created later is not held";
+            eventually(() -> expect(0, "upgrade hold" + file, "upgrades are held", scope));
             for (int id : List.of(1, 2)) {
                 own.replica(id).close();
                 own.start(id, 7);
